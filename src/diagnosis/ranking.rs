@@ -40,6 +40,10 @@ pub trait Kinship {
     fn says_why(&self, code: Code) -> bool;
     /// A code that concerns the whole cluster rather than single members.
     fn concerns_all(&self, code: Code) -> bool;
+    /// Whether the code stands for planned work, which does not make a verdict `healthy.transient`. No built-in rule does; users of the library may.
+    fn is_planned(&self, _code: Code) -> bool {
+        false
+    }
 }
 
 /// Ranks findings and draws the verdict.
@@ -64,8 +68,8 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
         let (primary, confidence) = (Some(first.code), first.confidence);
         return Ranked { primary, confidence, also, impact, because, findings };
     }
-    let past =
-        distinct(findings.iter().filter(|f| f.state == State::Recovered && f.severity >= Severity::Warning).map(|f| f.code));
+    let is_past_fault = |f: &&Finding| f.state == State::Recovered && f.severity >= Severity::Warning && !kin.is_planned(f.code);
+    let past = distinct(findings.iter().filter(is_past_fault).map(|f| f.code));
     let primary = wellbeing.healthy.map(|_| if past.is_empty() { Code::HEALTHY } else { Code::TRANSIENT });
     let confidence = wellbeing.healthy.unwrap_or(Confidence::Low);
     let because = if primary.is_some() { past } else { Vec::new() };

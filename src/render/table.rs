@@ -4,6 +4,7 @@ use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Color as Colour, Effects, Style};
 use comfy_table::{Attribute, Cell as Laid, Color, ContentArrangement, Table, presets::NOTHING};
+use unicode_width::UnicodeWidthStr;
 
 use super::wrap;
 use crate::text::escape;
@@ -75,6 +76,13 @@ pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]
     table.lines().try_for_each(|line| writeln!(out, "{}", format!("{indent}{line}").trim_end()))
 }
 
+/// The width that the rows take if nothing is wrapped.
+pub fn natural_width(rows: &[Vec<Cell>]) -> usize {
+    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
+    let widest = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.text.width()).max().unwrap_or(0);
+    (0..columns).map(widest).sum::<usize>() + usize::from(GAP) * columns.saturating_sub(1)
+}
+
 /// Rows without the columns in which no cell says anything.
 pub(super) fn without_empty_columns(rows: &[Vec<Cell>]) -> Vec<Vec<Cell>> {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
@@ -85,8 +93,6 @@ pub(super) fn without_empty_columns(rows: &[Vec<Cell>]) -> Vec<Vec<Cell>> {
 
 #[cfg(test)]
 mod tests {
-    use unicode_width::UnicodeWidthStr;
-
     use super::*;
 
     fn shown(width: usize, rows: &[&[&str]]) -> Vec<String> {
@@ -111,6 +117,13 @@ mod tests {
         let lines = shown(40, &[&[&"x".repeat(100_000), "healthy"]]);
         assert!(lines.iter().all(|line| line.width() <= 40) && lines.len() < 12, "{lines:?}");
         assert!(lines[0].ends_with("  healthy"), "{lines:?}");
+    }
+
+    #[test]
+    fn the_natural_width_is_that_of_the_widest_cells_and_the_gaps_between_them() {
+        let rows = [vec![Cell::from("member"), Cell::from("healthy")], vec![Cell::from("数据库一号")]];
+        assert_eq!(natural_width(&rows), 10 + 2 + 7);
+        assert_eq!(natural_width(&[]), 0);
     }
 
     #[test]
