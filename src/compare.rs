@@ -41,6 +41,48 @@ pub fn differences(expected: &Value, got: &Value) -> Vec<Difference> {
     out
 }
 
+/// Whether `got` still reaches the conclusion of `expected`. A later release may add notes, count differently, and settle open questions.
+///
+/// Counts and measured numbers only support a finding: one that crosses a threshold changes the finding too, and that is a difference.
+pub fn is_same_conclusion(expected: &Value, got: &Value) -> bool {
+    let list = |of: &Value, name: &str| of.get(name).and_then(Value::as_array).cloned();
+    let (Some(before), Some(now)) = (list(expected, "findings"), list(got, "findings")) else { return false };
+    let (Some(was_open), Some(is_open)) = (list(expected, "undecided"), list(got, "undecided")) else { return false };
+    // Without a verdict the open questions are the whole answer, so none of them may go.
+    let has_verdict = got.get("primary").is_some_and(|primary| !primary.is_null());
+    agree_in(&["primary", "also", "impact"], expected, got)
+        && faults(&before) == faults(&now)
+        && before.iter().filter(|row| is_note(row)).all(|note| now.iter().any(|row| includes_note(row, note)))
+        && if has_verdict { is_open.iter().all(|code| was_open.contains(code)) } else { is_open == was_open }
+}
+
+fn agree_in(fields: &[&str], a: &Value, b: &Value) -> bool {
+    fields.iter().all(|field| a.get(field) == b.get(field))
+}
+
+fn is_note(finding: &Value) -> bool {
+    finding.get("severity").is_some_and(|severity| severity == "info")
+}
+
+/// The findings above a note, without their numbers, sorted.
+fn faults(findings: &[Value]) -> Vec<String> {
+    let conclusion =
+        |row: &Value| json!(["code", "members", "severity", "state", "impact"].map(|field| row.get(field))).to_string();
+    let mut faults: Vec<String> = findings.iter().filter(|row| !is_note(row)).map(conclusion).collect();
+    faults.sort();
+    faults
+}
+
+/// A note may name further members: a newly known defect can concern a version that had none.
+fn includes_note(finding: &Value, note: &Value) -> bool {
+    agree_in(&["code", "severity", "state", "impact"], finding, note)
+        && members(note).all(|member| members(finding).any(|other| other == member))
+}
+
+fn members(finding: &Value) -> impl Iterator<Item = &str> {
+    finding.get("members").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str)
+}
+
 fn walk(at: &str, expected: Option<&Value>, got: Option<&Value>, out: &mut Vec<Difference>) {
     if expected == got {
         return;
@@ -76,8 +118,7 @@ fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Diff
 
 fn name_of(row: &Value) -> String {
     let code = row.get("code").and_then(Value::as_str).unwrap_or_default();
-    let members = row.get("members").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-    std::iter::once(code).chain(members).map(|word| escape(word).to_string()).collect::<Vec<_>>().join(" ")
+    std::iter::once(code).chain(members(row)).map(|word| escape(word).to_string()).collect::<Vec<_>>().join(" ")
 }
 
 fn shown(value: &Value) -> String {
@@ -106,5 +147,69 @@ mod tests {
         let found = differences(&with(&["a.b"]), &with(&["c.d"]));
         assert_eq!(found.len(), 2);
         assert!(found[0].got.is_none() && found[1].expected.is_none());
+    }
+
+    fn finding(code: &str, severity: &str, members: &[&str]) -> Value {
+        json!({"code": code, "severity": severity, "members": members, "state": "active", "impact": "none", "count": 3, "numbers": {"fsyncs": 129}})
+    }
+
+    fn stored() -> Value {
+        let findings = [finding("disk.slow-fsync", "warning", &["a"]), finding("version.known-bug", "info", &["a"])];
+        json!({"id": "1", "primary": "disk.slow-fsync", "also": [], "impact": "none", "findings": findings, "undecided": ["net.slow"]})
+    }
+
+    fn changed(place: &str, value: Value) -> Value {
+        let mut changed = stored();
+        *changed.pointer_mut(place).unwrap() = value;
+        assert!(!differences(&stored(), &changed).is_empty(), "{place}");
+        changed
+    }
+
+    fn with_finding(new: Value) -> Value {
+        changed("/findings", json!([stored()["findings"][0], stored()["findings"][1], new]))
+    }
+
+    #[test]
+    fn new_notes_other_numbers_and_settled_questions_keep_the_conclusion() {
+        for got in [
+            with_finding(finding("db.fragmented", "info", &[])),
+            changed("/findings/1/members", json!(["a", "b"])),
+            changed("/findings/0/count", json!(4)),
+            changed("/findings/0/numbers/fsyncs", json!(21)),
+            changed("/undecided", json!([])),
+        ] {
+            assert!(is_same_conclusion(&stored(), &got), "{got}");
+        }
+    }
+
+    #[test]
+    fn another_verdict_another_fault_a_lost_note_and_a_new_question_change_the_conclusion() {
+        for got in [
+            changed("/primary", json!("healthy")),
+            changed("/also", json!(["clock.skew"])),
+            changed("/impact", json!("outage")),
+            with_finding(finding("clock.skew", "warning", &["b"])),
+            changed("/findings", json!([stored()["findings"][0]])),
+            changed("/findings", json!([stored()["findings"][1]])),
+            changed("/findings/0/members", json!(["a", "b"])),
+            changed("/findings/0/severity", json!("info")),
+            changed("/findings/0/state", json!("recovered")),
+            changed("/findings/0/impact", json!("degraded")),
+            changed("/findings/1/severity", json!("warning")),
+            changed("/findings/1/members", json!(["b"])),
+            changed("/undecided", json!(["net.slow", "clock.skew"])),
+        ] {
+            assert!(!is_same_conclusion(&stored(), &got), "{got}");
+        }
+        assert!(!is_same_conclusion(&json!({}), &stored()), "an empty expectation does not pass");
+    }
+
+    #[test]
+    fn without_a_verdict_an_open_question_must_stay() {
+        let expected = changed("/primary", Value::Null);
+        let mut got = expected.clone();
+        assert!(is_same_conclusion(&expected, &got));
+        got["undecided"] = json!([]);
+        assert!(!is_same_conclusion(&expected, &got));
     }
 }

@@ -423,7 +423,7 @@ fn inspect_tells_the_messages_of_a_log_when_it_is_asked() {
 
 #[test]
 fn verify_passes_on_the_shipped_fixtures_and_tells_a_changed_expectation() {
-    let output = command(&program::program()).args(["verify", "fixtures"]).output().expect("the program starts");
+    let output = command(&program::program()).args(["verify", "--strict", "fixtures"]).output().expect("the program starts");
     assert_eq!(code(&output), 0, "{}", out(&output));
     let folder = tempfile::tempdir().unwrap();
     file(folder.path(), "input.txt", DOWN.as_bytes());

@@ -22,7 +22,7 @@ use super::{Exit, confined, output::Output, processors::processors};
 use crate::{
     analyze,
     bundle::{Input, Limits},
-    compare::{Difference, differences, expectation},
+    compare::{Difference, differences, expectation, is_same_conclusion},
     render::json,
     text::shown,
     words::Words,
@@ -37,6 +37,9 @@ pub(super) struct Arguments {
     /// Accept differences after showing them. Read them before you commit
     #[arg(long, conflicts_with = "require_sandbox")]
     bless: bool,
+    /// Also fail on new notes, changed numbers and settled questions
+    #[arg(long)]
+    strict: bool,
     #[command(flatten)]
     confined: confined::Confined,
 }
@@ -44,6 +47,8 @@ pub(super) struct Arguments {
 /// How a fixture ended.
 enum Fate {
     Same,
+    /// The conclusion is the expected one, and these details are not.
+    Details(Vec<Difference>),
     Differs(Vec<Difference>),
     Unreadable(String),
 }
@@ -65,7 +70,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let mut count = Count::default();
     output.data(|out| {
         let mut told = Ok(());
-        judge(&fixtures, words, arguments.bless, |fixture, fate| {
+        judge(&fixtures, words, arguments, |fixture, fate| {
             let lines = count.enter(fixture, &fate, arguments.bless);
             // Who waits sees each as it is done. Who reads no more stops nothing: how all of them end is told by the exit code.
             if told.is_ok() {
@@ -73,7 +78,10 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             }
         });
         told?;
-        let Count { same, differ, broken } = count;
+        let Count { same, details, differ, broken } = count;
+        if details > 0 {
+            writeln!(out, "Only details changed in {details} of the fixtures: --bless stores them, --strict fails on them.")?;
+        }
         let fate = if arguments.bless { "blessed" } else { "differ" };
         writeln!(out, "{} fixtures: {same} same, {differ} {fate}, {broken} cannot be read", fixtures.len())
     })?;
@@ -88,6 +96,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
 #[derive(Clone, Copy, Default)]
 struct Count {
     same: usize,
+    /// The part of `same` with changed details.
+    details: usize,
     differ: usize,
     broken: usize,
 }
@@ -99,6 +109,11 @@ impl Count {
             Fate::Same => {
                 self.same += 1;
                 format!("same     {}\n", shown(fixture))
+            }
+            Fate::Details(found) => {
+                self.same += 1;
+                self.details += 1;
+                format!("same     {}\n{}", shown(fixture), found.iter().map(told).collect::<String>())
             }
             Fate::Differs(found) => {
                 self.differ += 1;
@@ -130,7 +145,7 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 /// How each fixture ends, on all cores, for none has to do with another; told in their order, each as soon as those before it are done.
-fn judge(fixtures: &[PathBuf], words: &Words, bless: bool, mut tell: impl FnMut(&Path, Fate)) {
+fn judge(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut tell: impl FnMut(&Path, Fate)) {
     let next = AtomicUsize::new(0);
     let (done, fates) = mpsc::channel();
     thread::scope(|scope| {
@@ -138,7 +153,7 @@ fn judge(fixtures: &[PathBuf], words: &Words, bless: bool, mut tell: impl FnMut(
             let (done, next) = (done.clone(), &next);
             scope.spawn(move || {
                 while let Some((at, fixture)) = fixtures.iter().enumerate().nth(next.fetch_add(1, Ordering::Relaxed)) {
-                    if done.send((at, verify(fixture, words, bless))).is_err() {
+                    if done.send((at, verify(fixture, words, arguments))).is_err() {
                         return;
                     }
                 }
@@ -157,7 +172,8 @@ fn judge(fixtures: &[PathBuf], words: &Words, bless: bool, mut tell: impl FnMut(
     });
 }
 
-fn verify(fixture: &Path, words: &Words, bless: bool) -> Fate {
+fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> Fate {
+    let Arguments { bless, strict, .. } = *arguments;
     let diagnosis = match analyze::analyze(&[Input::Path(fixture.to_owned())], &Limits::default(), words) {
         Ok(diagnosis) => diagnosis,
         Err(error) => return Fate::Unreadable(error.to_string()),
@@ -175,6 +191,9 @@ fn verify(fixture: &Path, words: &Words, bless: bool) -> Fate {
     let found = differences(&expected, &got);
     if found.is_empty() {
         return Fate::Same;
+    }
+    if !bless && !strict && is_same_conclusion(&expected, &got) {
+        return Fate::Details(found);
     }
     if bless {
         let mut text = Vec::new();
