@@ -1,12 +1,16 @@
-//! What was released stays: a program written against the library, command lines with their exit codes, the schema, and stored bundles. What is
-//! below `tests/released/` is of the first release, and is not changed to suit a later one.
+//! What was released stays: a program written against the library, command lines with their exit codes, the schema, and stored bundles. Each
+//! released commit has a folder below `tests/released/`, which is never changed to suit a later release.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program, and look at what it wrote")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
-#[path = "released/command_lines.rs"]
+#[path = "released/9a234a5/command_lines.rs"]
 mod command_lines;
-#[path = "released/library.rs"]
+#[path = "released/items.rs"]
+mod items;
+#[path = "released/3a19ae31/command_lines.rs"]
+mod later_command_lines;
+#[path = "released/9a234a5/library.rs"]
 mod library;
 mod program;
 #[path = "released/schema.rs"]
@@ -21,9 +25,29 @@ use std::{
     process::{Command, Stdio},
 };
 
-use etcd_triage::rules::RULES;
+use etcd_triage::{
+    diagnosis::{Code, Confidence, Kinship, State, Wellbeing, rank},
+    rules::RULES,
+};
 use serde_json::{Value, json};
 use site::{Run, Site};
+
+/// The released commits, oldest first. Both call themselves 0.1.0.
+const RELEASES: [&str; 2] = ["9a234a5", "3a19ae31"];
+
+/// Bundles that the releases wrote from real clusters, with the number of members and the cause.
+const BUNDLES: [(&str, usize, &str); 6] = [
+    ("9a234a5/healthy.tar.gz", 3, "healthy"),
+    ("9a234a5/nospace.tar.gz", 1, "db.quota-exceeded"),
+    ("3a19ae31/cases/nospace/input.tar.gz", 3, "db.quota-exceeded"),
+    ("3a19ae31/member-down.zip", 3, "member.down"),
+    ("3a19ae31/redacted.tar.gz", 3, "healthy"),
+    ("3a19ae31/script.tar.gz", 3, "member.down"),
+];
+
+fn path(name: &str) -> String {
+    stored(name).to_string_lossy().into_owned()
+}
 
 fn stored(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(name)
@@ -38,8 +62,8 @@ fn end_of(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
 
 #[test]
 fn a_program_written_against_the_library_compiles_and_works() {
-    let healthy = library::diagnose(&stored("healthy.tar.gz")).unwrap();
-    let full = library::diagnose(&stored("nospace.tar.gz")).unwrap();
+    let healthy = library::diagnose(&stored("9a234a5/healthy.tar.gz")).unwrap();
+    let full = library::diagnose(&stored("9a234a5/nospace.tar.gz")).unwrap();
     assert!(library::summary(&healthy).starts_with("healthy: fine, sure: true, 0 active"), "{}", library::summary(&healthy));
     assert!(library::summary(&full).starts_with("db.quota-exceeded: page somebody"), "{}", library::summary(&full));
     assert!(library::changes(&full, &full).is_empty());
@@ -56,10 +80,11 @@ fn a_program_written_against_the_library_compiles_and_works() {
 }
 
 #[test]
-fn bundles_that_the_first_release_wrote_are_read_whole_and_mean_the_same() {
-    for (name, members) in [("healthy.tar.gz", 3), ("nospace.tar.gz", 1)] {
+fn bundles_that_a_release_wrote_are_read_whole_and_mean_the_same() {
+    for (name, members, cause) in BUNDLES {
         let diagnosis = site::analyze(&stored(name));
         assert_eq!(diagnosis["input"]["layout"], "bundle", "{name}");
+        assert_eq!(diagnosis["verdict"]["primary"], cause, "{name}");
         assert_eq!(diagnosis["members"].as_array().map(Vec::len), Some(members), "{name}: {}", diagnosis["members"]);
         assert_eq!(diagnosis["coverage"]["unread"], json!([]), "{name}");
         let inspected = site::run(&["inspect", "--hashes", &stored(name).to_string_lossy()]);
@@ -68,26 +93,96 @@ fn bundles_that_the_first_release_wrote_are_read_whole_and_mean_the_same() {
 }
 
 #[test]
-fn a_bundle_of_the_first_release_is_packed_again() {
-    let site = Site::healthy();
-    let run = site.collect(&["--from", &stored("nospace.tar.gz").to_string_lossy()]);
-    assert!(run.stdout.contains("db.quota-exceeded"), "{}", run.told());
-    assert_eq!(site::analyze(&site.bundle())["id"], site::analyze(&stored("nospace.tar.gz"))["id"]);
+fn a_bundle_of_a_release_is_packed_again() {
+    for (name, _, cause) in BUNDLES {
+        let site = Site::healthy();
+        let run = site.collect(&["--from", &path(name)]);
+        assert!(run.stdout.contains(cause), "{name}: {}", run.told());
+        assert_eq!(site::analyze(&site.bundle())["id"], site::analyze(&stored(name))["id"], "{name}");
+    }
+}
+
+#[test]
+fn a_released_map_puts_the_real_names_back() {
+    let out = tempfile::tempdir().unwrap();
+    let report = out.path().join("report.txt").to_string_lossy().into_owned();
+    for (bundle, map) in
+        [("9a234a5/healthy.tar.gz", "9a234a5/healthy.map.json"), ("3a19ae31/redacted.tar.gz", "3a19ae31/redacted.map.json")]
+    {
+        assert_eq!(site::run(&["analyze", "-v", "-o", &report, &path(bundle)]).code, 0);
+        assert!(!fs::read_to_string(&report).unwrap().contains("db-2"), "{bundle}");
+        let run = site::run(&["unmask", "--map", &path(map), &report]);
+        assert!(["db-1", "db-2", "db-3"].iter().all(|name| run.stdout.contains(name)), "{map}: {}", run.told());
+    }
+}
+
+#[test]
+fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
+    for (case, change) in [
+        ("etcd-diagnosis-slow-disk-3.5.16", "findings[version.known-bug "),
+        ("troubleshoot-quota-3.5.16", "findings[version.known-bug "),
+        ("lab-mistaken-certificate-3.3.25", "findings[tls.bad-cert etcd-b].count: expected 15470"),
+        ("lab-cpu-quota-3.4.23", "undecided: expected [\"disk.slow-fsync\"]"),
+    ] {
+        let case = path(&format!("9a234a5/cases/{case}"));
+        for (flags, code, word) in [(&[][..], 0, "same "), (&["--strict"], 1, "DIFFERS ")] {
+            let run = site::run(&[&["verify", &case], flags].concat());
+            assert!(run.code == code && run.stdout.starts_with(word) && run.stdout.contains(change), "{}", run.told());
+        }
+    }
+}
+
+#[test]
+fn a_stored_case_with_a_corrected_finding_fails() {
+    // 9a234a5 reported changes of the leader in a cluster that had one term.
+    let run = site::run(&["verify", &path("9a234a5/cases/lab-heartbeat-unequal-3.5.16")]);
+    assert!(run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"), "{}", run.told());
+}
+
+#[test]
+fn bless_stores_changed_details_too() {
+    let copy = tempfile::tempdir().unwrap();
+    for file in fs::read_dir(stored("9a234a5/cases/troubleshoot-quota-3.5.16")).unwrap().map(Result::unwrap) {
+        fs::copy(file.path(), copy.path().join(file.file_name())).unwrap();
+    }
+    let verify = |flag: &str| site::run(&["verify", flag, &copy.path().to_string_lossy()]).code;
+    assert_eq!([verify("--strict"), verify("--bless"), verify("--strict")], [1, 0, 0]);
+}
+
+/// Runs the lines in their order, with a new folder as `OUT`.
+fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
+    let out = tempfile::tempdir().unwrap();
+    let mut names: Vec<_> = files.iter().map(|(name, file)| (*name, path(file))).collect();
+    names.push(("OUT", out.path().to_string_lossy().into_owned()));
+    for (code, line) in lines {
+        let run = end_of(Command::new(program::program()), line, &names);
+        assert_eq!(run.code, *code, "{line}: {}", run.told());
+    }
 }
 
 #[test]
 fn command_lines_of_the_desk_end_as_they_did() {
-    let out = tempfile::tempdir().unwrap();
-    let path = |path: &Path| path.to_string_lossy().into_owned();
-    let names = [
-        ("BUNDLE", path(&stored("healthy.tar.gz"))),
-        ("FULL", path(&stored("nospace.tar.gz"))),
-        ("MAP", path(&stored("healthy.map.json"))),
-        ("OUT", path(out.path())),
+    let files = [("BUNDLE", "9a234a5/healthy.tar.gz"), ("FULL", "9a234a5/nospace.tar.gz"), ("MAP", "9a234a5/healthy.map.json")];
+    assert_exit_codes(command_lines::OF_THE_DESK, &files);
+}
+
+#[test]
+fn command_lines_of_the_second_release_end_as_they_did() {
+    let files = [
+        ("BUNDLE", "3a19ae31/redacted.tar.gz"),
+        ("FULL", "3a19ae31/cases/nospace/input.tar.gz"),
+        ("ZIP", "3a19ae31/member-down.zip"),
+        ("SCRIPT", "3a19ae31/script.tar.gz"),
+        ("MAP", "3a19ae31/redacted.map.json"),
+        ("RELEASE", "3a19ae31"),
     ];
-    for (code, line) in command_lines::OF_THE_DESK {
-        let run = end_of(Command::new(program::program()), line, &names);
-        assert_eq!(run.code, *code, "{line}: {}", run.told());
+    assert_exit_codes(later_command_lines::OF_THE_DESK, &files);
+    for command in later_command_lines::SANDBOXED {
+        // An unknown flag is refused before --help is read.
+        assert_exit_codes(
+            &[(0, &format!("{command} --require-sandbox --help")), (2, &format!("{command} --unknown --help"))],
+            &[],
+        );
     }
 }
 
@@ -102,7 +197,7 @@ fn command_lines_of_the_site_are_taken_as_they_were() {
         command.current_dir(site.home()).env("PATH", site.home().join("bin")).env_remove("ETCDCTL_USER").arg("collect");
         end_of(command, &format!("{line}{more}"), &names)
     };
-    for line in command_lines::OF_COLLECT {
+    for line in command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT) {
         for more in [" --dry-run", " --print-script"] {
             let run = collect(line, more);
             assert!(run.code == 0 && !run.stdout.is_empty(), "collect {line}{more}: {}", run.told());
@@ -131,9 +226,44 @@ fn a_collection_ends_with_the_codes_that_it_had() {
 }
 
 #[test]
+fn each_prints_the_fields_that_it_had() {
+    let run = site::run(&["analyze", "--each", &path("3a19ae31/member-down.zip"), &path("none")]);
+    let lines: Vec<Value> = run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    assert_eq!(lines[0]["given"], path("3a19ae31/member-down.zip"));
+    assert_eq!((&lines[0]["exit"], &lines[0]["diagnosis"]["verdict"]["primary"]), (&json!(1), &json!("member.down")));
+    assert!(lines[1]["exit"] == 2 && lines[1]["error"].is_string(), "{}", run.told());
+}
+
+#[test]
+fn planned_work_of_a_users_kinship_leaves_the_verdict_healthy() {
+    struct Planned(bool);
+    impl Kinship for Planned {
+        fn explains(&self, _: Code) -> &'static [Code] {
+            &[]
+        }
+        fn says_why(&self, _: Code) -> bool {
+            false
+        }
+        fn concerns_all(&self, _: Code) -> bool {
+            false
+        }
+        fn is_planned(&self, _: Code) -> bool {
+            self.0
+        }
+    }
+    let mut findings = library::diagnose(&stored("3a19ae31/member-down.zip")).unwrap().findings;
+    findings.iter_mut().for_each(|finding| finding.state = State::Recovered);
+    let wellbeing = Wellbeing { healthy: Some(Confidence::High), ..Wellbeing::default() };
+    let verdicts = [true, false].map(|planned| rank(findings.clone(), &wellbeing, &Planned(planned)).primary);
+    assert_eq!(verdicts, [Some(Code::HEALTHY), Some(Code::TRANSIENT)]);
+}
+
+#[test]
 fn the_schema_changed_by_addition_only() {
-    let broken = schema::broken(&schema::released(), &schema::present(), "");
-    assert!(broken.is_empty(), "docs/diagnosis.schema.json broke what was released:\n{}", broken.join("\n"));
+    for commit in RELEASES {
+        let broken = schema::broken(&schema::released(commit), &schema::present(), "");
+        assert!(broken.is_empty(), "docs/diagnosis.schema.json broke what {commit} released:\n{}", broken.join("\n"));
+    }
     // A made-up fault of each kind is seen.
     for (place, value) in [
         ("/properties/id", Value::Null),
@@ -144,19 +274,31 @@ fn the_schema_changed_by_addition_only() {
     ] {
         let mut present = schema::present();
         *present.pointer_mut(place).unwrap() = value;
-        assert!(!schema::broken(&schema::released(), &present, "").is_empty(), "a change at {place} is not seen");
+        for commit in RELEASES {
+            assert!(!schema::broken(&schema::released(commit), &present, "").is_empty(), "a change at {place} is not seen");
+        }
     }
 }
 
 #[test]
-fn a_reader_of_the_first_release_understands_every_diagnosis() {
-    let reader = jsonschema::validator_for(&schema::for_a_reader()).unwrap();
+fn a_reader_of_each_release_understands_every_diagnosis() {
+    let readers = RELEASES.map(|commit| jsonschema::validator_for(&schema::for_a_reader(commit)).unwrap());
     let complaints = |of: &str, told: &Value| {
-        reader.iter_errors(told).map(|e| format!("{of}: {}: {e}", e.instance_path())).collect::<Vec<_>>()
+        readers
+            .iter()
+            .flat_map(|reader| reader.iter_errors(told))
+            .map(|e| format!("{of}: {}: {e}", e.instance_path()))
+            .collect::<Vec<_>>()
     };
     let mut all = Vec::new();
-    for name in ["healthy.tar.gz", "nospace.tar.gz"] {
+    for (name, ..) in BUNDLES {
         all.extend(complaints(name, &site::analyze(&stored(name))));
+    }
+    let full = path("3a19ae31/cases/nospace/input.tar.gz");
+    for (flag, field) in [("--why", "why"), ("--upgrade-to=3.6", "upgrade")] {
+        let told: Value = serde_json::from_str(&site::run(&["analyze", "--format", "json", flag, &full]).stdout).unwrap();
+        assert!(told[field].is_object(), "{flag}");
+        all.extend(complaints(flag, &told));
     }
     for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code.as_str(), case))) {
         let text: Vec<(String, Vec<u8>)> =
@@ -166,9 +308,9 @@ fn a_reader_of_the_first_release_understands_every_diagnosis() {
         all.extend(complaints(file, &serde_json::to_value(&diagnosis).unwrap()));
     }
     assert!(all.is_empty(), "{}", all.join("\n"));
-    let mut with_more = site::analyze(&stored("nospace.tar.gz"));
+    let mut with_more = site::analyze(&stored("9a234a5/nospace.tar.gz"));
     with_more["findings"][0]["surprise"] = json!(1);
-    assert!(reader.is_valid(&with_more), "what is new is passed over");
+    assert!(readers.iter().all(|reader| reader.is_valid(&with_more)), "what is new is passed over");
     with_more["findings"][0]["severity"] = json!("fatal");
-    assert!(!reader.is_valid(&with_more), "what changed its meaning is not");
+    assert!(!readers.iter().any(|reader| reader.is_valid(&with_more)), "what changed its meaning is not");
 }

@@ -1,4 +1,4 @@
-//! The schema of the first release, and what may be added to it: a reader of then passes over what it does not know.
+//! The schema of each release, and what may be added to it: a reader of then passes over what it does not know.
 
 use std::{fs, path::Path};
 
@@ -16,8 +16,8 @@ fn read(path: &str) -> Value {
 }
 
 /// As it was released.
-pub(crate) fn released() -> Value {
-    read("tests/released/diagnosis.schema.json")
+pub(crate) fn released(commit: &str) -> Value {
+    read(&format!("tests/released/{commit}/diagnosis.schema.json"))
 }
 
 /// As it is now.
@@ -26,8 +26,8 @@ pub(crate) fn present() -> Value {
 }
 
 /// The released schema as a reader applies it who passes over new fields and new layouts.
-pub(crate) fn for_a_reader() -> Value {
-    let mut schema = released();
+pub(crate) fn for_a_reader(commit: &str) -> Value {
+    let mut schema = released(commit);
     open(&mut schema);
     if let Some(layouts) = schema.pointer_mut(GROWS.trim_end_matches("/enum")) {
         *layouts = serde_json::json!({ "type": "string" });
