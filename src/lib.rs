@@ -3,6 +3,7 @@
 //! The rooms of this house and the order between them are drawn in `docs/architecture.md`; `tests/architecture.rs`
 //! holds the code to that drawing.
 
+pub mod address;
 pub mod analyze;
 pub mod bundle;
 pub mod cli;

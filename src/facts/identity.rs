@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::text::{Untrusted, is_masked};
+use crate::{
+    address::{address_of, host_of, is_local},
+    text::{Untrusted, is_masked},
+};
 
 /// What one piece of evidence says of a member's identity.
 #[derive(Clone, Debug, Default)]
@@ -308,33 +311,6 @@ fn merge(row: &mut Identity, other: Identity) {
     row.endpoints.extend(other.endpoints);
     row.peers.extend(other.peers);
     row.listed |= other.listed;
-}
-
-/// `host:port` of a URL, or of an endpoint without scheme; who logs in there is no part of it.
-pub fn address_of(url: &str) -> &str {
-    let behind = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let at = behind.split('/').next().unwrap_or_default();
-    at.rsplit_once('@').map_or(at, |(_, at)| at)
-}
-
-/// The host of `host:port`, without the brackets of IPv6.
-pub fn host_of(address: &str) -> &str {
-    if let Some((host, _)) = address.strip_prefix('[').and_then(|a| a.split_once(']')) {
-        return host;
-    }
-    match address.rsplit_once(':') {
-        Some((host, port)) if !host.contains(':') && port.bytes().all(|b| b.is_ascii_digit()) => host,
-        _ => address,
-    }
-}
-
-/// Whether an address says nothing about which machine it is.
-pub fn is_local(address: &str) -> bool {
-    let host = host_of(address);
-    host.is_empty()
-        || host.eq_ignore_ascii_case("localhost")
-        || host.starts_with("127.")
-        || matches!(host, "::1" | "0.0.0.0" | "::")
 }
 
 #[cfg(test)]

@@ -53,6 +53,7 @@ use crate::{
     text::Untrusted,
 };
 
+pub use crate::address::{address_of, host_of, is_local};
 pub use alarms::AlarmSeen;
 pub use asked::{Asked, Way};
 pub use copied_data::CopiedData;
@@ -64,7 +65,6 @@ pub use forced::Forced;
 pub use gather::Gathering;
 pub use hashes::{BareHash, Dissent};
 pub use health::{Health, HealthAnswer};
-pub use identity::{address_of, host_of, is_local};
 pub use links::{LostLink, sign_of_link};
 pub use lists::MemberList;
 pub use machine::{Machine, Retransmission, Steal, Throttling, Waited};

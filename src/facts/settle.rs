@@ -7,11 +7,7 @@ use std::{
 
 use jiff::SignedDuration;
 
-use super::{
-    Facts, Health, HealthAnswer, Member, MemberAt, MemberLog,
-    identity::{Ref, address_of, host_of},
-    measured::Measured,
-};
+use super::{Facts, Health, HealthAnswer, Member, MemberAt, MemberLog, address_of, host_of, identity::Ref, measured::Measured};
 use crate::{
     bundle::Quote,
     messages::Class,

@@ -2,10 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{
-    Facts,
-    identity::{address_of, host_of, is_local},
-};
+use super::{Facts, address_of, host_of, is_local};
 use crate::{
     parse::{
         etcdctl::{Answer, host_port},

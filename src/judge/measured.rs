@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
+    address::is_loopback,
     bundle::Quote,
     facts::{Facts, Known, Member, Window},
     parse::{etcdctl::Status, metrics::Metric, screens::CpuShares},
@@ -85,7 +86,7 @@ fn many_alone(facts: &Facts) -> Option<Quote> {
     let host = |quote: &Quote| {
         let (_, url) = quote.excerpt().raw().split_once(ANSWERED)?;
         let host = url.split_once("://")?.1.rsplit_once(':')?.0.to_owned();
-        (host != "localhost" && !host.starts_with("127.")).then_some(host)
+        (!is_loopback(&host)).then_some(host)
     };
     let hosts: BTreeSet<String> = facts.health.iter().filter_map(|answer| host(&answer.quote)).collect();
     let last = facts.health.iter().rfind(|answer| host(&answer.quote).is_some())?;

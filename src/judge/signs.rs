@@ -9,6 +9,7 @@ use super::{
     prose::told,
 };
 use crate::{
+    address::is_loopback,
     bundle::Quote,
     facts::Facts,
     knowledge::{Degree, Kind, Knowledge, SignAt},
@@ -45,7 +46,7 @@ pub(super) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
         heard.note(kind, told(Degree::Proves, Some(quote)));
     }
     let mut addresses = heard.signs.values().flat_map(|sign| &sign.about).peekable();
-    let is_at_home = addresses.peek().is_some() && addresses.all(|host| &**host == "localhost" || host.starts_with("127."));
+    let is_at_home = addresses.peek().is_some() && addresses.all(|host| is_loopback(host));
     // Addresses with other ports than etcd's usual ones, and those of IPv6, are not noted.
     let is_unnamed =
         |name: &&str| knowledge.sign(name).and_then(|at| heard.signs.get(&at)).is_some_and(|sign| sign.about.is_empty());

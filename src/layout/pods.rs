@@ -2,6 +2,7 @@
 //! container's run before the present one.
 
 use super::shape::fit;
+use crate::address::is_loopback;
 
 /// Shapes of the paths of etcd's pods and of nodes' files, each with who writes it.
 const WHOSE: &[&str] = &[
@@ -49,7 +50,7 @@ pub fn node_by_pod(path: &str) -> Option<&str> {
         fit.node.or_else(|| node_of_pod(fit.space?, fit.pod?))
     });
     // What was asked at 127.0.0.1 is of the node that asked.
-    node.filter(|node| !node.starts_with("127."))
+    node.filter(|node| !is_loopback(node))
 }
 
 /// The node of a static pod of etcd, which kubelet calls `etcd-NODE`; any other pod by its own name.

@@ -4,10 +4,12 @@ use super::{About, Gathering, Setting};
 use crate::{
     bundle::Quote,
     facts::{
-        AlarmSeen, BareHash, ClientError, ClientWarning, HashOf, Health, HealthAnswer, Known,
+        AlarmSeen, BareHash, ClientError, ClientWarning, HashOf, Health, HealthAnswer, Known, address_of,
         alarms::{alarm_in, alarmed_in},
         asked::asked_endpoints,
-        identity::{Claim, Ref, address_of, host_of, is_local},
+        host_of,
+        identity::{Claim, Ref},
+        is_local,
     },
     parse::{
         etcdctl::{self, AlarmKind, Answer, Said, Status, Verdict, host_port},

@@ -6,8 +6,9 @@ use super::{About, Gathering};
 use crate::{
     bundle::Quote,
     facts::{
-        Known,
-        identity::{Claim, Ref, address_of, is_local},
+        Known, address_of,
+        identity::{Claim, Ref},
+        is_local,
     },
     messages::Class,
     parse::{

@@ -4,6 +4,7 @@ mod flags;
 
 use super::prelude::*;
 use crate::{
+    address::{is_loopback, mentions_loopback},
     facts::{ClientError, Forced, address_of, host_of, is_local},
     parse::{
         cmdline::{EtcdFlags, Origin},
@@ -88,8 +89,7 @@ fn unheard(facts: &Facts) -> Option<Draft> {
 
 /// Whether nobody but the host itself reaches an address.
 fn is_inside(url: &str) -> bool {
-    let host = host_of(address_of(url));
-    matches!(host, "localhost" | "::1") || host.starts_with("127.")
+    is_loopback(address_of(url))
 }
 
 /// A member that tells the others an address of the network and listens for them at its own host alone, as every member does that is not told where to
@@ -160,7 +160,7 @@ fn closed(facts: &Facts) -> Option<Draft> {
     let is_there = |words: &str| shown.host.as_ref().is_none_or(|host| words.contains(host.raw()));
     let is_refused = |seen: &Sighting| {
         let words = seen.last.quote.excerpt().raw();
-        seen.reasons.contains_key(&Reason::Refused) && words.contains(":2380: ") && is_there(words) && !is_local(words)
+        seen.reasons.contains_key(&Reason::Refused) && words.contains(":2380: ") && is_there(words) && !mentions_loopback(words)
     };
     let (log, refused) = facts.logs.iter().find_map(|log| Some((log, log.log.sightings().find(|seen| is_refused(seen))?)))?;
     let mut draft = Draft::new("deaf", Evidence::of(shown.quote.clone()));

@@ -10,6 +10,7 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::{
+    address::mentions_loopback,
     diagnosis::Impact,
     facts::{Failure, WrongPort, WrongUrl, address_of, sign_of_link},
     parse::etcdctl::Status,
@@ -104,11 +105,7 @@ fn is_never_asked(facts: &Facts, draft: &Draft) -> bool {
 
 /// Whether somebody asked at the host's own address: etcd often listens at the other ones only.
 fn is_of_loopback(answer: &HealthAnswer) -> bool {
-    answer.error.as_ref().is_some_and(|error| is_local(error.raw()))
-}
-
-fn is_local(error: &str) -> bool {
-    ["127.0.0.1", "localhost", "::1"].iter().any(|own| error.contains(own))
+    answer.error.as_ref().is_some_and(|error| mentions_loopback(error.raw()))
 }
 
 /// Asked for, it gave no good answer, and its own host does not show that it runs. Where nobody says who belongs to the cluster, whom an API
@@ -422,7 +419,7 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
         let is_gone = f.reason == Some(Reason::PodAbsent) && f.words.raw().contains("etcd")
             || f.reason == Some(Reason::Refused) && has_port();
         // The v2 client lists all addresses that it tried. At the host's own address etcd often does not listen.
-        let is_told = f.log.is_some() || !is_local(f.words.raw());
+        let is_told = f.log.is_some() || !mentions_loopback(f.words.raw());
         is_gone && is_told && f.asked.is_none() && client_failures::is_present(f)
     };
     let refused: Vec<&Failure<'_>> = failures.iter().filter(is_it).collect();

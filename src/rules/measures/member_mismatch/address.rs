@@ -4,6 +4,7 @@ use std::{cmp::Ordering, net::IpAddr};
 
 use super::{PRESENT, SERVED};
 use crate::{
+    address::is_loopback,
     facts::{MemberSetup, address_of, host_of},
     parse::{log::When, logbook::Reasoned},
     rules::measures::prelude::*,
@@ -52,7 +53,7 @@ pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
 pub(super) fn by_first_start(facts: &Facts) -> Option<Draft> {
     let mut listed = facts.listed_peers();
     let (id, urls, row) = listed.next().filter(|_| listed.next().is_none())?;
-    let is_inside = |url: &str| matches!(host_of(address_of(url)), "localhost" | "127.0.0.1");
+    let is_inside = |url: &str| is_loopback(address_of(url));
     let at = facts.members.iter().position(|member| member.id == Some(id))?;
     let member = facts.member(at)?;
     let is_its = |setup: &&MemberSetup| {
