@@ -1,4 +1,11 @@
-//! Months by the names that journals print in the languages of their hosts.
+//! Months by the names that journals print in the languages of their hosts, and when dates without a year cross a New Year.
+
+/// Two dates without a year that are at least this far apart in the calendar, in seconds, may lie on both sides of a New Year.
+pub const HALF_A_YEAR: i64 = 183 * 86_400;
+
+/// Two dates without a year that are at most this close across a New Year, in seconds, are read as crossing it. The limit is narrow because the
+/// journal of a member that ran from January to December is common too.
+pub const ACROSS_NEW_YEAR: i64 = 7 * 86_400;
 
 /// The number of a month by its short name in the languages journald is met in.
 pub fn month(name: &str) -> Option<i8> {

@@ -84,7 +84,8 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
         return (Some(first.to_string().into()), Some(last.to_string().into()));
     }
     let mut dated: Vec<_> = marks().filter_map(|m| Some((m.when?, m.as_read.clone()?))).collect();
-    dated.sort_by_key(|(when, _)| when.sort_key());
+    let key = When::sort_key_among(&mut dated.iter().map(|(when, _)| *when));
+    dated.sort_by_key(|(when, _)| key(*when));
     (dated.first().map(|d| d.1.clone()), dated.last().map(|d| d.1.clone()))
 }
 

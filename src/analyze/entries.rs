@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Text;
 use crate::{
     bundle::{Entry, Quote, Source},
-    parse::{kinds::kinds, logbook::Mark},
+    parse::{kinds::kinds, log::When, logbook::Mark},
     text::Untrusted,
 };
 
@@ -54,7 +54,8 @@ impl EntryRow {
         }
         // Dates of one kind can be compared, and one text rarely has two kinds.
         let mut marks: Vec<&Mark> = written().flat_map(|(_, log)| [&log.first, &log.last]).flatten().collect();
-        marks.sort_by_key(|mark| mark.when.map(|when| when.sort_key()));
+        let key = When::sort_key_among(&mut marks.iter().filter_map(|mark| mark.when));
+        marks.sort_by_key(|mark| mark.when.map(key));
         let read = |mark: Option<&&Mark>| mark.and_then(|mark| mark.as_read.clone());
         Self {
             source: entry.source.clone(),

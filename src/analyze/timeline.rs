@@ -7,6 +7,7 @@ use crate::{
     diagnosis::{Event, Finding},
     facts::{Facts, Happening},
     messages::Class,
+    parse::log::When,
     text::escape,
     words::Words,
 };
@@ -17,9 +18,10 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
         findings.iter().find(|f| f.evidence.iter().any(|e| e.quote.citation() == quote.citation())).map(|f| f.code)
     };
     let happenings = facts.happenings();
-    let axis = Axis::of(&happenings);
+    let key = When::sort_key_among(&mut happenings.iter().filter_map(|h| h.mark.when));
+    let axis = Axis::of(&happenings.iter().filter_map(|h| place(h, key)).collect::<Vec<_>>());
     let event = |h: Happening| {
-        let place = h.mark.quote.citation();
+        let cited = h.mark.quote.citation();
         Event {
             time: h.mark.when.and_then(|when| when.instant()).map(|at| at.to_string()),
             time_as_read: h.mark.as_read.clone(),
@@ -37,10 +39,10 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
                 Class::Symptom => "fault",
                 _ => "fault",
             },
-            elapsed_us: axis.as_ref().and_then(|axis| axis.place(&h)),
+            elapsed_us: axis.as_ref().and_then(|axis| axis.elapsed_us(place(&h, key)?)),
             lasted_us: h.lasted.and_then(|lasted| u64::try_from(lasted.as_micros()).ok()),
-            path: escape(place.path()).to_string(),
-            line: place.line(),
+            path: escape(cited.path()).to_string(),
+            line: cited.line(),
         }
     };
     happenings.into_iter().map(event).collect()
@@ -53,8 +55,7 @@ struct Axis {
 }
 
 impl Axis {
-    fn of(happenings: &[Happening]) -> Option<Self> {
-        let places: Vec<(u8, DateTime)> = happenings.iter().filter_map(place).collect();
+    fn of(places: &[(u8, DateTime)]) -> Option<Self> {
         let how_many = |knows: u8| places.iter().filter(|(of, _)| *of == knows).count();
         // Of equally many those that know more: the lower key.
         let knows = places.iter().map(|(knows, _)| *knows).max_by_key(|knows| (how_many(*knows), u8::MAX - knows))?;
@@ -62,15 +63,14 @@ impl Axis {
         Some(Self { knows, first })
     }
 
-    fn place(&self, happening: &Happening) -> Option<u64> {
-        let (_, at) = place(happening).filter(|(knows, _)| *knows == self.knows)?;
-        u64::try_from(at.duration_since(self.first).as_micros()).ok()
+    fn elapsed_us(&self, (knows, at): (u8, DateTime)) -> Option<u64> {
+        u64::try_from(at.duration_since(self.first).as_micros()).ok().filter(|_| knows == self.knows)
     }
 }
 
 /// When it was, by the clocks of the other members where its own is known to be off.
-fn place(happening: &Happening) -> Option<(u8, DateTime)> {
-    let (knows, at) = happening.mark.when?.sort_key();
+fn place(happening: &Happening, key: impl Fn(When) -> (u8, DateTime)) -> Option<(u8, DateTime)> {
+    let (knows, at) = key(happening.mark.when?);
     if let Some(instant) = happening.instant() {
         return Some((knows, Offset::UTC.to_datetime(instant)));
     }

@@ -5,7 +5,7 @@ use jiff::SignedDuration;
 use super::{Facts, MemberAt, MemberLog};
 use crate::{
     messages::Class,
-    parse::{leaderless::Leaderless, logbook::Mark},
+    parse::{leaderless::Leaderless, log::When, logbook::Mark},
 };
 
 /// A time without a leader that ended.
@@ -47,7 +47,8 @@ impl Facts {
                 kept.push(time);
             }
         }
-        kept.sort_by_key(|time| time.from.when.map(|when| when.sort_key()));
+        let key = When::sort_key_among(&mut kept.iter().filter_map(|time| time.from.when));
+        kept.sort_by_key(|time| time.from.when.map(key));
         kept
     }
 

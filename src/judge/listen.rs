@@ -13,7 +13,7 @@ use super::{
     key_gone::Typed,
     known_lines::{Known, Shapes},
     latency::Latencies,
-    moment::Moment,
+    moment::{Moment, Timeline},
     programs::Programs,
     prose::{Prose, told},
     similar::Draft,
@@ -84,6 +84,7 @@ pub struct Listener<'k> {
     counted: Counted,
     dated: Dated,
     latencies: Latencies,
+    timeline: Timeline,
     time: Option<Place>,
     /// Where a program's line had a text last.
     printed: BTreeMap<TextAt, Place>,
@@ -122,6 +123,7 @@ impl<'k> Listener<'k> {
             counted: Counted::default(),
             dated: Dated::default(),
             latencies: Latencies::default(),
+            timeline: Timeline::default(),
             time: None,
             printed: BTreeMap::new(),
             programs: Programs::default(),
@@ -200,7 +202,7 @@ impl<'k> Listener<'k> {
 
     fn take(&mut self, line: Line<'_>, said: &Said) {
         let raw = line.text();
-        let time = Moment::of(raw);
+        let time = self.timeline.read(line);
         self.programs.line(line, time);
         self.time = time.map(|time| (time, line.number())).or(self.time);
         if let Some(time) = time {

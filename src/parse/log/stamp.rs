@@ -6,13 +6,15 @@ use jiff::civil::{Date, DateTime, Time, datetime};
 use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 
+use crate::month::{ACROSS_NEW_YEAR, HALF_A_YEAR};
+
 /// A leap year that stands in for the missing one, so that 29 February can be held. It never leaves this file.
 const ANY_YEAR: i16 = 2000;
 /// The beginning of its March.
 const MARCH: Clock = Clock { seconds: 951_868_800, nanos: 0 };
 
-/// Two dates without a year that are so many seconds apart may as well be in different years.
-const HALF_A_YEAR: i64 = 183 * 86_400;
+/// The length of that year, in seconds.
+const YEAR: i64 = 366 * 86_400;
 
 /// From here on a [`Clock`] counts.
 const EPOCH: DateTime = datetime(1970, 1, 1, 0, 0, 0, 0);
@@ -35,6 +37,11 @@ impl Clock {
 
     fn civil(self) -> DateTime {
         EPOCH.saturating_add(self.since(Self { seconds: 0, nanos: 0 }))
+    }
+
+    /// The same date in the year before, if it is in the second half of [`ANY_YEAR`].
+    fn before_new_year(self) -> Self {
+        if self.civil().month() > 6 { Self { seconds: self.seconds - YEAR, ..self } } else { self }
     }
 
     #[inline]
@@ -89,7 +96,8 @@ impl When {
     }
 
     /// Which of two is the earlier, when they can be compared: two instants, two civil times with a year and without a zone, or two
-    /// without a year. Two of the last kind which are half a year or more apart may be on both sides of a New Year: no answer.
+    /// without a year. Two of the last kind which are half a year or more apart may be on both sides of a New Year: there is an
+    /// answer only if they are within a week across it.
     pub fn order_within(&self, other: &Self) -> Option<Ordering> {
         let (a, b) = self.comparable(other)?;
         Some(a.cmp(&b))
@@ -139,8 +147,11 @@ impl When {
             return Some((a, b));
         }
         let is_alike = self.has_year == other.has_year && self.offset.is_none() && other.offset.is_none();
-        let is_told = self.has_year || (self.clock.seconds - other.clock.seconds).abs() < HALF_A_YEAR;
-        (is_alike && is_told).then_some((self.clock, other.clock))
+        let apart = (self.clock.seconds - other.clock.seconds).abs();
+        if self.has_year || apart < HALF_A_YEAR {
+            return is_alike.then_some((self.clock, other.clock));
+        }
+        (is_alike && YEAR - apart <= ACROSS_NEW_YEAR).then(|| (self.clock.before_new_year(), other.clock.before_new_year()))
     }
 
     /// What a clock in UTC showed.
@@ -182,6 +193,17 @@ impl When {
     pub fn sort_key(&self) -> (u8, DateTime) {
         let civil = self.in_utc().unwrap_or(self.clock).civil();
         (2 - self.knowledge().min(2), civil)
+    }
+
+    /// [`When::sort_key`] for the dates of one list. If those without a year cross a New Year, December comes before January.
+    pub fn sort_key_among(all: &mut dyn Iterator<Item = Self>) -> impl Fn(Self) -> (u8, DateTime) + Copy + use<> {
+        let seconds: Vec<i64> = all.filter(|when| !when.has_year).map(|when| when.clock.seconds).collect();
+        let ends = seconds.iter().min().zip(seconds.iter().max());
+        let crosses = ends.is_some_and(|(first, last)| YEAR - (last - first) <= ACROSS_NEW_YEAR);
+        move |when| {
+            let clock = if crosses && !when.has_year { when.clock.before_new_year() } else { when.clock };
+            Self { clock, ..when }.sort_key()
+        }
     }
 
     /// How much is known: 2 an instant, 1 a civil time with its year, 0 less.
@@ -249,7 +271,9 @@ mod tests {
             ("Mar  1 10:00:00", "Mar  1 10:00:01", Some(Less)),
             ("Mar  1 10:00:00", "2021-03-01 10:00:01", None),
             ("2021-03-01 10:00:00", "2021-03-01T10:00:00Z", None),
-            ("Dec 31 23:59:59", "Jan  1 00:00:01", None),
+            ("Dec 31 23:59:59", "Jan  1 00:00:01", Some(Less)),
+            ("Jan  3 00:00:00", "Dec 29 00:00:00", Some(Greater)),
+            ("Jan 15 00:00:00", "Dec 20 00:00:00", None),
         ] {
             assert_eq!(at(a).order_within(&at(b)), order, "{a} / {b}");
         }
@@ -260,6 +284,7 @@ mod tests {
         let seconds = |a: &str, b: &str| at(a).difference(&at(b)).map(|d| d.as_secs());
         assert_eq!(seconds("Mar  1 00:00:01", "Feb 28 23:59:59"), None);
         assert_eq!(seconds("2021-03-01 00:00:01", "2021-02-28 23:59:59"), Some(2));
+        assert_eq!(seconds("Jan  1 00:00:01", "Dec 31 23:59:59"), Some(2));
         assert_eq!(seconds("Sep  1 00:00:01", "Aug 31 23:59:59"), Some(2));
         assert_eq!(seconds("Aug 31 23:59:59", "Sep  1 00:00:01"), Some(-2));
     }

@@ -134,7 +134,8 @@ fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
             .filter(|(_, s)| CHANGES.contains(&s.message.id))
     };
     let mut beats: Vec<&Beat> = seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
-    beats.sort_by_key(|beat| beat.when.sort_key());
+    let key = When::sort_key_among(&mut beats.iter().map(|beat| beat.when));
+    beats.sort_by_key(|beat| key(beat.when));
     let (start, end) = (beats.first()?, beats.last()?);
     let (mut known, mut rises) = (*start, 0);
     for beat in &beats {

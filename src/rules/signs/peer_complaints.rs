@@ -317,7 +317,9 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
                 .sightings()
                 .filter(move |s| s.message.class == class && s.peer == a.peer && s.message.id != "peer-unreachable")
         };
-        let up = of_peer(Class::PeerUp).filter_map(|s| s.last.when).max_by_key(|when| when.sort_key());
+        let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
+        let key = When::sort_key_among(&mut ups());
+        let up = ups().max_by_key(|when| key(*when));
         let is_since = |up: When| a.last.when.and_then(|last| last.difference(&up)).is_some_and(|since| since >= PROBED_AGAIN);
         let is_lost = |up: When| {
             of_peer(Class::PeerDown)
