@@ -46,7 +46,8 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let files = evidence.unread.iter().map(|u| Unreadable {
         path: u.path.clone(),
         why: words.elsewhere(&u.why),
-        is_lost: lost.contains(&u.path),
+        is_lost: u.is_cut || lost.contains(&u.path),
+        is_cut: u.is_cut,
     });
     let sentence = |why: &Unread| match why {
         Unread::Nameless => words.coverage.nameless_metrics,
@@ -63,7 +64,7 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let metrics = metrics.chain(of_client).take(TOLD_PATHS).map(|(sentence, quote)| {
         let place = quote.citation();
         let why = fill(sentence, &Values::from([("line", place.line().to_string())]));
-        Unreadable { path: place.path().into(), why, is_lost: false }
+        Unreadable { path: place.path().into(), why, is_lost: false, is_cut: false }
     });
     files.chain(metrics).collect()
 }

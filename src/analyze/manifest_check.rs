@@ -31,7 +31,7 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
             Some(error @ ManifestError::Newer { .. }) => {
                 return Err(OpenError::Format { path: escape(path).to_string(), why: error.to_string() });
             }
-            Some(error) => unread.push(Unread { path: path.into(), why: error.to_string() }),
+            Some(error) => unread.push(Unread::new(path, error.to_string())),
             None => {}
         }
         let Some(planned) = &entry.content.extract.planned else { continue };
@@ -52,15 +52,12 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         if let Some(sum) = missing.remove(path)
             && let Some(why) = difference(entry, &sum)
         {
-            unread.push(Unread { path: path.into(), why });
+            unread.push(Unread { path: path.into(), why, is_cut: entry.length < sum.bytes });
         }
     }
     let is_told = |path: &str, all: &[Unread]| all.iter().any(|unread| unread.path == *path);
     for path in missing.into_keys().filter(|path| !is_told(path, &contents.unread)) {
-        unread.push(Unread {
-            path: path.into(),
-            why: "in the manifest, and not in what was sent: the bundle was cut off or altered".into(),
-        });
+        unread.push(Unread::new(path, "in the manifest, and not in what was sent: the bundle was cut off or altered"));
     }
     contents.digest = Digest::of_entries(contents.entries.iter().map(|entry| {
         let path = entry.source.path();

@@ -88,7 +88,7 @@ impl Evidence {
             knowledge: &self.knowledge,
             is_chosen: self.layout.is_chosen(),
             texts: self.entries.len(),
-            is_cut: self.unread.iter().any(|entry| entry.path.is_empty()),
+            is_cut: self.unread.iter().any(|entry| entry.is_cut),
             has_unread: !self.lost().is_empty(),
         }
     }

@@ -39,7 +39,7 @@ pub(super) fn leave_out(contents: &mut Contents<Text>) {
     }
     let (left, kept) = std::mem::take(&mut contents.entries).into_iter().partition(|entry| entry.content.is_report);
     contents.entries = kept;
-    let unread = |path: &str| Unread { path: path.into(), why: "it is a report of etcd-triage, and no evidence".to_owned() };
+    let unread = |path: &str| Unread::new(path, "it is a report of etcd-triage, and no evidence");
     let left: Vec<crate::bundle::Entry<Text>> = left;
     contents.unread.extend(left.iter().map(|entry| unread(entry.source.path())));
     contents.unread.sort();

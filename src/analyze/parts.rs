@@ -124,7 +124,7 @@ impl Parts {
                 let archive = archive.clone();
                 let mut contents = part.contents;
                 contents.place_within(&archive);
-                contents.unread.push(Unread { path: archive.into(), why });
+                contents.unread.push(Unread::new(archive, why));
                 self.unread.push((part.given, contents.unread));
             } else {
                 kept.push(part);

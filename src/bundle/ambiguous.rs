@@ -16,7 +16,7 @@ pub(super) struct Named<'a> {
 /// What is said of the names, and which entries say nothing new: places in `entries`, which are sorted by path and sum.
 pub(super) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<String>) -> (Vec<Unread>, BTreeSet<usize>) {
     let (mut notes, mut copies) = (Vec::new(), BTreeSet::new());
-    let mut note = |path: &str, why: String| notes.push(Unread { path: path.into(), why });
+    let mut note = |path: &str, why: String| notes.push(Unread::new(path, why));
     let mut at = 0;
     while let Some(first) = entries.get(at) {
         let same = entries.iter().skip(at).take_while(|entry| entry.path == first.path).count();

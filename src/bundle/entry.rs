@@ -55,13 +55,16 @@ pub(super) enum Found<T> {
 /// What came of an entry: what it said, and what is to be noted of it.
 pub(super) struct Outcome<T> {
     pub(super) entry: Option<Entry<Found<T>>>,
-    pub(super) notes: Vec<String>,
+    /// Why it was not read to its end.
+    pub(super) cuts: Vec<String>,
+    /// Why it was not read at all.
+    pub(super) refusal: Option<String>,
 }
 
 impl<T> Outcome<T> {
     /// It could not be read.
     pub(super) fn unread(why: String) -> Self {
-        Self { entry: None, notes: vec![why] }
+        Self { entry: None, cuts: Vec::new(), refusal: Some(why) }
     }
 }
 
@@ -94,17 +97,14 @@ pub(super) fn read_entry<T>(path: &str, given: Given<'_>, tally: &Tally, limits:
         (None, Ok(_), Some(claim)) if claim.crc32.is_some_and(|sum| sum != crc32) => Some(SUM_WRONG.to_owned()),
         _ => None,
     };
-    let mut notes: Vec<String> = short.into_iter().collect();
+    let mut cuts: Vec<String> = short.into_iter().collect();
     match read {
         Ok((content, note)) => {
-            notes.extend(note);
+            cuts.extend(note);
             let sha256 = sha.map(|sha| hex(&sha.finalize()));
-            Outcome { entry: Some(Entry { source, length, crc32, sha256, content }), notes }
+            Outcome { entry: Some(Entry { source, length, crc32, sha256, content }), cuts, refusal: None }
         }
-        Err(why) => {
-            notes.push(why);
-            Outcome { entry: None, notes }
-        }
+        Err(why) => Outcome { entry: None, cuts, refusal: Some(why) },
     }
 }
 

@@ -283,7 +283,7 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
         }
     }
     if more > 0 {
-        walk.unread(prefix, format!("{more} more files of this folder were not read"));
+        walk.cut(prefix, format!("{more} more files of this folder were not read"));
     }
 }
 

@@ -58,7 +58,7 @@ pub(super) fn read_tar<T>(stream: impl Read, walk: &mut Walk<'_, T>) {
     let (is_whole, last) = read_entries(entries, &gate, walk);
     if is_whole {
         if last == BEGINNING {
-            walk.unread("", "the archive is empty");
+            walk.empty();
         }
         let is_ended = gate.is_ended.get();
         gate.left.set(None);

@@ -47,9 +47,21 @@ pub struct Unread {
     pub path: Untrusted,
     /// Why it was not read, as the end of a sentence.
     pub why: String,
+    /// Whether the reading broke off, or passed over a part: at the end of a cut stream, at damage, or at a limit.
+    pub is_cut: bool,
 }
 
 impl Unread {
+    /// An entry that was left out as a whole, or a remark on one that was read.
+    pub fn new(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
+        Self { path: path.into(), why: why.into(), is_cut: false }
+    }
+
+    /// An entry that was not read to its end. Without a path it is the archive itself.
+    pub fn cut(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
+        Self { is_cut: true, ..Self::new(path, why) }
+    }
+
     /// Whether it may say something of the cluster: etcd's own data, programs and what is no file say nothing that anybody reads.
     pub fn may_tell(&self) -> bool {
         const NO_FILES: [&str; 5] = ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
@@ -166,13 +178,25 @@ impl<'a, T> Walk<'a, T> {
         }
     }
 
-    /// Notes what could not be read.
+    /// Notes what could not be read. Without a path it is a part of the archive, and nobody knows which entries it held.
     pub(super) fn unread(&mut self, path: &str, why: impl Into<String>) {
+        self.note(path, why.into(), path.is_empty());
+    }
+
+    /// Notes an entry that was not read to its end, or is damaged.
+    pub(super) fn cut(&mut self, path: &str, why: impl Into<String>) {
+        self.note(path, why.into(), true);
+    }
+
+    /// Notes that the archive has no entries, so nothing of it is missing.
+    pub(super) fn empty(&mut self) {
+        self.note("", "the archive is empty".to_owned(), false);
+    }
+
+    fn note(&mut self, path: &str, why: String, is_cut: bool) {
         match normalise(path.as_bytes(), self.limits) {
             Err(_) if !path.is_empty() => self.refuse(path, why),
-            path if self.has_room_for_a_note() => {
-                self.unread.push(Unread { path: path.unwrap_or_default().into(), why: why.into() })
-            }
+            path if self.has_room_for_a_note() => self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut }),
             _ => {}
         }
     }
@@ -180,7 +204,7 @@ impl<'a, T> Walk<'a, T> {
     /// The same, where the path itself is refused: of a very long one the beginning is kept.
     fn refuse(&mut self, path: &str, why: impl Into<String>) {
         if self.has_room_for_a_note() {
-            self.refused.push(Unread { path: cut(path, SHOWN_BYTES).into(), why: why.into() });
+            self.refused.push(Unread::new(cut(path, SHOWN_BYTES), why));
         }
     }
 
@@ -254,8 +278,11 @@ impl<'a, T> Walk<'a, T> {
     }
 
     fn take(&mut self, path: String, outcome: Outcome<T>) {
-        for note in outcome.notes {
-            self.unread(&path, note);
+        for why in outcome.cuts {
+            self.cut(&path, why);
+        }
+        if let Some(why) = outcome.refusal {
+            self.unread(&path, why);
         }
         self.entries.extend(outcome.entry.map(|entry| (path, entry)));
     }
@@ -338,7 +365,7 @@ impl<T> Walk<'_, T> {
         entries.sort_by(|a, b| a.source.path().cmp(b.source.path()).then(a.crc32.cmp(&b.crc32)));
         self.unread.sort();
         if self.unread_more > 0 {
-            self.unread.push(Unread { path: "".into(), why: format!("{} more entries were not read", self.unread_more) });
+            self.unread.push(Unread::cut("", format!("{} more entries were not read", self.unread_more)));
         }
         let digest = Digest::of_entries(entries.iter().map(|e| (e.source.path(), e.length, Sum::Crc32(e.crc32))));
         Contents { entries, unread: self.unread, digest, lone, within }

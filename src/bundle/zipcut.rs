@@ -156,7 +156,7 @@ fn read_unsized<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8]
         return Ok(if reaches(file, end.saturating_add(SUMS_BYTES))? { End::Unknown } else { End::Cut });
     };
     if !is_folder && sums.crc32 != crc32 {
-        walk.unread(&String::from_utf8_lossy(path), SUM_WRONG);
+        walk.cut(&String::from_utf8_lossy(path), SUM_WRONG);
     }
     Ok(End::At(sums.end))
 }

@@ -345,9 +345,12 @@ pub struct Unreadable {
     pub path: Untrusted,
     /// Why it was not read.
     pub why: String,
-    /// Whether nothing was read of a file that may say something of the cluster.
+    /// Whether the part that was not read may say something of the cluster.
     #[serde(skip)]
     pub is_lost: bool,
+    /// Whether the reading broke off, or passed over a part: at the end of a cut stream, at damage, or at a limit.
+    #[serde(skip)]
+    pub is_cut: bool,
 }
 
 /// What was looked at, and what was not.

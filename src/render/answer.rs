@@ -9,7 +9,7 @@ use super::{
     wrap,
 };
 use crate::{
-    diagnosis::{Code, Confidence, Diagnosis, Finding, Ground, Impact, Risk, Severity, State, Step, Weight},
+    diagnosis::{Code, Confidence, Diagnosis, Finding, Ground, Impact, Risk, Severity, State, Step, Unreadable, Weight},
     text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
 };
@@ -19,6 +19,10 @@ const MOST_NEXT: usize = 160;
 
 /// Most reasons why something is harmless.
 const MOST_REASONS: usize = 2;
+
+/// Most cut inputs that are named under the headline, and most columns of the reason: it may quote a name from the evidence.
+const MOST_CUTS: usize = 2;
+const MOST_WHY: usize = 400;
 
 /// Diagnoses of requests that etcd refuses while it serves all others.
 const REFUSED: &[&str] = &["client.auth", "load.large-request"];
@@ -93,13 +97,28 @@ impl<'a> Answer<'a> {
         self.diagnosis.findings.iter().find(of_code)
     }
 
-    /// The sentences under the headline: why it is harmless, what clients notice, how sure it is, and other causes.
+    /// The sentences under the headline: why it is harmless, what clients notice, how sure it is, other causes, and inputs that were cut.
     pub(super) fn sentences(&self) -> Vec<String> {
         let since = self.since();
         let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
         let values = |says| Values::from_iter([("says", says)].into_iter().chain(since.map(|time| ("time", time))));
         let impact = self.impact().map(|says| fill(sentence, &values(says)));
-        self.reasons().chain(impact).chain(self.sure()).chain(self.also()).collect()
+        self.reasons().chain(impact).chain(self.sure()).chain(self.also()).chain(self.cuts()).collect()
+    }
+
+    /// Where and why the reading broke off. Any answer may have missed something there.
+    fn cuts(&self) -> Vec<String> {
+        let (marks, more) = (self.language.marks, self.language.text.more);
+        let rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_cut).collect();
+        let told = |(at, row): (usize, &&Unreadable)| {
+            let (path, why) = (wrap::cut(&row.path.escaped().to_string(), MOST_NEXT), wrap::cut(&row.why, MOST_WHY));
+            let mut what = if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
+            if at + 1 == MOST_CUTS && rows.len() > MOST_CUTS {
+                what = format!("{what} {}", fill(more, &Values::from([("n", (rows.len() - MOST_CUTS).to_string())])));
+            }
+            fill(self.words.cut, &Values::from([("what", what)]))
+        };
+        rows.iter().take(MOST_CUTS).enumerate().map(told).collect()
     }
 
     /// Why lines that frighten somebody are harmless, where that is all that is known of the cluster.

@@ -2,7 +2,7 @@
 
 use super::{answer::Answer, instant::in_sentence, names::named};
 use crate::{
-    diagnosis::{Code, Confidence, Evidence},
+    diagnosis::{Code, Confidence, Evidence, Unreadable},
     words::{Values, fill},
 };
 
@@ -59,11 +59,22 @@ impl Answer<'_> {
         self.diagnosis.cluster.as_ref().is_some_and(|row| row.healthy.is_none_or(|healthy| healthy == 0))
     }
 
-    /// Which files were sent and could not be read.
+    /// Which files were sent and could not be read, or only in part.
     fn lost(&self) -> Option<String> {
-        let mut lost: Vec<String> =
-            self.diagnosis.coverage.unread.iter().filter(|row| row.is_lost).map(|row| row.path.escaped().to_string()).collect();
-        lost.dedup();
+        let mut rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_lost).collect();
+        rows.dedup_by_key(|row| &row.path);
+        // The files that a cut archive lacks say more than the archive itself.
+        if rows.iter().any(|row| !row.path.is_empty()) {
+            rows.retain(|row| !row.path.is_empty());
+        }
+        let name = |row: &Unreadable| {
+            let path = row.path.escaped().to_string();
+            if !row.is_cut {
+                return path;
+            }
+            fill(self.words.part_of, &Values::from_iter((!path.is_empty()).then_some(("path", path))))
+        };
+        let lost: Vec<String> = rows.into_iter().map(name).collect();
         let files = match lost.len() {
             0 => return None,
             1..=MOST_LOST => self.listed(&lost.iter().map(String::as_str).collect::<Vec<_>>()),

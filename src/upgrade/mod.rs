@@ -217,7 +217,8 @@ impl Check<'_> {
             |code: Code| diagnosis.findings.iter().any(|finding| finding.code == code && self.is_of_upgrade(finding));
         let is_healthy =
             verdict.primary.is_some_and(|code| matches!(code, Code::HEALTHY | Code::TRANSIENT) || is_of_upgrade(code));
-        if is_healthy && (verdict.confidence > Confidence::Low || self.facts.all_healthy().is_some()) {
+        let is_cut = diagnosis.coverage.unread.iter().any(|row| row.is_cut);
+        if is_healthy && !is_cut && (verdict.confidence > Confidence::Low || self.facts.all_healthy().is_some()) {
             return self.say("health", Readiness::Ready, self.words.health_fine, &[]);
         }
         let mut requirement = self.say("health", Readiness::CannotTell, self.words.health_unknown, &[]);

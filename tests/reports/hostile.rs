@@ -88,7 +88,7 @@ pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
             from: Some(untrusted()),
             to: Some(untrusted()),
             gaps: vec![words(), words()],
-            unread: vec![Unreadable { path: untrusted(), why: words(), is_lost: true }],
+            unread: vec![Unreadable { path: untrusted(), why: words(), is_lost: true, is_cut: true }],
             ..coverage
         },
     }

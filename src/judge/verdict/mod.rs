@@ -33,7 +33,7 @@ pub struct Case<'e> {
     pub is_chosen: bool,
     /// How many texts there are.
     pub texts: usize,
-    /// Whether a part of an archive did not come: nobody knows what is missing.
+    /// Whether a file or an archive was not read to its end.
     pub is_cut: bool,
     /// Whether there are files of which nothing could be read.
     pub has_unread: bool,
@@ -104,7 +104,9 @@ impl Case<'_> {
         let is_fact = |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !words.is_possible_cause(&gap.why);
         let trouble = is_troubled.then(|| undecided.first().filter(is_fact).map_or(words.unexplained, |gap| &gap.why).to_owned());
         let is_unhurt = ranked.impact == Impact::None || ranked.impact == Impact::Unknown && !is_troubled;
-        let is_calm = is_unhurt && ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
+        let may_wait = ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
+        // The part that was not read may show something urgent.
+        let is_calm = is_unhurt && may_wait && !self.is_cut;
         // What speaks for health is told where it decides, not beside a fault.
         let decides = is_healthy || ranked.primary.is_none() && !wellbeing.is_troubled;
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
@@ -177,8 +179,8 @@ impl Trial<'_> {
 
     /// What did not come, or could not be read, may be the log of the fault. Says whether files are known to be such.
     fn doubt_health(&mut self) -> bool {
-        let is_unsure = self.is_healthy() && self.case.has_unread;
-        if is_unsure || self.is_healthy() && (self.wellbeing.is_shaken || self.case.is_cut) {
+        let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_cut);
+        if is_unsure || self.is_healthy() && self.wellbeing.is_shaken {
             self.ranked.confidence = Confidence::Low;
         }
         if is_unsure {

@@ -82,12 +82,11 @@ impl Page<'_> {
         self.unread(out, &coverage.unread.iter().collect::<Vec<_>>())
     }
 
-    /// What belongs on the first page of what could not be read: where there is no answer, or nothing wrong, it may hold it; and of an archive that ends early
-    /// nobody knows what is missing.
+    /// Files that were not read, on the first page: without an answer, or with a healthy one, they may hold the fault. The answer itself names cut inputs.
     pub(super) fn missing(&self, out: &mut dyn Write) -> io::Result<()> {
         let is_open = self.diagnosis.verdict.primary.is_none();
         let is_healthy = self.answer.is_healthy();
-        let is_shown = |row: &&Unreadable| is_open || row.path.is_empty() || is_healthy && row.is_lost;
+        let is_shown = |row: &&Unreadable| !row.is_cut && (is_open || is_healthy && row.is_lost);
         let missing: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(is_shown).collect();
         if missing.is_empty() {
             return Ok(());
