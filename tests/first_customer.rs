@@ -5,7 +5,7 @@ use etcd_triage::{
     bundle::{Input, Limits},
     diagnosis::{Code, Confidence, Diagnosis, Impact, Severity, State, Weight},
     render,
-    words::EN,
+    words::{EN, ZH},
 };
 
 fn fixture(name: &str) -> Diagnosis {
@@ -101,6 +101,41 @@ fn the_first_lines_on_a_narrow_terminal_answer_the_customer() {
     for sentence in ["HEALTHY: All 3 members are healthy. ", "Impact: none. Clients are not affected.", step] {
         assert!(first.contains(sentence), "{sentence:?} is not in the first 16 lines:\n{text}");
     }
+}
+
+#[test]
+fn every_format_and_language_shows_the_share_of_fast_fsyncs_and_asks_about_the_network() {
+    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/cloudos-wal-not-found");
+    for (words, share, network) in [
+        (&EN, "99.95 % of WAL fsyncs within 8 ms (292001 of 292136)", "Check the network at that minute"),
+        (&ZH, "99.95% 的 WAL fsync 不超过 8 ms（292001 / 292136）", "那一分钟的网络"),
+    ] {
+        let diagnosis = analyze::analyze(&[Input::Path(path.clone())], &Limits::default(), words).unwrap();
+        let mut all = [const { Vec::new() }; 4];
+        render::text::write(&diagnosis, words, 80, &mut all[0]).unwrap();
+        render::markdown::write(&diagnosis, words, &mut all[1]).unwrap();
+        render::html::write(&diagnosis, words, &mut all[2]).unwrap();
+        render::json::write(&diagnosis, &mut all[3]).unwrap();
+        let [text, markdown, html, json] = all.map(|bytes| String::from_utf8(bytes).unwrap());
+        assert!(text.lines().count() <= 45, "{text}");
+        for first_screen in [&text, &markdown.replace('\\', ""), html.split_once("</section>").unwrap().0] {
+            assert!(first_screen.contains(share) && first_screen.contains(network), "{first_screen}");
+        }
+        assert!(json.contains("99.95") && json.contains("292001") && json.contains(network), "{json}");
+    }
+}
+
+#[test]
+fn a_healthy_report_shows_the_share_even_if_most_fsyncs_took_longer() {
+    let answer = |n| format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n");
+    let bucket = |(le, n)| format!("etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"{le}\"}} {n}\n");
+    let buckets = [("0.004", 100), ("0.008", 400), ("0.016", 1000), ("+Inf", 1000)].map(bucket).concat();
+    let pasted = (1..=3).map(answer).collect::<String>() + &buckets + "etcd_disk_wal_fsync_duration_seconds_count 1000\n";
+    let input = Input::Memory([("input".to_owned(), pasted.into_bytes())].into());
+    let mut out = Vec::new();
+    render::text::write(&analyze::analyze(&[input], &Limits::default(), &EN).unwrap(), &EN, 80, &mut out).unwrap();
+    let text = String::from_utf8(out).unwrap();
+    assert!(text.contains("HEALTHY") && text.contains("40.00 % of WAL fsyncs within 8 ms (400 of 1000)"), "{text}");
 }
 
 #[test]

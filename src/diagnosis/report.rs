@@ -233,6 +233,14 @@ pub struct Within {
     pub of: u64,
 }
 
+impl Within {
+    /// `99.95`: cut, not rounded, so that a share below one never reads as all.
+    pub(crate) fn percent(&self) -> String {
+        let hundredths = (u128::from(self.n) * 10_000).checked_div(u128::from(self.of)).unwrap_or_default();
+        format!("{}.{:02}", hundredths / 100, hundredths % 100)
+    }
+}
+
 /// How many operations took at most so long, those of all lower buckets among them.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Bucket {

@@ -4,6 +4,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     answer::Answer,
+    fsync,
     gist::gist,
     instant::span,
     names::named,
@@ -106,7 +107,20 @@ fn told_once<'d>(
         let count = counted.as_ref().filter(|(_, kind)| line.kind.as_ref() == Some(kind)).map(|(count, _)| *count);
         line.tail = line.told_by_others(count, words);
     }
+    if answer.is_healthy() {
+        show_slowest_disk(&mut out, diagnosis, words);
+    }
     out
+}
+
+/// Puts the smallest share of fast fsyncs among the lines of the first page, even if it is too small to speak for health.
+fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextWords) {
+    let Some(measured) = fsync::slowest(diagnosis) else { return };
+    let Some(share) = fsync::share(measured, words) else { return };
+    let member = measured.member.as_ref().map(key).unwrap_or_default();
+    let at = lines.iter().position(|line| line.said == share && line.member == member);
+    let line = at.map_or_else(|| Line::new(member, share.clone(), String::new(), share), |at| lines.remove(at));
+    lines.insert(at.unwrap_or(lines.len()).min(MOST - 1), line);
 }
 
 /// What a finding counts: lines of a log that all say the same.
@@ -197,7 +211,13 @@ fn line(diagnosis: &Diagnosis, words: &TextWords, own: Option<&Finding>, shown: 
 fn of_ground(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, is_all: bool) -> Option<Line> {
     let shown = ground.evidence.first()?;
     if ground.weight != Weight::Proof {
-        let of_measurement = measured(diagnosis, None, shown).map(|_| line(diagnosis, words, None, shown));
+        let of_measurement = measured(diagnosis, None, shown).map(|measured| {
+            let line = line(diagnosis, words, None, shown);
+            match fsync::share(measured, words) {
+                Some(share) => Line::new(line.member, share.clone(), line.place, share),
+                None => line,
+            }
+        });
         if of_measurement.is_some() || !is_all {
             return of_measurement;
         }

@@ -4,6 +4,7 @@ mod answer;
 mod certain;
 mod cluster;
 mod commands;
+mod fsync;
 mod gist;
 pub mod html;
 mod instant;

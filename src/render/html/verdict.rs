@@ -1,7 +1,13 @@
 //! The answer: what is wrong, what clients notice, how sure it is, what to do now; and why a cluster is healthy.
 
 use super::{Html, Report, findings};
-use crate::{diagnosis::Weight, render::answer::Tone};
+use crate::{
+    diagnosis::Weight,
+    render::{answer::Tone, fsync},
+};
+
+/// Most characters of a member's name: a hostile bundle has one of a megabyte.
+const MOST_NAME: usize = 80;
 
 /// The first thing that is seen.
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
@@ -10,6 +16,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("<h1 id=\"headline\"><span class=\"state-word\">").text(answer.state()).tag("</span> ");
     html.prose(&answer.headline()).tag("</h1>\n");
     answer.sentences().iter().for_each(|says| said(html, says));
+    fsync_share(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {
         html.element("<h2>", report.text.do_, "</h2>\n<ol class=\"steps\">\n");
@@ -20,6 +27,17 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         findings::command(html, &gap.ask);
     }
     html.tag("</section>\n");
+}
+
+/// A healthy answer shows how fast the slowest disk is.
+fn fsync_share(html: &mut Html, report: &Report<'_>) {
+    let Some(measured) = fsync::slowest(report.diagnosis).filter(|_| report.answer.is_healthy()) else { return };
+    let Some(share) = fsync::share(measured, report.text) else { return };
+    html.tag("<p class=\"said\">");
+    if let Some(member) = &measured.member {
+        html.tag("<strong>").short(member.raw(), MOST_NAME).tag("</strong>").text(report.all.marks.colon);
+    }
+    html.text(&share).tag("</p>\n");
 }
 
 /// A sentence whose first word, before the colon, stands out.

@@ -16,7 +16,7 @@ use super::{
     signs::majority::{impact_without, quorum},
 };
 use crate::{
-    diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing},
+    diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
     facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
     messages::Class,
     parse::{
@@ -302,7 +302,7 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
             let mut values = Values::from([
                 ("n", n.to_string()),
                 ("of", of.to_string()),
-                ("share", words.elsewhere(&percent(n, of))),
+                ("share", words.elsewhere(&format!("{} %", Within { le: WISH, n, of }.percent()))),
                 ("p99", format!("≤ {} ms", p99.le * 1e3)),
             ]);
             values.extend(member.as_ref().map(|key| ("member", key.escaped().to_string())));
@@ -311,12 +311,6 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
         }
     }
     out
-}
-
-/// `99.95 %`: cut, not rounded, so that a share below one never reads as all.
-fn percent(n: u64, of: u64) -> String {
-    let hundredths = (u128::from(n) * 10_000).checked_div(u128::from(of)).unwrap_or_default();
-    format!("{}.{:02} %", hundredths / 100, hundredths % 100)
 }
 
 /// Commands that look for bad news and printed nothing: that filter, on that host, at that time, and no more.

@@ -1,0 +1,32 @@
+//! The share of fast WAL fsyncs, which a healthy report shows: it is the figure by which operators judge a disk.
+
+use crate::{
+    diagnosis::{Diagnosis, Measurement, Within},
+    words::{TextWords, Values, fill},
+};
+
+/// The last bound of etcd's histogram below the 10 ms that its FAQ recommends, in seconds.
+const FAST: f64 = 0.008;
+
+fn fast(measured: &Measurement) -> Option<&Within> {
+    measured.within.iter().find(|within| measured.name == "wal_fsync" && (within.le - FAST).abs() < 1e-9 && within.of > 0)
+}
+
+/// `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`; nothing for another histogram.
+pub(super) fn share(measured: &Measurement, words: &TextWords) -> Option<String> {
+    let within = fast(measured)?;
+    let values = [("percent", within.percent()), ("n", within.n.to_string()), ("of", within.of.to_string())];
+    Some(fill(words.fsync_share, &Values::from(values)))
+}
+
+/// The histogram with the smallest share. For each member the time between two samples counts, if it was measured.
+pub(super) fn slowest(diagnosis: &Diagnosis) -> Option<&Measurement> {
+    let all = || diagnosis.measurements.iter().filter_map(|measured| Some((measured, fast(measured)?)));
+    let is_recent = |measured: &Measurement| measured.window == "between samples";
+    let is_newest = |own: &Measurement| is_recent(own) || !all().any(|(other, _)| other.member == own.member && is_recent(other));
+    let ratio = |within: &Within| within.n as f64 / within.of as f64;
+    all()
+        .filter(|(measured, _)| is_newest(measured))
+        .min_by(|a, b| ratio(a.1).total_cmp(&ratio(b.1)))
+        .map(|(measured, _)| measured)
+}
