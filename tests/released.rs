@@ -176,7 +176,10 @@ fn command_lines_of_the_second_release_end_as_they_did() {
         ("MAP", "3a19ae31/redacted.map.json"),
         ("RELEASE", "3a19ae31"),
     ];
-    assert_exit_codes(later_command_lines::OF_THE_DESK, &files);
+    // A corrected answer: the bundle's members run 3.5.30, and etcd's guide to 3.6 requires 3.5.32.
+    let corrected = |line: (i32, &'static str)| if line == (3, "analyze --upgrade-to 3.6 BUNDLE") { (1, line.1) } else { line };
+    assert_exit_codes(&later_command_lines::OF_THE_DESK.iter().copied().map(corrected).collect::<Vec<_>>(), &files);
+    assert_exit_codes(&[(3, "analyze --upgrade-to 3.6 RELEASE/knowledge.tsv")], &files);
     for command in later_command_lines::SANDBOXED {
         // An unknown flag is refused before --help is read.
         assert_exit_codes(

@@ -86,7 +86,9 @@ fn a_check_that_did_not_look_into_the_log_is_repeated() {
 fn releases_with_defects_of_the_upgrade_and_skipped_ones_stand_in_the_way() {
     let old = check(&[cluster(["3.5.33", "3.5.9", "3.5.33"], ""), vec![no_old_data()]].concat(), "3.6");
     assert_eq!(open(&old), [("version", Readiness::NotYet)]);
-    assert!(old.headline.contains("from 3.5.9 to 3.5.26 or later"), "{}", old.headline);
+    assert!(old.headline.contains("from 3.5.9 to 3.5.32 or later"), "{}", old.headline);
+    let version_is_open = |release| open(&check(&cluster([release; 3], ""), "3.6")).contains(&("version", Readiness::NotYet));
+    assert_eq!(["3.5.26", "3.5.31", "3.5.32"].map(version_is_open), [true, true, false]);
     let skipped = check(&cluster(["3.4.45"; 3], ""), "3.6");
     assert!(skipped.headline.contains("Upgrade to 3.5 first"), "{}", skipped.headline);
     // 3.7.4 does start on data of 3.5, and 3.7.1 does not. And 3.5 would not start with the flags of 3.7.
@@ -141,7 +143,7 @@ fn a_start_that_a_removed_flag_ended_is_told_all_flags_that_have_to_go() {
 
 #[test]
 fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
-    let mut files = cluster(["3.5.30"; 3], "");
+    let mut files = cluster(["3.5.33"; 3], "");
     files.push(no_old_data());
     let line = |id: &str| {
         format!(

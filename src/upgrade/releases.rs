@@ -47,8 +47,8 @@ const HOPS: &[Hop] = &[
     Hop { to: (3, 4), least_patch: 21, refuses_v2: false, reads_old_log: 0, way_back: 0 },
     // 3.4.32 is the first that a downgrade can lead back to.
     Hop { to: (3, 5), least_patch: 0, refuses_v2: false, reads_old_log: 0, way_back: 1 },
-    // Learners that were promoted (3.5.20, issue 19557) and members that were removed (3.5.26, issue 20793) come back otherwise.
-    Hop { to: (3, 6), least_patch: 26, refuses_v2: true, reads_old_log: 0, way_back: 2 },
+    // The guide to 3.6 asks for 3.5.32 on all members. Before 3.5.26, promoted learners and removed members can come back.
+    Hop { to: (3, 6), least_patch: 32, refuses_v2: true, reads_old_log: 0, way_back: 2 },
     // The guide to 3.7 asks for 3.6.11. 3.7 knows no request of API v2 any more, and 3.5 wrote one at each start of a member (pull request 21263): 3.7.4 is
     // the first to pass over them (`etcdserver/apply/apply.go`).
     Hop { to: (3, 7), least_patch: 11, refuses_v2: false, reads_old_log: 4, way_back: 2 },
