@@ -142,6 +142,23 @@ fn a_start_that_a_removed_flag_ended_is_told_all_flags_that_have_to_go() {
 }
 
 #[test]
+fn the_replacement_of_a_flag_that_ended_a_start_keeps_its_value() {
+    let steps = |start: &str| {
+        let log = format!("{start}flag provided but not defined: -experimental-initial-corrupt-check\n");
+        let input = Input::Memory(vec![("etcd.log".to_owned(), log.into_bytes())]);
+        let evidence = analyze::read(&[input], &Limits::default()).unwrap();
+        serde_json::to_string(&analyze::judge(&evidence, &EN).findings).unwrap()
+    };
+    let args = r#"["etcd","--name=m1","--experimental-initial-corrupt-check=false","--experimental-memory-mlock=false"]"#;
+    let off = steps(&format!(
+        "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:00:01.929Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\"args\":{args}}}\n"
+    ));
+    assert!(off.contains("InitialCorruptCheck=false") && off.contains("→ --memory-mlock=false"), "{off}");
+    let unknown = steps("");
+    assert!(unknown.contains("InitialCorruptCheck=<OLD_VALUE>"), "{unknown}");
+}
+
+#[test]
 fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
     let mut files = cluster(["3.5.33"; 3], "");
     files.push(no_old_data());

@@ -9,12 +9,14 @@ pub struct Gone {
     value: Option<&'static str>,
     /// The first series without it.
     pub since: (u64, u64),
-    /// What to set instead, if there is something. `*` stands for the further letters.
+    /// Its replacement, if there is one. `*` stands for the further letters, `{}` for the value of a boolean flag.
     instead: Option<&'static str>,
+    /// The replacement only applies to a flag that is true.
+    only_if_true: bool,
 }
 
 const fn gone(flag: &'static str, since: (u64, u64), instead: &'static str) -> Gone {
-    Gone { flag, value: None, since, instead: if instead.is_empty() { None } else { Some(instead) } }
+    Gone { flag, value: None, since, instead: if instead.is_empty() { None } else { Some(instead) }, only_if_true: false }
 }
 
 const fn with(flag: &'static str, value: &'static str, since: (u64, u64), instead: &'static str) -> Gone {
@@ -28,7 +30,7 @@ const PROXIES: &str = "etcd grpc-proxy or etcd gateway";
 const GONE: &[Gone] = &[
     gone("ca-file", (3, 4), "--trusted-ca-file"),
     gone("peer-ca-file", (3, 4), "--peer-trusted-ca-file"),
-    gone("debug", (3, 5), "--log-level=debug"),
+    Gone { only_if_true: true, ..gone("debug", (3, 5), "--log-level=debug") },
     gone("log-output", (3, 5), "--log-outputs"),
     gone("log-package-levels", (3, 5), "--log-level"),
     with("logger", "capnslog", (3, 5), "--logger=zap"),
@@ -46,12 +48,15 @@ const GONE: &[Gone] = &[
     gone("proxy-*", (3, 6), ""),
     gone("discovery", (3, 7), "--discovery-token and --discovery-endpoints"),
     gone("discovery-proxy", (3, 7), "--discovery-token and --discovery-endpoints"),
-    gone("experimental-compact-hash-check-enabled", (3, 7), "--feature-gates=CompactHashCheck=true"),
-    gone("experimental-initial-corrupt-check", (3, 7), "--feature-gates=InitialCorruptCheck=true"),
-    gone("experimental-enable-lease-checkpoint", (3, 7), "--feature-gates=LeaseCheckpoint=true"),
-    gone("experimental-enable-lease-checkpoint-persist", (3, 7), "--feature-gates=LeaseCheckpointPersist=true"),
-    gone("experimental-stop-grpc-service-on-defrag", (3, 7), "--feature-gates=StopGRPCServiceOnDefrag=true"),
-    gone("experimental-txn-mode-write-with-shared-buffer", (3, 7), "--feature-gates=TxnModeWriteWithSharedBuffer=true"),
+    gone("experimental-compact-hash-check-enabled", (3, 7), "--feature-gates=CompactHashCheck={}"),
+    gone("experimental-initial-corrupt-check", (3, 7), "--feature-gates=InitialCorruptCheck={}"),
+    gone("experimental-enable-lease-checkpoint", (3, 7), "--feature-gates=LeaseCheckpoint={}"),
+    gone("experimental-enable-lease-checkpoint-persist", (3, 7), "--feature-gates=LeaseCheckpointPersist={}"),
+    gone("experimental-stop-grpc-service-on-defrag", (3, 7), "--feature-gates=StopGRPCServiceOnDefrag={}"),
+    gone("experimental-txn-mode-write-with-shared-buffer", (3, 7), "--feature-gates=TxnModeWriteWithSharedBuffer={}"),
+    gone("experimental-enable-distributed-tracing", (3, 7), "--enable-distributed-tracing={}"),
+    gone("experimental-memory-mlock", (3, 7), "--memory-mlock={}"),
+    gone("experimental-peer-skip-client-san-verification", (3, 7), "--peer-skip-client-san-verification={}"),
     gone("experimental-*", (3, 7), "--*"),
 ];
 
@@ -73,9 +78,11 @@ impl Gone {
         self.value.map_or_else(|| format!("--{name}"), |value| format!("--{name}={value}"))
     }
 
-    /// What to set instead of the flag of that name.
-    pub fn instead(&self, name: &str) -> Option<String> {
-        self.instead.map(|instead| instead.replace('*', self.rest(name).unwrap_or_default()))
+    /// The replacement for the flag of that name. A boolean flag keeps its value, `is_true`; an unknown value becomes a placeholder.
+    pub fn instead(&self, name: &str, is_true: Option<bool>) -> Option<String> {
+        let instead = self.instead.filter(|_| !(self.only_if_true && is_true == Some(false)))?;
+        let value = is_true.map_or_else(|| "<OLD_VALUE>".to_owned(), |is_true| is_true.to_string());
+        Some(instead.replace("{}", &value).replace('*', self.rest(name).unwrap_or_default()))
     }
 
     /// What stands for the `*` of the row, if it is about this flag.
@@ -84,6 +91,15 @@ impl Gone {
             Some(start) => name.strip_prefix(start),
             None => (self.flag == name).then_some(""),
         }
+    }
+}
+
+/// The value of a boolean flag as Go's `flag` package reads it: a flag without a value is true.
+pub fn boolean(value: Option<&str>) -> Option<bool> {
+    match value {
+        None | Some("1" | "t" | "T" | "true" | "True" | "TRUE") => Some(true),
+        Some("0" | "f" | "F" | "false" | "False" | "FALSE") => Some(false),
+        Some(_) => None,
     }
 }
 
@@ -126,7 +142,8 @@ mod tests {
 
     #[test]
     fn a_value_that_alone_is_refused_is_known_by_its_quotation() {
-        let written = |line: &str, name: &str| Gone::find_in(name, line).map(|gone| (gone.written(name), gone.instead(name)));
+        let written =
+            |line: &str, name: &str| Gone::find_in(name, line).map(|gone| (gone.written(name), gone.instead(name, None)));
         let not_yet = r#"invalid value "not-yet" for flag -v2-deprecation: invalid value "not-yet""#;
         assert_eq!(written(not_yet, "v2-deprecation"), Some(("--v2-deprecation=not-yet".to_owned(), None)));
         assert_eq!(written(r#"invalid value "nought" for flag -v2-deprecation"#, "v2-deprecation"), None);

@@ -19,7 +19,7 @@ mod text;
 use std::sync::{Arc, LazyLock, OnceLock};
 
 pub use defect::{Defect, Event, Harm, Need, Release, State, release, written};
-pub use flags::{Gone, first_with};
+pub use flags::{Gone, boolean, first_with};
 pub use index::TextAt;
 pub use likeness::{FeatureAt, Likeness, words};
 pub use sign::Kind;

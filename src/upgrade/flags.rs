@@ -1,6 +1,10 @@
 //! Flags of a command line that a release refuses.
 
-use crate::{knowledge::Gone, parse::cmdline::EtcdFlags, text::Untrusted};
+use crate::{
+    knowledge::{Gone, boolean},
+    parse::cmdline::EtcdFlags,
+    text::Untrusted,
+};
 
 /// A flag that a release refuses, and what to use instead.
 #[derive(PartialEq, Eq)]
@@ -13,7 +17,7 @@ pub(super) struct Refused {
 pub(super) fn refused(flags: &EtcdFlags, to: (u64, u64)) -> Vec<Refused> {
     let of = |name: &str, value: Option<&str>| {
         let gone = Gone::find(name, value).filter(|gone| gone.since <= to)?;
-        Some(Refused { flag: gone.written(name), instead: gone.instead(name) })
+        Some(Refused { flag: gone.written(name), instead: gone.instead(name, boolean(value)) })
     };
     flags.all.iter().filter_map(|(name, value)| of(name.raw(), value.as_ref().map(Untrusted::raw))).collect()
 }
@@ -36,6 +40,22 @@ mod tests {
         let at_3_7 = refused_by(line, (3, 7));
         assert_eq!(at_3_7[0], replaced("--experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck=true"));
         assert_eq!(at_3_7[1], replaced("--experimental-corrupt-check-time", "--corrupt-check-time"));
+    }
+
+    #[test]
+    fn a_flag_that_was_off_stays_off() {
+        let instead = |flag: &str| refused_by(&format!("etcd --name=a {flag}"), (3, 7)).remove(0).1;
+        for (flag, new) in [
+            ("--experimental-initial-corrupt-check=false", "--feature-gates=InitialCorruptCheck=false"),
+            ("--experimental-txn-mode-write-with-shared-buffer=0", "--feature-gates=TxnModeWriteWithSharedBuffer=false"),
+            ("--experimental-enable-lease-checkpoint", "--feature-gates=LeaseCheckpoint=true"),
+            ("--experimental-peer-skip-client-san-verification=False", "--peer-skip-client-san-verification=false"),
+            ("--experimental-memory-mlock=$LOCK", "--memory-mlock=<OLD_VALUE>"),
+            ("--debug", "--log-level=debug"),
+        ] {
+            assert_eq!(instead(flag).as_deref(), Some(new), "{flag}");
+        }
+        assert_eq!(instead("--debug=false"), None);
     }
 
     #[test]

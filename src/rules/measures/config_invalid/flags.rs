@@ -1,7 +1,7 @@
 //! The setting that a line refuses, and what took its place.
 
 use crate::{
-    knowledge::{Gone, first_with},
+    knowledge::{Gone, boolean, first_with},
     rules::measures::prelude::*,
     words::ITEM,
 };
@@ -39,7 +39,8 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<Draft>) {
             (flag.len() > 1 && flag != "help").then(|| (Gone::find_in(&flag, line), flag))
         });
         let Some((gone, flag)) = named else { continue };
-        match gone.map(|gone| gone.instead(&flag)) {
+        let is_true = value_at_start(facts, draft.members.first().copied(), &flag);
+        match gone.map(|gone| gone.instead(&flag, is_true)) {
             Some(Some(instead)) => _ = draft.value("instead", instead),
             Some(None) => _ = draft.value("dropped", ""),
             None => {}
@@ -58,15 +59,21 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
+/// The value of a boolean flag at a member's last start. etcd's refusal names the flag without it.
+fn value_at_start(facts: &Facts, at: Option<MemberAt>, flag: &str) -> Option<bool> {
+    let (_, value) = facts.flags_of(at)?.value.all.iter().rfind(|(name, _)| name.raw() == flag)?;
+    boolean(value.as_ref().map(Untrusted::raw))
+}
+
 /// The other flags that a member had at its last start and that are gone as well: etcd names one a start.
 fn refused_too(facts: &Facts, at: Option<MemberAt>, gone: &Gone, flag: &str) -> Vec<String> {
     let Some(flags) = facts.flags_of(at) else { return Vec::new() };
     let others = flags.value.all.iter().filter(|(name, _)| name.raw() != flag).filter_map(|(name, value)| {
         let is_plain = name.raw().chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
-        let other =
-            Gone::find(name.raw(), value.as_ref().map(Untrusted::raw)).filter(|other| is_plain && other.since <= gone.since)?;
+        let value = value.as_ref().map(Untrusted::raw);
+        let other = Gone::find(name.raw(), value).filter(|other| is_plain && other.since <= gone.since)?;
         let old = other.written(name.raw());
-        Some(other.instead(name.raw()).map_or_else(|| old.clone(), |instead| format!("{old} → {instead}")))
+        Some(other.instead(name.raw(), boolean(value)).map_or_else(|| old.clone(), |instead| format!("{old} → {instead}")))
     });
     others.collect::<std::collections::BTreeSet<_>>().into_iter().collect()
 }
