@@ -45,9 +45,11 @@ fn check(files: &[(String, String)], to: &str) -> Upgrade {
     upgrade::check(&evidence.facts, &diagnosis, Release::read(to).unwrap(), &EN).unwrap()
 }
 
-fn no_old_data() -> (String, String) {
-    let answer = "$ etcdutl check v2store --data-dir=/tmp/copy\nNo custom content found in both v2store and WAL records.\n";
-    ("v2.txt".to_owned(), answer.to_owned())
+const CLEAN: &str = "$ etcdutl check v2store --data-dir=/tmp/copy\nNo custom content found in both v2store and WAL records.\n";
+
+/// A clean check of each member.
+fn no_old_data() -> Vec<(String, String)> {
+    (1..=3).map(|n| (format!("nodes/m{n}/v2.txt"), CLEAN.to_owned())).collect()
 }
 
 /// What is not in order, by name.
@@ -61,10 +63,25 @@ fn a_healthy_cluster_of_the_right_release_is_ready_once_somebody_looked_for_old_
     let mut files = cluster(["3.5.33"; 3], "");
     let before = check(&files, "3.6");
     assert_eq!((before.answer, open(&before)), (Readiness::CannotTell, vec![("v2-data", Readiness::CannotTell)]));
-    files.push(no_old_data());
+    files.extend(no_old_data());
     let after = check(&files, "3.6");
     assert_eq!((after.answer, open(&after)), (Readiness::Ready, vec![]), "{after:#?}");
     assert_eq!(after.headline, "The cluster can be upgraded from 3.5.33 to 3.6.");
+}
+
+#[test]
+fn every_member_needs_its_own_check_for_old_data() {
+    let with = |releases, checks: &[(String, String)]| check(&[&cluster(releases, ""), checks].concat(), "3.6");
+    let (old, each) = (["3.5.33"; 3], no_old_data());
+    let one = with(old, &each[..1]);
+    assert_eq!(open(&one), [("v2-data", Readiness::CannotTell)]);
+    assert!(one.requirements[0].says.contains("for m2, m3."), "{one:#?}");
+    assert_eq!(with(["3.6.17", "3.5.33", "3.5.33"], &each[1..]).answer, Readiness::Ready, "m1 has started on 3.6");
+    let pasted = |text: String| with(old, &[("v2.txt".to_owned(), text)]).answer;
+    assert_eq!(pasted(CLEAN.to_owned()), Readiness::CannotTell);
+    assert_eq!(pasted(CLEAN.repeat(3)), Readiness::CannotTell, "one directory was checked three times");
+    assert_eq!(pasted(["a", "b", "c"].map(|copy| CLEAN.replace("copy", copy)).concat()), Readiness::Ready);
+    assert_eq!(pasted(["m1", "m2", "m3"].map(|host| format!("root@{host}:~{CLEAN}")).concat()), Readiness::Ready);
 }
 
 #[test]
@@ -84,7 +101,7 @@ fn a_check_that_did_not_look_into_the_log_is_repeated() {
 
 #[test]
 fn releases_with_defects_of_the_upgrade_and_skipped_ones_stand_in_the_way() {
-    let old = check(&[cluster(["3.5.33", "3.5.9", "3.5.33"], ""), vec![no_old_data()]].concat(), "3.6");
+    let old = check(&[cluster(["3.5.33", "3.5.9", "3.5.33"], ""), no_old_data()].concat(), "3.6");
     assert_eq!(open(&old), [("version", Readiness::NotYet)]);
     assert!(old.headline.contains("from 3.5.9 to 3.5.32 or later"), "{}", old.headline);
     let version_is_open = |release| open(&check(&cluster([release; 3], ""), "3.6")).contains(&("version", Readiness::NotYet));
@@ -161,7 +178,7 @@ fn the_replacement_of_a_flag_that_ended_a_start_keeps_its_value() {
 #[test]
 fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
     let mut files = cluster(["3.5.33"; 3], "");
-    files.push(no_old_data());
+    files.extend(no_old_data());
     let line = |id: &str| {
         format!(
             "{{\"level\":\"warn\",\"ts\":\"2026-12-22T05:12:28.225Z\",\"caller\":\"membership/cluster.go:794\",\
@@ -184,7 +201,7 @@ fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
 #[test]
 fn a_flag_that_was_removed_is_asked_for_no_more() {
     let mut files = cluster(["3.5.33"; 3], "");
-    files.push(no_old_data());
+    files.extend(no_old_data());
     let args =
         r#"["etcd","--name=m1","--data-dir=/var/lib/etcd","--advertise-client-urls=http://10.0.0.1:2379","--enable-v2=true"]"#;
     let line = format!(
@@ -212,7 +229,7 @@ fn a_cluster_in_trouble_is_not_upgraded() {
 #[test]
 fn an_upgrade_that_has_begun_goes_on() {
     let mut files = cluster(["3.6.17", "3.5.33", "3.5.33"], "");
-    files.push(no_old_data());
+    files.extend(no_old_data());
     let upgrade = check(&files, "3.6");
     assert_eq!((upgrade.answer, open(&upgrade)), (Readiness::Ready, vec![]), "{upgrade:#?}");
     let version = upgrade.requirements.iter().find(|requirement| requirement.name == "version").unwrap();

@@ -2,6 +2,7 @@
 
 mod flags;
 mod releases;
+mod v2_data;
 
 use std::collections::BTreeSet;
 
@@ -294,35 +295,6 @@ impl Check<'_> {
         let mut requirement = self.say("v2-data", Readiness::NotYet, self.words.members_struck_off, &[members]);
         requirement.evidence = vec![Evidence::of(quote.clone())];
         Some(requirement)
-    }
-
-    /// Data of API v2, which 3.6 refuses.
-    fn old_data(&self) -> Requirement {
-        let refusals = self.facts.sightings("start-v2-content").map(|(_, seen)| seen.last.quote.clone());
-        let found = self.facts.old_data_checks().filter(|(_, has_data)| **has_data).map(|(shown, _)| shown.quote.clone());
-        if let Some(quote) = refusals.chain(found).next() {
-            let is_only_logged = quote.excerpt().raw().ends_with("in WAL records");
-            let sentence = if is_only_logged { self.words.v2_logged } else { self.words.v2_found };
-            let mut requirement = self.say("v2-data", Readiness::NotYet, sentence, &[]);
-            requirement.evidence = vec![Evidence::of(quote)];
-            return requirement;
-        }
-        // Older ones look for keys alone. 3.4 also logged a request of this API for each health check, and 3.6 ends at the first of them.
-        let is_whole = |quote: &Quote| quote.excerpt().raw().contains("WAL records");
-        if let Some((shown, _)) = self.facts.old_data_checks().find(|(shown, _)| is_whole(&shown.quote)) {
-            let mut requirement = self.say("v2-data", Readiness::Ready, self.words.v2_fine, &[]);
-            requirement.evidence = vec![Evidence::of(shown.quote.clone())];
-            return requirement;
-        }
-        let in_part = self.facts.old_data_checks().next();
-        let sentence = if in_part.is_some() { self.words.v2_in_part } else { self.words.v2_unknown };
-        let mut requirement = self.say("v2-data", Readiness::CannotTell, sentence, &[]);
-        requirement.evidence = in_part.into_iter().map(|(shown, _)| Evidence::of(shown.quote.clone())).collect();
-        let dirs = self.facts.flags.iter().filter_map(|(_, flags)| flags.value.data_dir.as_ref()).map(Untrusted::raw);
-        let is_plain = |dir: &&str| dir.starts_with('/') && dir.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
-        let dir = dirs.clone().find(is_plain).unwrap_or("<DATA_DIR>");
-        requirement.command = Some(format!("etcdutl check v2store --data-dir={dir}"));
-        requirement
     }
 
     /// The first release of the new series that reads an older write-ahead log.
