@@ -134,6 +134,43 @@ fn an_earlier_release_is_a_downgrade_and_the_possible_one_is_told() {
     assert!(back(["3.7.4", "3.6.17", "3.6.17"], "3.6").0.starts_with("m1 runs 3.7.4, and 3.6 is older."));
 }
 
+/// Whether the steps have these texts, in this order.
+fn in_order(upgrade: &Upgrade, texts: &[&str]) -> bool {
+    let steps = upgrade.steps.join("\n");
+    texts.iter().try_fold(steps.as_str(), |rest, text| Some(rest.split_once(text)?.1)).is_some()
+}
+
+#[test]
+fn a_downgrade_waits_for_the_storage_version_and_drops_newer_flags() {
+    let down = check(&cluster(["3.6.17"; 3], ""), "3.5");
+    assert!(
+        in_order(&down, &["downgrade enable 3.5", "storage version 3.5", "--feature-gates", "Replace the binary"]),
+        "{down:#?}"
+    );
+    let down = check(&cluster(["3.7.4"; 3], ""), "3.6");
+    assert!(in_order(&down, &["downgrade enable 3.6", "storage version 3.6"]) && !in_order(&down, &["flags"]), "{down:#?}");
+    assert!(in_order(&check(&cluster(["3.5.33"; 3], ""), "3.4"), &["flags that 3.4 does not have", "Replace the binary"]));
+    let up = check(&cluster(["3.5.33"; 3], ""), "3.6");
+    assert!(in_order(&up, &["downgrade enable 3.5", "storage version 3.5", "old binary and flags"]), "{up:#?}");
+    let mixed = check(&cluster(["3.6.17", "3.5.33", "3.5.33"], ""), "3.5");
+    assert!(!in_order(&mixed, &["downgrade enable"]), "the cluster version is still 3.5: {mixed:#?}");
+}
+
+#[test]
+fn the_steps_name_their_guide() {
+    for (from, to, guide) in [
+        ("3.3.27", "3.4", "upgrades/upgrade_3_4/"),
+        ("3.4.45", "3.5", "upgrades/upgrade_3_5/"),
+        ("3.5.33", "3.6", "upgrades/upgrade_3_6/"),
+        ("3.6.17", "3.7.4", "upgrades/upgrade_3_7/"),
+        ("3.5.33", "3.4", "downgrades/downgrade_3_5/"),
+        ("3.7.4", "3.5", "downgrades/downgrade_3_7/"),
+    ] {
+        let upgrade = check(&cluster([from; 3], ""), to);
+        assert!(in_order(&upgrade, &[&format!("https://etcd.io/docs/v3.7/{guide}")]), "{upgrade:#?}");
+    }
+}
+
 #[test]
 fn flags_that_the_new_release_refuses_are_named_with_what_replaces_them() {
     let flags = "--experimental-initial-corrupt-check=true --max-snapshots=5";

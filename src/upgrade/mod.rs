@@ -2,6 +2,7 @@
 
 mod flags;
 mod releases;
+mod steps;
 mod v2_data;
 
 use std::collections::BTreeSet;
@@ -77,17 +78,14 @@ impl Check<'_> {
             ("series", series),
             ("first", first),
             ("release", self.reader(hop)),
+            ("guide", steps::guide("upgrade", self.to)),
         ]);
         let headline = match answer {
             Readiness::Ready => self.words.ready,
             Readiness::CannotTell => self.words.cannot_tell,
             Readiness::NotYet => self.words.not_yet,
         };
-        let back = self.words.step_back.get(hop.way_back).copied().unwrap_or_default();
-        let release = (self.to.patch.is_none() && hop.reads_old_log > 0).then_some(self.words.step_release);
-        let steps =
-            [self.words.step_backup].into_iter().chain(release).chain([self.words.step_members, self.words.step_check, back]);
-        let steps = steps.map(|step| fill(step, &values)).collect();
+        let steps = self.steps_up(hop).into_iter().map(|step| fill(step, &values)).collect();
         Upgrade { to, answer, downgrade: false, headline: fill(headline, &values), requirements, steps }
     }
 
@@ -97,20 +95,13 @@ impl Check<'_> {
         let later = self.members.iter().filter(|(_, release)| release.is_some_and(is_later)).map(|(at, _)| *at);
         let next = format!("{}.{}", from.major, from.minor.saturating_sub(1));
         let headline = if next == to { self.words.older } else { self.words.older_by_more };
-        let with_etcdctl = from.series() >= (3, 6);
-        let [by_etcdctl, by_flag] = self.words.step_down;
-        let steps = [
-            self.words.step_backup,
-            if with_etcdctl { by_etcdctl } else { by_flag },
-            self.words.step_members,
-            self.words.step_check,
-        ];
         let mut values = Values::from([("to", to.clone()), ("from", written(from)), ("next", next.clone())]);
         values.insert("members", self.names(later));
         let headline = fill(headline, &values);
         // The steps lead to the release that can be reached.
         values.insert("to", next);
-        let steps = steps.into_iter().map(|step| fill(step, &values)).collect();
+        values.insert("guide", steps::guide("downgrade", from));
+        let steps = self.steps_down(from).into_iter().map(|step| fill(step, &values)).collect();
         Upgrade { to, answer: Readiness::NotYet, downgrade: true, headline, requirements: Vec::new(), steps }
     }
 
