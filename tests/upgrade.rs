@@ -295,3 +295,46 @@ fn three_seven_needs_a_snapshot_of_each_member_behind_what_three_five_wrote_or_i
     }
     assert!(!open(&check(&files, "3.7.3")).iter().any(|(name, _)| *name == "snapshot"));
 }
+
+/// A cluster with one more file of its first member.
+fn with_file(release: &str, name: &str, text: &str) -> Vec<(String, String)> {
+    [cluster([release; 3], ""), vec![(format!("nodes/m1/{name}"), text.to_owned())]].concat()
+}
+
+fn auth_revision(revision: u8) -> String {
+    format!("# TYPE etcd_debugging_auth_revision gauge\netcd_debugging_auth_revision {revision}\n")
+}
+
+#[test]
+fn authentication_rules_out_a_rolling_upgrade_to_three_five() {
+    let auth = |name: &str, text: &str| {
+        let upgrade = check(&with_file("3.4.45", name, text), "3.5");
+        let state = upgrade.requirements.iter().find(|requirement| requirement.says.contains("uthentication")).unwrap().state;
+        assert_eq!(upgrade.answer, state, "{upgrade:#?}");
+        state
+    };
+    let status = |is_enabled: bool| format!("$ etcdctl auth status\nAuthentication Status: {is_enabled}\nAuthRevision: 4\n");
+    assert_eq!(auth("auth.txt", &status(true)), Readiness::NotYet);
+    assert_eq!(auth("auth.txt", &status(false)), Readiness::Ready);
+    let [on, off, on_again] = [(1, "enabled"), (2, "disabled"), (3, "enabled")]
+        .map(|(minute, what)| format!("2026-11-22 16:0{minute}:00.000000 N | auth: Authentication {what}\n"));
+    assert_eq!(auth("etcd.log", &on), Readiness::NotYet);
+    assert_eq!(auth("etcd.log", &format!("{on}{off}")), Readiness::Ready);
+    assert_eq!(auth("etcd.log", &format!("{on}{off}{on_again}")), Readiness::NotYet);
+    assert_eq!(auth("metrics.txt", &auth_revision(1)), Readiness::Ready);
+    assert_eq!(auth("metrics.txt", &auth_revision(4)), Readiness::CannotTell);
+    assert_eq!(open(&check(&cluster(["3.4.45"; 3], ""), "3.5")), [("flags", Readiness::CannotTell)]);
+    assert_eq!(check(&with_file("3.6.17", "auth.txt", &status(true)), "3.7").answer, Readiness::Ready);
+}
+
+#[test]
+fn the_way_back_to_three_four_removes_the_users_and_brings_them_back() {
+    let steps = ["Save a snapshot", "delete all users", "Replace the binary", "add them again"];
+    assert!(in_order(&check(&cluster(["3.5.33"; 3], ""), "3.4"), &steps));
+    assert!(!in_order(&check(&with_file("3.5.33", "metrics.txt", &auth_revision(1)), "3.4"), &["users"]));
+    let up = check(&cluster(["3.4.45"; 3], ""), "3.5");
+    assert!(
+        in_order(&up, &["Change no users", "Replace the binary", "auth enable", "The way back", "delete all users"]),
+        "{up:#?}"
+    );
+}

@@ -83,6 +83,8 @@ kinds! {
     services: Service => Service;
     /// Whether data of API v2 are left.
     old_data_checks: OldData => bool;
+    /// Whether authentication is enabled.
+    auth_statuses: AuthStatus => bool;
 }
 
 impl Facts {

@@ -1,5 +1,6 @@
 //! May this cluster be upgraded to the next minor release? What each upgrade needs, held against the evidence.
 
+mod auth;
 mod flags;
 mod releases;
 mod steps;
@@ -114,6 +115,7 @@ impl Check<'_> {
     /// What the new release itself needs.
     fn of_release(&self, hop: &Hop) -> Vec<Requirement> {
         let mut requirements = self.flags();
+        requirements.extend(hop.changes_auth.then(|| self.auth()));
         requirements.extend((self.to.series() >= (3, 6)).then(|| self.learners()));
         requirements.extend(hop.refuses_v2.then(|| self.old_data()));
         requirements.extend(hop.refuses_v2.then(|| self.struck_off()).flatten());

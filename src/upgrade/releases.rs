@@ -34,6 +34,8 @@ pub(super) struct Hop {
     pub(super) least_patch: u64,
     /// Data of API v2 end the new release at its start.
     pub(super) refuses_v2: bool,
+    /// The new series writes changes of users to the WAL in another format, so authentication rules out a rolling upgrade.
+    pub(super) changes_auth: bool,
     /// The first patch of the new series that reads what the release before the old one wrote to the write-ahead log: for one before that, each member
     /// needs a snapshot behind it.
     pub(super) reads_old_log: u64,
@@ -44,14 +46,14 @@ pub(super) struct Hop {
 /// From etcd's upgrade guides and change logs.
 const HOPS: &[Hop] = &[
     // Changes to users are applied twice after a restart: mended in 3.3.21 (pull request 11652).
-    Hop { to: (3, 4), least_patch: 21, refuses_v2: false, reads_old_log: 0, way_back: 0 },
-    // 3.4.32 is the first that a downgrade can lead back to.
-    Hop { to: (3, 5), least_patch: 0, refuses_v2: false, reads_old_log: 0, way_back: 1 },
+    Hop { to: (3, 4), least_patch: 21, refuses_v2: false, changes_auth: false, reads_old_log: 0, way_back: 0 },
+    // 3.4.32 is the first that a downgrade can lead back to. The format of changes to users: pull request 11943.
+    Hop { to: (3, 5), least_patch: 0, refuses_v2: false, changes_auth: true, reads_old_log: 0, way_back: 1 },
     // The guide to 3.6 asks for 3.5.32 on all members. Before 3.5.26, promoted learners and removed members can come back.
-    Hop { to: (3, 6), least_patch: 32, refuses_v2: true, reads_old_log: 0, way_back: 2 },
+    Hop { to: (3, 6), least_patch: 32, refuses_v2: true, changes_auth: false, reads_old_log: 0, way_back: 2 },
     // The guide to 3.7 asks for 3.6.11. 3.7 knows no request of API v2 any more, and 3.5 wrote one at each start of a member (pull request 21263): 3.7.4 is
     // the first to pass over them (`etcdserver/apply/apply.go`).
-    Hop { to: (3, 7), least_patch: 11, refuses_v2: false, reads_old_log: 4, way_back: 2 },
+    Hop { to: (3, 7), least_patch: 11, refuses_v2: false, changes_auth: false, reads_old_log: 4, way_back: 2 },
 ];
 
 /// The upgrade to a series, where it is known.

@@ -1,6 +1,7 @@
 //! The steps of an upgrade and of a downgrade, in the order of etcd's guides.
 
 use super::{Check, Hop, Release};
+use crate::diagnosis::Readiness;
 
 /// The edition of etcd's documentation that the steps were compared with. It has the guides of all earlier releases.
 const EDITION: (u64, u64) = (3, 7);
@@ -16,7 +17,9 @@ impl Check<'_> {
         let words = self.words;
         let mut steps = vec![words.step_backup];
         steps.extend((self.to.patch.is_none() && hop.reads_old_log > 0).then_some(words.step_release));
+        steps.extend(hop.changes_auth.then_some(words.step_auth_wait));
         steps.extend([words.step_members, words.step_check]);
+        steps.extend(hop.changes_auth.then_some(words.step_auth_again));
         steps.extend(words.step_back.get(hop.way_back).copied());
         steps.push(words.step_guide);
         steps
@@ -29,6 +32,8 @@ impl Check<'_> {
         // While a member runs the older release, the cluster version is the older one, and etcd refuses `downgrade enable`.
         let is_mixed = self.members.iter().any(|(_, release)| release.is_some_and(|release| release.series() < from.series()));
         let mut steps = vec![words.step_backup];
+        let may_have_auth = from.series() == (3, 5) && self.auth().state != Readiness::Ready;
+        steps.extend(may_have_auth.then_some(words.step_down_auth));
         if from.series() < (3, 6) {
             steps.push(by_flag);
         } else if !is_mixed {
@@ -40,7 +45,9 @@ impl Check<'_> {
             (3, 6) => steps.push(flags_of_3_6),
             _ => {}
         }
-        steps.extend([words.step_members, words.step_check, words.step_guide]);
+        steps.extend([words.step_members, words.step_check]);
+        steps.extend(may_have_auth.then_some(words.step_down_auth_again));
+        steps.push(words.step_guide);
         steps
     }
 }

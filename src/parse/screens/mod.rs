@@ -2,6 +2,7 @@
 //!
 //! Each is known by its content, whether or not the command that printed it was pasted too.
 
+mod auth_status;
 mod certificate;
 mod clock;
 mod container;
@@ -75,6 +76,8 @@ pub enum Screen {
     Service(Service),
     /// Whether data of API v2 are left: `etcdutl check v2store`.
     OldData(bool),
+    /// Whether authentication is enabled: `etcdctl auth status`.
+    AuthStatus(bool),
 }
 
 /// Most records of one text that are kept.
@@ -135,6 +138,7 @@ impl Screens {
             || self.fio.line(line, out)
             || perf::line(line, typed, out)
             || old_data::line(line, out)
+            || auth_status::line(line, out)
             || self.sockets.line(line, out)
             || self.clock.line(line, typed, out)
             || self.files.line(line, typed, out)
