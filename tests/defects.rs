@@ -284,3 +284,24 @@ fn a_site_adds_a_defect_without_a_compiler() {
     assert_eq!(came.verdict.headline, "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd.");
     assert!(accused(&judge(&log("3.5.10"), &known)).is_empty());
 }
+
+/// A defect, releases that have it, and releases that do not.
+type Releases<'a> = (&'a str, &'a [[u8; 3]], &'a [[u8; 3]]);
+
+/// Asserts for each defect which releases have it, and which do not.
+fn assert_releases(cases: &[Releases<'_>]) {
+    let known = Knowledge::built_in();
+    for (id, with, without) in cases {
+        let defect = known.defects.iter().find(|defect| &*defect.id == *id).expect("the defect is in the table");
+        assert!(with.iter().all(|release| defect.is_in(*release)), "{id} is in {with:?}");
+        assert!(!without.iter().any(|release| defect.is_in(*release)), "{id} is not in {without:?}");
+    }
+}
+
+#[test]
+fn a_fix_counts_in_the_series_that_got_it_and_in_no_other() {
+    assert_releases(&[
+        ("snapshot-directory-not-synced", &[[3, 5, 34], [3, 6, 14], [3, 7, 1]], &[[3, 5, 35], [3, 6, 15], [3, 7, 2]]),
+        ("txn-lease-panic", &[[3, 5, 37], [3, 7, 5]], &[[3, 6, 16]]),
+    ]);
+}
