@@ -305,3 +305,13 @@ fn a_fix_counts_in_the_series_that_got_it_and_in_no_other() {
         ("txn-lease-panic", &[[3, 5, 37], [3, 7, 5]], &[[3, 6, 16]]),
     ]);
 }
+
+#[test]
+fn older_series_that_got_a_fix_had_the_defect() {
+    assert_releases(&[
+        ("cve-2018-16886-gateway-common-name", &[[3, 2, 25]], &[[3, 1, 20], [3, 2, 26]]),
+        ("wal-file-removed-at-shutdown", &[[3, 2, 27]], &[[3, 2, 28]]),
+        ("defrag-leftover-file-corruption", &[[3, 2, 28]], &[[3, 2, 29]]),
+        ("future-watch-panic-3-3", &[[3, 1, 15], [3, 2, 20]], &[[3, 1, 16], [3, 2, 21]]),
+    ]);
+}
