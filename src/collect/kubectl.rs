@@ -311,13 +311,22 @@ impl Pod {
 
     /// curl in the pod, which most images lack.
     fn fetch(&self, program: &str, options: &Options, path: &str) -> Option<Vec<String>> {
-        let base = self.metrics_url().filter(|_| path == "/metrics").or_else(|| self.url())?;
+        let base = self.metrics_url().filter(|_| path == "/metrics").or_else(|| self.http_url())?;
         let mut words = curl(options);
         if base.starts_with("https://") {
             words.extend(self.tls(["--cacert", "--cert", "--key"]).into_iter().flat_map(|(flag, file)| [flag, file]));
         }
         words.push(format!("{}{path}", base.trim_end_matches('/')));
         Some(self.exec(program, &self.container, &words))
+    }
+
+    /// Where `/health` is served. With `--listen-client-http-urls` the client URL serves gRPC alone. RKE2 sets that in a file which is not
+    /// visible from here, and its metrics URL serves `/health` in every release.
+    fn http_url(&self) -> Option<String> {
+        let apart =
+            self.flags.get("listen-client-http-urls").and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
+        let of_file = || self.metrics_url().filter(|_| self.flags.contains_key("config-file"));
+        apart.map(local).or_else(of_file).or_else(|| self.url())
     }
 
     fn metrics_url(&self) -> Option<String> {
@@ -476,6 +485,17 @@ mod tests {
         assert!(asked.contains("port-forward --address 127.0.0.1 pod/etcd-a :2381 "), "{asked}");
         let unknown = pod("etcd --config-file=/etc/etcd/etcd.yml");
         assert_eq!(unknown.etcdctl("kubectl", &options, &[]), None, "plain HTTP would be a guess");
+    }
+
+    #[test]
+    fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
+        let asked = |command: &str, path: &str| pod(command).fetch("kubectl", &Options::default(), path).unwrap().pop().unwrap();
+        let apart = "etcd --listen-client-urls=https://0.0.0.0:2379 --listen-client-http-urls=https://0.0.0.0:2381";
+        assert_eq!(asked(apart, "/health"), "https://127.0.0.1:2381/health");
+        assert_eq!(asked(apart, "/metrics"), "https://127.0.0.1:2381/metrics");
+        let rke2 = "etcd --config-file=/var/lib/rancher/rke2/server/db/etcd/config";
+        assert_eq!(asked(rke2, "/health"), "http://127.0.0.1:2381/health");
+        assert_eq!(asked("etcd --listen-client-urls=https://0.0.0.0:2379", "/health"), "https://127.0.0.1:2379/health");
     }
 
     #[test]

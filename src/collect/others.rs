@@ -82,7 +82,7 @@ fn peers(initial_cluster: &str) -> Vec<String> {
 }
 
 /// `10.0.0.1`, `db-1.example.com`, `[fd00::1]`, without a user and a password before it.
-fn host_of(url: &str) -> &str {
+pub(super) fn host_of(url: &str) -> &str {
     let at = url.rsplit_once("://").map_or(url, |(_, at)| at).trim_end_matches('/');
     let at = at.rsplit_once('@').map_or(at, |(_, at)| at);
     port_of(at).and_then(|port| at.strip_suffix(port)?.strip_suffix(':')).unwrap_or(at)

@@ -46,17 +46,18 @@ impl PlanValues for Host<'_> {
         let window = |part: &str| only_if(!part.is_empty(), &[part]);
         match name {
             "host" => vec![site.host.clone()],
-            "url" => reach.endpoints.iter().take(1).cloned().collect(),
+            "http_url" => reach.http.iter().take(1).cloned().collect(),
             "client_port" => list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned)),
             "members" => list(reach.endpoints.first().map(|url| members_like(url))),
-            "more_urls" => reach.endpoints.iter().skip(1).cloned().collect(),
+            "more_http_urls" => reach.http.iter().skip(1).cloned().collect(),
+            "shared_port" => only_if(reach.http == reach.endpoints, &["yes"]),
             "versions" => {
-                let more = reach.endpoints.iter().skip(1).map(|url| format!("+version-{}", file_name(url)));
+                let more = reach.http.iter().skip(1).map(|url| format!("+version-{}", file_name(url)));
                 vec!["version".to_owned() + &more.collect::<String>()]
             }
             "metrics_url" => reach.metrics.iter().take(1).cloned().collect(),
             "more_metrics_urls" => reach.metrics.iter().skip(1).cloned().collect(),
-            "version" => only_if(reach.metrics.first() == reach.endpoints.first(), &["version"]),
+            "version" => only_if(reach.metrics.first() == reach.http.first(), &["version"]),
             "cpu_file" => list(site.processes.iter().find_map(|process| process.cpu_stat.clone())),
             "log_units" if options.units.is_empty() => site.units(),
             "log_units" => options.units.clone(),

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::{Does, Options, Step, host::Host, run, table::members_like};
-use crate::collect::site::{Container, Engine, Found, Site};
+use crate::collect::{
+    others::host_of,
+    site::{Container, Engine, Found, Site},
+};
 
 /// Where RKE2 says how its `crictl` reaches containerd.
 pub(in crate::collect) const RKE2_CRICTL: &str = "/var/lib/rancher/rke2/agent/etc/crictl.yaml";
@@ -12,6 +15,8 @@ pub(in crate::collect) const RKE2_CRICTL: &str = "/var/lib/rancher/rke2/agent/et
 pub(super) struct Reach {
     /// Client URLs.
     pub endpoints: Vec<String>,
+    /// URLs that serve `/version` and `/health`.
+    pub http: Vec<String>,
     /// URLs at which metrics are.
     pub metrics: Vec<String>,
     /// Certificates as the host's programs find them: authority, certificate, key.
@@ -49,7 +54,12 @@ impl Reach {
         let endpoints = endpoints(site, options);
         let mut note = |what: &str, it: &Found| found.push(format!("{what}: {} ({})", it.value, it.from));
         note("endpoints", &endpoints);
-        let has_tls = endpoints.value.contains("https://");
+        let apart = http_apart(site, options);
+        if let Some(apart) = &apart {
+            note("HTTP", apart);
+        }
+        let http = &apart.as_ref().unwrap_or(&endpoints).value;
+        let has_tls = endpoints.value.contains("https://") || http.contains("https://");
         let raw = if has_tls { certificates(site, options) } else { Default::default() };
         // With an authority for clients etcd wants their certificates, whatever it is told beside.
         let is_set = |name: &str| site.setting(name).is_some_and(|found| found.value != "false");
@@ -76,12 +86,11 @@ impl Reach {
             |container: &Container| Some((container.entered_by(|program| site.program(program).is_some())?, container.engine));
         let inside = container.and_then(enter);
         found.extend(inside.iter().map(|(words, _)| format!("etcdctl: in the container, by {}", words.join(" "))));
-        // Metrics are at URLs of their own, else where HTTP is served apart from gRPC (3.4 on), else at the client URLs.
-        let told = ["listen-metrics-urls", "listen-client-http-urls"].iter().find_map(|name| site.setting(name));
-        let told = told.filter(|_| options.endpoints.is_none()).map(|found| local(&found.value));
+        let told = site.setting("listen-metrics-urls").filter(|_| options.endpoints.is_none()).map(|found| local(&found.value));
         Self {
             endpoints: urls(&endpoints.value),
-            metrics: urls(told.as_ref().unwrap_or(&endpoints.value)),
+            http: urls(http),
+            metrics: urls(told.as_ref().unwrap_or(http)),
             ctl_files: if inside.is_some() { raw } else { host.clone() },
             host,
             inside,
@@ -139,6 +148,18 @@ fn endpoints(site: &Site, options: &Options) -> Found {
     let urls = urls.map(|url| site.for_clients(url).unwrap_or_else(|| with_scheme(url)));
     found.value = local(&urls.collect::<Vec<_>>().join(","));
     found
+}
+
+/// The URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), as k3s, RKE2 and newer OpenShift and Talos set it. The client URLs then
+/// serve gRPC alone. Given endpoints that no process here serves may belong to another cluster, so this host's files do not count for them.
+fn http_apart(site: &Site, options: &Options) -> Option<Found> {
+    let found = site.setting("listen-client-http-urls").filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
+    // The server certificate names the advertised host, and need not name 127.0.0.1.
+    let advertised = site.setting("advertise-client-urls").and_then(|found| urls(&found.value).into_iter().next());
+    let host = format!("//{}:", advertised.as_deref().map_or("127.0.0.1", host_of));
+    let list = urls(&found.value).into_iter().filter(|url| !url.starts_with("unix"));
+    let list: Vec<String> = list.map(|url| local(&url.replace("//0.0.0.0:", &host).replace("//[::]:", &host))).collect();
+    Some(Found { value: list.join(","), ..found })
 }
 
 /// Authority, certificate and key: given, else those that the distribution made for clients, else those of the server itself, which the files' owner

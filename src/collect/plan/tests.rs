@@ -255,3 +255,25 @@ fn a_log_that_is_named_or_was_left_by_an_etcd_without_a_unit_is_read() {
     let plan = host.plan(&Options { log_files: vec!["/a b.log".into()], ..options() });
     assert_eq!(does(&plan, "logs/etcd-file.log"), "/a b.log");
 }
+
+#[test]
+fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
+    let given = |url: &str| Options { endpoints: Some(super::Found { value: url.into(), from: "flag".into() }), ..options() };
+    let urls = |plan: &Plan| -> Vec<String> {
+        let of_http = plan.steps.iter().filter(|step| matches!(step.kind, "http" | "metrics"));
+        of_http.filter_map(|step| does(plan, &step.path).rsplit(' ').next().map(str::to_owned)).collect()
+    };
+    let at = |base: &str| ["version", "metrics", "health", "metrics"].map(|path| format!("{base}/{path}"));
+    let command = "etcd\0--listen-client-urls=http://0.0.0.0:2379\0--advertise-client-urls=http://10.0.0.1:2379\0\
+                   --listen-client-http-urls=http://0.0.0.0:2382\0";
+    let host = Host::with(&["curl", "etcdctl"], &[("/proc/812/comm", "etcd\n"), ("/proc/812/cmdline", command)]);
+    for options in [options(), given("http://10.0.0.1:2379")] {
+        let plan = host.plan(&options);
+        assert_eq!(urls(&plan), at("http://10.0.0.1:2382"));
+        assert!(does(&plan, "etcdctl/endpoint-health.txt").contains("--endpoints=http://10.0.0.1:2379 "));
+    }
+    let config = "advertise-client-urls: https://10.0.0.1:2379\nlisten-client-http-urls: https://127.0.0.1:2382\n";
+    let k3s = Host::with(&["curl"], &[("/var/lib/rancher/k3s/server/db/etcd/config", config)]);
+    assert_eq!(urls(&k3s.plan(&options())), at("https://127.0.0.1:2382"));
+    assert_eq!(urls(&k3s.plan(&given("http://10.0.0.9:4001")))[0], "http://10.0.0.9:4001/version", "another cluster");
+}

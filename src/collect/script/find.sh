@@ -354,13 +354,27 @@ find_ways() {
   endpoints=$(printf '%s\n' "$urls" | tr '\n' ',')
   endpoints=${endpoints%,}
   note "endpoints: $endpoints ($from)"
-  metrics_urls=$urls
-  if [ -z "$given_endpoints" ] && { setting listen-metrics-urls || setting listen-client-http-urls; }; then metrics_urls=$(local_urls "$value" http); fi
+  find_http
+  metrics_urls=$http_urls
+  if [ -z "$given_endpoints" ] && setting listen-metrics-urls; then metrics_urls=$(local_urls "$value" http); fi
   ctl_cacert='' ctl_cert='' ctl_key='' cacert='' cert='' key='' barred='' denied=''
-  case $endpoints in *https://*) find_certificates ;; esac
+  case $endpoints$http_urls in *https://*) find_certificates ;; esac
   if [ "$ways_from" = "etcd's default" ] && may_have_tls; then barred=@NO_SCHEME@; fi
   if [ -n "$denied$barred" ]; then note "${denied:-$barred}"; fi
   find_ctl
+}
+
+# Where /version and /health are served. With --listen-client-http-urls the client URLs serve gRPC alone. Given endpoints that no process here
+# serves may belong to another cluster.
+find_http() {
+  http_urls=$urls advertised=127.0.0.1
+  if [ -n "$given_endpoints" ] && [ -z "$kept_pids" ]; then return; fi
+  # The server certificate names the advertised host, and need not name 127.0.0.1.
+  if setting advertise-client-urls; then advertised=$(printf '%s\n' "${value%%,*}" | hosts); fi
+  setting listen-client-http-urls || return 0
+  value=$(printf '%s\n' "$value" | awk -v host="${advertised##*@}" '{ gsub(/\/\/(0\.0\.0\.0|\[::\]):/, "//" host ":"); print }')
+  http_urls=$(local_urls "$value" http)
+  note "HTTP: $(printf '%s' "$http_urls" | tr '\n' ',') ($from)"
 }
 
 # Ports at which etcd speaks TLS alone, by the settings of its processes.

@@ -51,9 +51,11 @@ name_values() {
   client_port=${url##*:}
   case $client_port in '' | *[!0-9]*) client_port='' ;; esac
   members=${url:+${url%%://*}://MEMBERS}
-  more_urls=$(printf '%s\n' "$urls" | sed 1d) more_metrics_urls=$(printf '%s\n' "$metrics_urls" | sed 1d)
-  if [ "$metrics_url" = "$url" ]; then version=version; fi
-  for more in $more_urls; do versions=$versions+version-$(file_name "$more"); done
+  http_url=${http_urls%%"$newline"*} shared_port=''
+  if [ "$http_urls" = "$urls" ]; then shared_port=yes; fi
+  more_http_urls=$(printf '%s\n' "$http_urls" | sed 1d) more_metrics_urls=$(printf '%s\n' "$metrics_urls" | sed 1d)
+  if [ "$metrics_url" = "$http_url" ]; then version=version; fi
+  for more in $more_http_urls; do versions=$versions+version-$(file_name "$more"); done
   no_login='' no_moment='' no_data_dir='' or_file='' at_revision=${dry:+--rev=REVISION} own_pid=$first_pid no_process='' processes='' only_strangers=''
   if [ -z "$login" ]; then no_login=yes; fi
   if [ -z "$moment" ]; then no_moment=yes; fi

@@ -366,3 +366,19 @@ fn a_port_whose_scheme_nobody_knows_and_a_certificate_for_servers_are_left_alone
     let given = |path: &str| Some(Found { value: path.into(), from: "flag".into() });
     assert_same(TOOLS, &files, &Options { cert: given("/srv/a.crt"), key: given("/srv/a.key"), ..options() });
 }
+
+#[test]
+fn http_has_urls_of_its_own() {
+    let given = |url: &str| Options { endpoints: Some(Found { value: url.into(), from: "flag".into() }), ..options() };
+    for more in [
+        "--listen-client-http-urls=http://0.0.0.0:2382\0",
+        "--listen-client-http-urls=http://[::]:2382,http://127.0.0.1:2383/\0--advertise-client-urls=http://[fd00::1]:2379\0",
+        "--listen-client-http-urls=https://127.0.0.1:2382\0--listen-metrics-urls=http://127.0.0.1:2381\0--cert-file=/a.crt\0--key-file=/a.key\0",
+        "--listen-client-http-urls=unix:///run/etcd.sock\0",
+    ] {
+        let command = format!("etcd\0--listen-client-urls=http://0.0.0.0:2379\0{more}");
+        for options in [options(), given("http://127.0.0.1:2379"), given("http://10.0.0.9:4001")] {
+            assert_same(TOOLS, &[("/proc/812/comm", "etcd\n"), ("/proc/812/cmdline", &command)], &options);
+        }
+    }
+}
