@@ -98,6 +98,9 @@ fn healthy_clusters_of_later_3_5_with_tls_are_told_alike_on_both_sides() {
 /// Requests of a collection on a cluster of three: each of the nine runs of etcdctl asks once, or asks for the members and then each of them.
 const MOST_REQUESTS: f64 = 20.0;
 
+/// Raft entries of a collection on a cluster of three, as `docs/collecting.md` states them.
+const MOST_RAFT_ENTRIES: f64 = 5.0;
+
 /// Requests by gRPC that all members have answered, by their own count.
 fn requests(cluster: &Cluster) -> f64 {
     let answered = |text: &str| -> f64 {
@@ -113,7 +116,7 @@ fn requests(cluster: &Cluster) -> f64 {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_collection_costs_little_asks_no_more_than_is_stated_and_writes_nothing() {
+fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
     let cluster = Cluster::start(Plan::of("3.5.16"), &mut Dice::new(25));
     cluster.await_all();
     let node = &cluster.members[1].node;
@@ -125,12 +128,19 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_writes_nothing() {
         node.address()
     );
     let revision = || node.shell(&ask);
-    let (before, asked) = (revision(), requests(&cluster));
+    let committed = || -> f64 {
+        let metrics = node.shell(&format!("curl -s http://{}:2379/metrics", node.address()));
+        let count = metrics.lines().find_map(|line| line.strip_prefix("etcd_server_proposals_committed_total "));
+        count.and_then(|count| count.parse().ok()).expect("etcd counts its raft entries")
+    };
+    let (before, asked, entries) = (revision(), requests(&cluster), committed());
     let (output, bundle) = run_collect(node, &["--interval", "1s"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     let own = requests(&cluster) - asked;
     assert!((1.0..=MOST_REQUESTS).contains(&own), "{own} requests");
-    assert_eq!(revision(), before, "nothing was written");
+    assert_eq!(revision(), before, "no key was changed");
+    let added = committed() - entries;
+    assert!(added <= MOST_RAFT_ENTRIES, "{added} raft entries");
     let manifest = manifest(&bundle);
     let cost = &manifest["cost"];
     assert_eq!(state(&manifest, "logs/etcd-file.log"), "collected");

@@ -155,7 +155,7 @@ fn the_whole_of_a_database_is_read_only_where_it_is_small_or_it_was_asked_for() 
     assert_eq!(when(&Options { deep: true, ..options() }), Some(When::AnyDatabase));
 }
 
-/// What the program may start: each prints, and changes nothing on the host or in etcd.
+/// What the program may start: each prints, and changes no file of the host and no key of etcd.
 #[test]
 fn no_row_writes_defragments_compacts_or_lists_keys() {
     let plan =

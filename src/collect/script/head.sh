@@ -12,9 +12,10 @@
 # What it reads: files of /proc and log files that the plan names, and, to find etcd, the files in which its settings stand. Of logs of other
 #   programs it keeps the lines about etcd, and those of the kernel and of systemd.
 # What it writes: a private folder, then in its place the archive; nothing else. 100 MiB of the disk stay free, of a small disk a tenth.
-# What it never does: write to etcd, list its keys or read their values, defragment, compact, make a snapshot, read a private key (etcdctl
+# What it never does: change or list keys of etcd, read their values, defragment, compact, make a snapshot, read a private key (etcdctl
 #   and curl are told where it lies), open a connection itself, ask for a password, change a setting. Passwords, tokens, private keys and
 #   names of keys are cut by `cut_secrets` before they are stored.
+# What it costs etcd: asking for health and alarms adds a few raft entries. While a member computes a hash, its writes wait.
 # How long: at most the seconds and bytes given below, behind all others (nice, ionice). A signal ends it with what is there until then.
 #
 # Its sections: 1 What was asked for; 2 What never leaves a site; 3 Small things; 4 A row: how each program is run, limited and recorded
