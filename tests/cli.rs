@@ -442,3 +442,10 @@ fn verify_passes_on_the_shipped_fixtures_and_tells_a_changed_expectation() {
     assert_eq!(code(&output), 1);
     assert!(out(&output).contains("findings[member.down 10.0.0.1]") && out(&output).contains("got nothing"), "{}", out(&output));
 }
+
+#[test]
+fn the_help_of_deep_says_that_writes_wait() {
+    let help = |language| out(&run(&["--lang", language, "collect", "--help"])).split_whitespace().collect::<String>();
+    assert!(help("en").contains("itswriteswaitmeanwhile"), "{}", help("en"));
+    assert!(help("zh").contains("写入会被阻塞"), "{}", help("zh"));
+}
