@@ -158,7 +158,7 @@ const PLATFORMS: &[Row] = &[
             &[
                 "talosctl -n 10.0.0.1 etcd alarm disarm",
                 "talosctl -n 10.0.0.1 etcd defrag",
-                "talosctl -n 10.0.0.1 edit machineconfig",
+                "talosctl -n 10.0.0.1 edit machineconfig && talosctl -n 10.0.0.1 reboot",
             ],
             &["talosctl -n 10.0.0.1 logs etcd"],
             &["talosctl -n <IP> reboot"],
@@ -210,11 +210,11 @@ const PLATFORMS: &[Row] = &[
         programs: &["kubectl"],
         unit: "",
         after: [
-            &["kubectl get pod node-1 -o yaml"],
-            &["etcdctl() { kubectl exec node-1 -c etcd -- etcdctl \"$@\"; }"],
-            &["kubectl logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
+            &["kubectl -n <NAMESPACE> get pod node-1 -o yaml"],
+            &["etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ", "export ETCDCTL_USER=\"root:$p\""],
+            &["kubectl -n <NAMESPACE> logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
             // Whose pod ends is removed from the cluster by older charts.
-            &["kubectl exec <POD> -c etcd -- sh -c 'kill 1'"],
+            &["kubectl -n <NAMESPACE> exec <POD> -c etcd -- sh -c 'kill 1'"],
         ],
     },
 ];

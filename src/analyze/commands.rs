@@ -16,6 +16,9 @@ const URLS: &str = "export ETCDCTL_ENDPOINTS=";
 /// How a shell is told who runs etcdctl.
 const FUNCTION: &str = "etcdctl() {";
 
+/// Part of a function that passes the variable with the URLs on to etcdctl.
+const PASSES_URLS: &str = "${ETCDCTL_ENDPOINTS:";
+
 /// Programs that reach a container from elsewhere; others run on its host.
 const REMOTE: &[&str] = &["kubectl", "oc"];
 
@@ -44,7 +47,7 @@ struct Telling {
 impl Telling {
     fn new(facts: &Facts, is_outage: bool) -> Self {
         let mut lines = told(facts, is_outage);
-        let is_elsewhere = lines.iter().any(|line| line.starts_with(FUNCTION));
+        let is_elsewhere = lines.iter().any(|line| line.starts_with(FUNCTION) && !line.contains(PASSES_URLS));
         let is_alone = lines.iter().all(|line| line.starts_with(URLS) || line.starts_with(FOLDERS));
         let urls = lines.iter().find_map(|line| line.strip_prefix(URLS)).map(str::to_owned);
         let single = urls.as_ref().filter(|urls| urls.contains(',')).and_then(|urls| answers_first(facts, urls));
@@ -236,7 +239,7 @@ fn told(facts: &Facts, is_outage: bool) -> Vec<String> {
     match elsewhere {
         Some(command) => {
             // Without a terminal it cannot ask for the password.
-            let user = if asks_for_login(facts) { " --user='root:<PASSWORD>'" } else { "" };
+            let user = if asks_for_login(facts) && !command.contains("ETCDCTL_USER") { " --user='root:<PASSWORD>'" } else { "" };
             vec![format!("{FUNCTION} {command}{user} \"$@\"; }}")]
         }
         None => exports(facts),

@@ -33,6 +33,17 @@ pub struct Platform {
     pub offline: &'static [Command],
 }
 
+/// The circumstances that change a platform's commands.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Situation {
+    /// The API server of Kubernetes does not answer.
+    pub is_offline: bool,
+    /// The cluster runs etcd 2, whose etcdctl has other commands.
+    pub is_api_2: bool,
+    /// An earlier step has stopped etcd, so the manifest of a static pod is not in its place.
+    pub is_stopped: bool,
+}
+
 /// A service of systemd: known by its lines in a journal, and taken for granted where the evidence shows no platform.
 pub static PLAIN: Platform = Platform {
     id: "systemd",
@@ -47,7 +58,7 @@ pub static PLAIN: Platform = Platform {
 include!(concat!(env!("OUT_DIR"), "/platforms.rs"));
 
 /// All platforms with signs. Of two that share a sign the narrower one stands first.
-fn platforms() -> impl Iterator<Item = &'static Platform> {
+pub fn platforms() -> impl Iterator<Item = &'static Platform> {
     KUBERNETES.iter().chain(HOSTS).chain([&PLAIN])
 }
 
@@ -94,15 +105,19 @@ impl Platform {
 
     /// The commands for a name, the best one first: the next one is for when the evidence lacks a value that it needs.
     pub fn commands(&self, name: &str, is_offline: bool) -> Vec<&'static str> {
-        self.commands_by(name, is_offline, false)
+        self.commands_by(name, Situation { is_offline, ..Situation::default() })
     }
 
-    /// The same for etcd 2, which etcdctl asks in another way.
-    pub fn commands_by(&self, name: &str, is_offline: bool, is_api_2: bool) -> Vec<&'static str> {
-        let offline = if is_offline { self.offline } else { &[] };
-        let api_2 = if is_api_2 { API_2 } else { &[] };
+    /// The commands for a name in a situation that can change them.
+    pub fn commands_by(&self, name: &str, situation: Situation) -> Vec<&'static str> {
+        let offline = if situation.is_offline { self.offline } else { &[] };
+        let api_2 = if situation.is_api_2 { API_2 } else { &[] };
         let of = |list: &'static [Command]| -> Vec<&'static str> {
-            list.iter().filter(|(known, _)| *known == name).map(|(_, command)| *command).collect()
+            let named = |prefix: &str| -> Vec<&'static str> {
+                list.iter().filter(|(known, _)| known.strip_prefix(prefix) == Some(name)).map(|(_, command)| *command).collect()
+            };
+            let stopped = if situation.is_stopped { named("stopped ") } else { Vec::new() };
+            if stopped.is_empty() { named("") } else { stopped }
         };
         [api_2, offline, self.own, self.kind.commands(), ALL]
             .into_iter()

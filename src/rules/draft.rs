@@ -387,6 +387,7 @@ impl Draft {
             last: self.last_seen.as_ref(),
             is_outage: impact == Impact::Outage,
             on: None,
+            is_stopped: false,
         };
         let steps = if self.is_over { &page.steps_afterwards } else { &page.steps };
         Finding {

@@ -9,10 +9,10 @@ use super::{
     page::{Page, Planned, Values},
 };
 use crate::{
-    diagnosis::{Moment, Step},
+    diagnosis::{Moment, Risk, Step},
     facts::{Facts, Health, MemberAt, Shown, address_of, host_of},
     parse::screens::Run,
-    platform::{Kind, PLAIN, Platform, flags_in, word},
+    platform::{Kind, PLAIN, Platform, Situation, flags_in, word},
     text::{Untrusted, escape, is_masked},
     words::{EN, Words, append, fill, fill_by, sentence_by},
 };
@@ -23,7 +23,11 @@ const DEEPEST: u8 = 6;
 /// Commands behind which etcd is started.
 const STARTS: [&str; 4] = ["{start}", "{restart}", "{apply-settings}", "{apply-unit}"];
 
+/// Commands that stop etcd.
+const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
+
 /// What a page's words are filled with.
+#[derive(Clone, Copy)]
 pub(super) struct Filling<'f> {
     pub(super) facts: &'f Facts,
     /// The language.
@@ -41,12 +45,14 @@ pub(super) struct Filling<'f> {
     pub(super) is_outage: bool,
     /// The platform of which a page speaks, whatever the evidence shows.
     pub(super) on: Option<&'static Platform>,
+    /// Whether an earlier step has stopped etcd, and none has started it since.
+    pub(super) is_stopped: bool,
 }
 
 impl<'f> Filling<'f> {
     /// Of no member in particular.
     pub(super) fn of_cluster(facts: &'f Facts, values: &'f Values, is_outage: bool, words: &'f Words) -> Self {
-        Self { facts, words, members: &[], values, variant: "", first: None, last: None, is_outage, on: None }
+        Self { facts, words, members: &[], values, variant: "", first: None, last: None, is_outage, on: None, is_stopped: false }
     }
 }
 
@@ -59,12 +65,26 @@ impl Filling<'_> {
     /// The steps whose conditions hold, ready to paste.
     pub(super) fn steps_if(&self, planned: &[Planned], holds: &dyn Fn(&str) -> bool) -> Vec<Step> {
         let applies = |planned: &&Planned| planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted);
-        let steps = planned.iter().filter(applies).map(|planned| Step {
-            step: self.with_form(self.sentence(&planned.step.step), planned.step.command.as_deref()),
-            command: planned.step.command.as_ref().and_then(|command| self.command(command)),
-            risk: planned.step.risk,
-        });
-        steps.collect()
+        let mut filling = *self;
+        planned.iter().filter(applies).map(|planned| filling.next_step(&planned.step)).collect()
+    }
+
+    /// Fills one step, and notes whether it leaves etcd stopped: later commands depend on that.
+    pub(super) fn next_step(&mut self, step: &Step) -> Step {
+        let text = step.command.as_deref().unwrap_or_default();
+        self.is_stopped |= STOPS.iter().any(|stop| text.contains(stop));
+        let mut filled = Step {
+            step: self.with_form(self.sentence(&step.step), step.command.as_deref()),
+            command: self.command(text),
+            risk: step.risk,
+        };
+        // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).
+        if text.contains("{hashkv}") && filled.command.is_some() {
+            append(&mut filled.step, &format!(" {}", self.words.hash_blocks_writes));
+            filled.risk = if step.risk == Risk::None { Risk::Careful } else { step.risk };
+        }
+        self.is_stopped &= !STARTS.iter().any(|start| text.contains(start));
+        filled
     }
 
     /// A step with what the platform has to say to it: how it writes the flags that are to be set, or that it starts etcd by itself.
@@ -80,6 +100,9 @@ impl Filling<'_> {
         }
         let is_setting =
             command.is_some_and(|command| command.contains("{apply-settings}") || command.contains("{edit-settings}"));
+        if is_setting && self.has_command("reset-settings") {
+            append(&mut sentence, &format!(" {}", self.words.settings_of_operator));
+        }
         let written = Some(flags_in(&sentence)).filter(|_| is_setting).and_then(|flags| self.platform().written(&flags));
         if let Some(setting) = written {
             let values = Values::from([("setting", setting)]);
@@ -101,7 +124,6 @@ impl Filling<'_> {
     /// A command with its values, or with `<NAME>` for what the evidence does not tell. None where the platform has no such command.
     pub(super) fn command(&self, text: &str) -> Option<String> {
         let is_missing = |name: &str| self.in_shell(name, 0).is_none_or(|command| command.is_empty());
-        // A command that stands for itself can be missing; a part of a longer one leaves a hole that says so.
         let is_there = |part: &&str| {
             let name = part
                 .strip_prefix('{')
@@ -111,7 +133,7 @@ impl Filling<'_> {
                 name == "start" && self.is_started_again()
                     || name == "restart" && self.platform().is_unmanaged() && self.are_down()
             };
-            !name.is_some_and(|name| is_missing(name) || is_needless(name))
+            !self.needs_missing(part, 0) && !name.is_some_and(|name| is_missing(name) || is_needless(name))
         };
         let fill = |text: &str| fill_by(text, &|name| self.in_shell(name, 0), &hole);
         // Without a shell only the platform's own program helps.
@@ -137,7 +159,8 @@ impl Filling<'_> {
             let host = self.members.first().and_then(|at| self.facts.member(*at)?.host.as_ref());
             host.is_none() || shown.host.as_ref().is_none_or(|of| Some(of) == host)
         };
-        matches!(self.platform().kind, Kind::StaticPod(_))
+        !self.is_stopped
+            && matches!(self.platform().kind, Kind::StaticPod(_))
             && self.facts.containers().any(|(shown, container)| container.run == Run::Down && is_here(shown))
     }
 
@@ -164,12 +187,24 @@ impl Filling<'_> {
 
     /// Whether the platform has a command of this name.
     pub(super) fn has_command(&self, name: &str) -> bool {
-        self.commands(name).first().is_some_and(|command| !command.is_empty())
+        !self.commands(name).is_empty() && !self.is_missing(name, 0)
+    }
+
+    /// Whether the platform says that it has no command of this name, or lacks one that this command needs.
+    fn is_missing(&self, name: &str, depth: u8) -> bool {
+        self.commands(name).last().is_some_and(|last| last.is_empty() || self.needs_missing(last, depth))
+    }
+
+    /// Whether a command needs one that the platform lacks.
+    fn needs_missing(&self, command: &str, depth: u8) -> bool {
+        let mut names = command.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));
+        depth < DEEPEST && names.any(|name| self.is_missing(name, depth + 1))
     }
 
     /// The commands of a name, without those that read a journal where hosts are known to keep none.
     fn commands(&self, name: &str) -> Vec<&'static str> {
-        let mut commands = self.platform().commands_by(name, self.is_outage, self.facts.is_api_2());
+        let situation = Situation { is_offline: self.is_outage, is_api_2: self.facts.is_api_2(), is_stopped: self.is_stopped };
+        let mut commands = self.platform().commands_by(name, situation);
         let collections = &self.facts.collections;
         let reads_journal = |command: &&str| command.contains("journalctl ");
         if !collections.is_empty() && collections.iter().all(|of| of.has_no_journal) && !commands.iter().all(reads_journal) {
@@ -263,12 +298,10 @@ impl Filling<'_> {
         if let Some(known) = self.ready(name).or_else(|| word(self.evidence(name)?.raw())) {
             return Some(known);
         }
-        let commands = self.commands(name);
-        // Another name for a command that the platform does not have.
-        let other = commands.last().and_then(|last| last.strip_prefix('{')?.strip_suffix('}'));
-        if other.is_some_and(|other| self.commands(other).last().is_some_and(|command| command.is_empty())) {
+        if self.is_missing(name, 0) {
             return None;
         }
+        let commands = self.commands(name);
         if let Some(last) = commands.last().filter(|last| !last.is_empty() && depth < DEEPEST) {
             let whole = |command: &&'static str| {
                 let is_whole = std::cell::Cell::new(true);
@@ -276,7 +309,8 @@ impl Filling<'_> {
                     is_whole.set(false);
                     hole(name)
                 });
-                (is_whole.get() && !filled.contains('<')).then_some(filled)
+                // Every alternative needs the namespace, so its placeholder rules out none.
+                (is_whole.get() && !filled.replace(&hole("namespace"), "").contains('<')).then_some(filled)
             };
             let filled = commands.iter().find_map(whole);
             let filled = filled.unwrap_or_else(|| fill_by(last, &|name| self.in_shell(name, depth + 1), &hole));
@@ -403,6 +437,7 @@ pub fn shows(facts: &Facts, name: &str) -> Option<String> {
         "DEVICE" | "MOUNT" => "df -h",
         "LOG_FILE" => "find / -xdev -name '*.log' -mtime -7 -exec grep -ls etcdserver {} +",
         "INTERFACE" => "ip -brief link",
+        "NAMESPACE" => "kubectl get pods -A | grep etcd",
         "POD" | "NODE" => "{service-status}",
         "IP" | "IPS" => "kubectl get nodes -o wide",
         "CONTAINER" => "{docker} ps -a",

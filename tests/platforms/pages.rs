@@ -39,7 +39,7 @@ fn a_member_is_replaced_in_the_platforms_own_way() {
                 "systemctl stop k3s\n",
                 "kubectl delete node node-1",
                 "it starts a new, empty cluster",
-                "mv /var/lib/rancher/k3s/server/db /var/lib/rancher/k3s/server/db.old && systemctl start k3s",
+                "mv /var/lib/rancher/k3s/server/db /var/lib/rancher/k3s/server/db.old && systemctl start --no-block k3s",
             ],
             "member add",
         ),

@@ -93,8 +93,8 @@ impl Filling<'_> {
                 urls.map(|url| host_of(address_of(url.raw()))).find(|host| !is_local(host)).map(Untrusted::from)
             }
             "client-address" => self.url().map(|url| address_of(url.raw()).into()),
-            "tls-url" => self.url().filter(|url| url.raw().starts_with("https://")),
-            "plain-url" => match self.url() {
+            "tls-url" => self.http_url().filter(|url| url.raw().starts_with("https://")),
+            "plain-url" => match self.http_url() {
                 Some(url) => Some(url).filter(|url| url.raw().starts_with("http://")),
                 None => Some("http://127.0.0.1:2379".into()).filter(|_| facts.asked.files() == [None; 3]),
             },
@@ -258,6 +258,13 @@ impl Filling<'_> {
         let at = self.members.first().copied().or_else(|| self.healthy().next()).or_else(|| self.facts.expected().next())?;
         let url = self.endpoint(at)?;
         Some(if url.contains("://") { url } else { format!("http://{url}") }.into())
+    }
+
+    /// The URL that serves `/metrics`. With `--listen-client-http-urls`, the client URL serves gRPC alone (3.4.25 and 3.5.8 on).
+    fn http_url(&self) -> Option<Untrusted> {
+        let urls = self.common(&|at| self.facts.flag_of(at, "listen-client-http-urls").cloned());
+        let first = urls.and_then(|urls| Some(urls.raw().split(',').next()?.replace("//0.0.0.0:", "//127.0.0.1:").into()));
+        first.or_else(|| self.url())
     }
 
     /// The file system under the data directory of the member where to act.
