@@ -6,7 +6,7 @@ mod recorded;
 
 use std::{fs, path::Path, process::Command};
 
-const PAGES: [&str; 12] = [
+const PAGES: [&str; 13] = [
     "architecture.md",
     "at-the-desk.md",
     "bundle.md",
@@ -17,6 +17,7 @@ const PAGES: [&str; 12] = [
     "hostile-input.md",
     "on-site.md",
     "performance.md",
+    "procedures.md",
     "regression.md",
     "releasing.md",
 ];

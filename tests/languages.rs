@@ -54,12 +54,11 @@ fn differences(english: (&str, &Page), other: (&str, &Page)) -> Vec<String> {
         let is_same = translated.says.get(name).is_none_or(|other| placeholders(other) == placeholders(sentence));
         same(&format!("the placeholders of `{name}`"), is_same);
     }
-    let on = page.steps_on.iter().zip(&translated.steps_on).map(|((_, steps), (_, others))| ("Do on", steps, others));
     let parts = [("Do", &page.steps, &translated.steps), ("Do afterwards", &page.steps_afterwards, &translated.steps_afterwards)];
-    for (title, steps, others) in parts.into_iter().chain(on) {
+    for (title, steps, others) in parts {
         same(&format!("the number of steps below `## {title}`"), steps.len() == others.len());
         for (n, (step, other)) in steps.iter().zip(others).enumerate() {
-            let is_same = step.conditions == other.conditions && step.step.risk == other.step.risk;
+            let is_same = step.conditions == other.conditions && step.marks == other.marks && step.step.risk == other.step.risk;
             same(&format!("the marks of step {} below `## {title}`", n + 1), is_same);
             same(&format!("marks that are not read in step {} below `## {title}`", n + 1), !other.step.step.starts_with('['));
             let is_same = placeholders(&step.step.step) == placeholders(&other.step.step);

@@ -114,7 +114,7 @@ const PLATFORMS: &[Row] = &[
                 "vi /etc/rancher/k3s/config.yaml; systemctl restart k3s",
             ],
             &["journalctl -u k3s --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start k3s"],
-            &["k3s certificate rotate", "systemctl restart k3s"],
+            &["k3s certificate rotate; systemctl start k3s"],
         ],
     },
     Row {
@@ -145,7 +145,7 @@ const PLATFORMS: &[Row] = &[
             &["oc -n openshift-etcd get pod"],
             &["env -u ETCDCTL_ENDPOINTS etcdctl", "oc patch etcd cluster --type=merge -p '{\"spec\":{\"backendQuotaGiB\":16}}'"],
             &["oc -n openshift-etcd logs etcd-node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
-            &["crictl stop $(crictl ps --name '^etcd$' -q)", "oc -n openshift-etcd get secrets"],
+            &["oc -n openshift-etcd get secrets"],
         ],
     },
     Row {
@@ -161,7 +161,7 @@ const PLATFORMS: &[Row] = &[
                 "talosctl -n 10.0.0.1 edit machineconfig && talosctl -n 10.0.0.1 reboot",
             ],
             &["talosctl -n 10.0.0.1 logs etcd"],
-            &["talosctl -n <IP> reboot"],
+            &["etcd status"],
         ],
     },
     Row {
@@ -213,8 +213,7 @@ const PLATFORMS: &[Row] = &[
             &["kubectl -n <NAMESPACE> get pod node-1 -o yaml"],
             &["etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ", "export ETCDCTL_USER=\"root:$p\""],
             &["kubectl -n <NAMESPACE> logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
-            // Whose pod ends is removed from the cluster by older charts.
-            &["kubectl -n <NAMESPACE> exec <POD> -c etcd -- sh -c 'kill 1'"],
+            &["endpoint health"],
         ],
     },
 ];
@@ -247,8 +246,9 @@ fn the_steps_are_those_of_the_platform() {
                 "systemctl edit ",
                 "journalctl -u ",
             ] {
-                let units =
-                    told.split(verb).skip(1).filter_map(|rest| rest.trim_start_matches("--full ").split([' ', ';', '\n']).next());
+                let units = told.split(verb).skip(1).filter_map(|rest| {
+                    rest.trim_start_matches("--full ").trim_start_matches("--no-block ").split([' ', ';', '\n']).next()
+                });
                 units.for_each(|unit| assert_eq!(unit, row.unit, "{name}:\n{told}"));
             }
         }

@@ -64,13 +64,18 @@ impl Telling {
     }
 
     /// What stands above the lines.
-    fn sentence(&self, words: &Words) -> String {
+    fn sentence(&self, shell_host: Option<&Untrusted>, words: &Words) -> String {
         let function = self.lines.iter().find_map(|line| line.strip_prefix(FUNCTION));
-        let Some(function) = function else {
+        let remote =
+            function.and_then(|function| function.split_whitespace().take(MOST_WORDS).find(|word| REMOTE.contains(word)));
+        if let Some(host) = shell_host.filter(|_| remote.is_none()) {
+            let host = self.host.clone().unwrap_or_else(|| host.escaped().to_string());
+            return fill(words.procedure.shell, &Values::from([("host", host)]));
+        }
+        if function.is_none() {
             let on_host = |host: &String| fill(words.tell_etcdctl_on, &Values::from([("host", host.clone())]));
             return self.host.as_ref().map_or_else(|| words.tell_etcdctl.to_owned(), on_host);
-        };
-        let remote = function.split_whitespace().take(MOST_WORDS).find(|word| REMOTE.contains(word));
+        }
         let [on_host, elsewhere] = words.define_etcdctl;
         match remote {
             Some(program) => fill(elsewhere, &Values::from([("program", program.to_owned())])),
@@ -106,7 +111,7 @@ fn owner(facts: &Facts, file: &str) -> Option<String> {
 /// Puts what etcdctl has to be told before the commands that need it.
 pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts, words: &Words) {
     for finding in findings {
-        prepare_steps(&mut finding.steps, &mut finding.confirm, facts, finding.impact == Impact::Outage, words);
+        prepare_steps(&mut finding.steps, &mut finding.confirm, facts, finding.impact == Impact::Outage, None, words);
     }
     let telling = Telling::new(facts, false);
     for gap in gaps.iter_mut().filter(|gap| runs_etcdctl(&gap.ask)) {
@@ -119,8 +124,15 @@ pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts,
     }
 }
 
-/// The same for steps, and for the commands that confirm what they are about.
-pub(super) fn prepare_steps(steps: &mut Vec<Step>, confirm: &mut [String], facts: &Facts, is_outage: bool, words: &Words) {
+/// Prepares steps, and the commands that confirm a finding. A procedure names the `shell_host`, on which etcdctl works through all of its steps.
+pub(super) fn prepare_steps(
+    steps: &mut Vec<Step>,
+    confirm: &mut [String],
+    facts: &Facts,
+    is_outage: bool,
+    shell_host: Option<&Untrusted>,
+    words: &Words,
+) {
     let telling = Telling::new(facts, is_outage);
     let commands = steps.iter_mut().filter_map(|step| step.command.as_mut()).chain(&mut *confirm);
     commands.for_each(|command| telling.mend(command));
@@ -150,7 +162,8 @@ pub(super) fn prepare_steps(steps: &mut Vec<Step>, confirm: &mut [String], facts
         };
     }
     if let Some(at) = first {
-        let mut told = Step { step: telling.sentence(words), command: Some(telling.lines.join("\n")), risk: Risk::None };
+        let mut told =
+            Step { step: telling.sentence(shell_host, words), command: Some(telling.lines.join("\n")), risk: Risk::None };
         name_what_is_open(&mut told, facts, words);
         steps.insert(at, told);
     }
@@ -184,7 +197,7 @@ fn runs_etcdctl(command: &str) -> bool {
 /// Whether a command begins behind this.
 fn starts(before: &str) -> bool {
     let before = before.trim_end();
-    before.is_empty() || before.ends_with([';', '|', '&', '(']) || before.ends_with(" do")
+    before.is_empty() || before.ends_with([';', '|', '&', '(', '!']) || before.ends_with(" do")
 }
 
 /// Whether the command behind this is told something.

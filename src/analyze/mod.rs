@@ -17,6 +17,7 @@ mod names;
 mod names_in_paths;
 mod own_reports;
 mod parts;
+mod procedure;
 mod quoted_lines;
 mod reading;
 mod sources;
@@ -27,12 +28,15 @@ use container_runs::Runs;
 pub use earlier::Earlier;
 pub use entries::EntryRow;
 use host_reports::Reports;
-pub use manual::{EXPLAIN, manual};
+pub use manual::manual;
 pub use own_reports::{BEGINNING, is_report};
 pub use parts::ArchiveRow;
 use parts::{OfCluster, Parts};
+pub use procedure::{Choice, UnknownMember, procedure};
 use reading::{Text, read_text};
 pub use why::why;
+
+pub use crate::rules::procedures::EXPLAIN;
 
 use std::{collections::BTreeSet, sync::Arc};
 

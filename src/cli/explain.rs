@@ -1,22 +1,25 @@
-//! `explain`: the page of a diagnosis; with evidence, its commands can be pasted.
+//! `explain`: prints the page of a diagnosis, or a procedure. With evidence, its commands can be pasted.
 
 use std::path::PathBuf;
 
 use super::{Exit, analyze::inputs, confined, output::Output, processors::processors, progress};
 use crate::{
-    analyze::{self, EXPLAIN},
+    analyze::{self, Choice, EXPLAIN, Evidence},
     bundle::Limits,
     diagnosis::Diagnosis,
-    platform::word,
+    platform::{Platform, platforms, word},
     render,
-    rules::{self, RULES, Rule},
+    rules::{
+        self, RULES, Rule,
+        procedures::{PROCEDURES, Procedure},
+    },
     words::{Values, Words, fill},
 };
 
 /// What to explain.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// A code such as wal.missing, or an alert such as etcdNoLeader
+    /// A code such as wal.missing, an alert such as etcdNoLeader, or a procedure: replace-member, restore-backup, recover-from-member, free-quota, renew-certificates, stop-and-start
     #[arg(value_name = "CODE")]
     code: String,
     /// Evidence that fills in the commands of the page: folders, archives or text files; - for standard input
@@ -25,6 +28,12 @@ pub(super) struct Arguments {
     /// Also print the test cases of the diagnosis
     #[arg(long)]
     cases: bool,
+    /// The member that a procedure is for: its name, host or ID
+    #[arg(long, value_name = "MEMBER", requires = "inputs")]
+    member: Option<String>,
+    /// The platform that a procedure is for, such as kubeadm or k3s, if the evidence does not show it
+    #[arg(long, value_name = "PLATFORM", value_parser = platform)]
+    platform: Option<&'static Platform>,
     #[command(flatten)]
     confined: confined::Confined,
 }
@@ -33,13 +42,19 @@ pub(super) struct Arguments {
 const VERDICTS: &[&str] = &["healthy", "healthy.transient", "undecided"];
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    let Some(rule) = rules::find(&arguments.code) else {
-        return Err(output.refuse(unknown(&arguments.code)));
+    let (name, page, cases) = match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {
+        (Some(procedure), _) => (procedure.name, procedure_page(procedure, arguments, words, output)?, ""),
+        (None, Some(_)) if arguments.member.is_some() || arguments.platform.is_some() => {
+            return Err(output.refuse(format!("--member and --platform are for procedures: {}", procedure_names())));
+        }
+        (None, Some(rule)) => {
+            let cases = rule.source().strip_prefix(rule.words()).filter(|_| arguments.cases).unwrap_or_default();
+            (rule.code.as_str(), rule_page(rule, arguments, words, output)?, cases)
+        }
+        (None, None) => return Err(output.refuse(unknown(&arguments.code))),
     };
-    let cases = rule.source().strip_prefix(rule.words()).filter(|_| arguments.cases).unwrap_or_default();
-    let page = filled(rule, arguments, words, output)?;
-    let hint = placeholder(&page).filter(|_| arguments.inputs.is_empty()).map(|name| {
-        let values = Values::from([("code", rule.code.to_string()), ("name", name.to_owned())]);
+    let hint = placeholder(&page).filter(|_| arguments.inputs.is_empty()).map(|placeholder| {
+        let values = Values::from([("code", name.to_owned()), ("name", placeholder.to_owned())]);
         format!("\n\n{}", fill(words.shell.fills_in, &values))
     });
     let page = format!("{}{}", (page + cases).trim_end(), hint.unwrap_or_default());
@@ -58,25 +73,63 @@ fn placeholder(page: &str) -> Option<&str> {
     starts.find_map(|at| page.get(at..=at + page.get(at..)?.find('>')?).filter(|name| is_name(name.trim_matches(['<', '>']))))
 }
 
-/// The page, with what the evidence tells of the member that it is for.
-fn filled(rule: &Rule, arguments: &Arguments, words: &Words, output: &Output) -> Result<String, Exit> {
+fn platform(id: &str) -> Result<&'static Platform, String> {
+    let ids = || platforms().map(|platform| platform.id).collect::<Vec<_>>().join(", ");
+    Platform::of_id(id).ok_or_else(|| format!("the platforms are {}", ids()))
+}
+
+fn procedure_names() -> String {
+    PROCEDURES.iter().map(|procedure| procedure.name).collect::<Vec<_>>().join(", ")
+}
+
+/// The page of a diagnosis, and its procedure below it.
+fn rule_page(rule: &Rule, arguments: &Arguments, words: &Words, output: &Output) -> Result<String, Exit> {
+    if let Some(evidence) = read(arguments, words, output)? {
+        return Ok(analyze::manual(rule, &evidence, words));
+    }
+    let below = rule.procedure().map(|procedure| procedure_page(procedure, arguments, words, output)).transpose()?;
+    Ok(format!("{}\n{}", rule.manual(words), below.unwrap_or_default()))
+}
+
+fn procedure_page(procedure: &Procedure, arguments: &Arguments, words: &Words, output: &Output) -> Result<String, Exit> {
+    let evidence = read(arguments, words, output)?;
+    let choice = Choice { member: arguments.member.as_deref(), platform: arguments.platform };
+    let mut page = analyze::procedure(procedure, evidence.as_ref(), choice, words).map_err(|error| output.refuse(error))?;
+    if choice.platform.is_none() && evidence.is_none_or(|evidence| evidence.facts.platform.is_none()) {
+        page += &format!("\n{}\n", fill(words.procedure.choose_platform, &Values::from([("name", procedure.name.to_owned())])));
+    }
+    // A step that leads to another procedure needs the same evidence.
+    let with_inputs = |line: &str| match input_words(&arguments.inputs) {
+        Some(inputs) if line.trim_start().starts_with(EXPLAIN) => format!("{line} {inputs}\n"),
+        _ => format!("{line}\n"),
+    };
+    Ok(page.lines().map(with_inputs).collect())
+}
+
+/// The evidence, if any is given.
+fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<Evidence>, Exit> {
     if arguments.inputs.is_empty() {
-        return Ok(rule.manual(words));
+        return Ok(None);
     }
     arguments.confined.enter(&arguments.inputs, false, output)?;
     let limits = Limits { threads: processors(), ..Limits::default() };
     let inputs = inputs(&arguments.inputs);
     let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || analyze::read(&inputs, &limits));
-    Ok(analyze::manual(rule, &read.map_err(|error| output.refuse(error))?, words))
+    read.map(Some).map_err(|error| output.refuse(error))
+}
+
+/// The inputs as words of a command; none if there are none, or if one cannot be pasted safely.
+fn input_words(inputs: &[PathBuf]) -> Option<String> {
+    let words: Vec<String> = inputs.iter().map(|path| word(path.to_str()?)).collect::<Option<_>>()?;
+    (!words.is_empty()).then(|| words.join(" "))
 }
 
 /// Names the evidence where a step refers to a page.
 pub(super) fn name_inputs(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
-    let words: Option<Vec<String>> = inputs.iter().map(|path| word(path.to_str()?)).collect();
-    let Some(words) = words else { return };
+    let Some(inputs) = input_words(inputs) else { return };
     let commands = diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps).filter_map(|step| step.command.as_mut());
     for command in commands.filter(|command| command.starts_with(EXPLAIN)) {
-        *command = format!("{command} {}", words.join(" "));
+        *command = format!("{command} {inputs}");
     }
 }
 
@@ -87,7 +140,10 @@ fn unknown(code: &str) -> String {
         return format!("{name} is not a diagnosis; `etcd-triage analyze -v` shows its evidence");
     }
     let codes = RULES.iter().map(|rule| rule.code.as_str());
-    let near: Vec<&str> = codes.filter(|known| known.split('.').any(|part| code.split('.').any(|word| word == part))).collect();
+    let mut near: Vec<&str> =
+        codes.filter(|known| known.split('.').any(|part| code.split('.').any(|word| word == part))).collect();
+    let procedures = PROCEDURES.iter().map(|procedure| procedure.name);
+    near.extend(procedures.filter(|known| known.split('-').any(|part| code.split('-').any(|word| word == part))));
     if near.is_empty() {
         return format!("unknown diagnosis {name}; `etcd-triage rules` lists all");
     }

@@ -377,6 +377,12 @@ impl Facts {
         self.member(at)?.halted.as_ref().filter(|_| self.healthy_answer(at).is_none())
     }
 
+    /// Whether a member's host shows its process, or the member answered a request for its status.
+    pub fn is_running(&self, at: MemberAt) -> bool {
+        let member = self.member(at).filter(|member| member.stands_still.is_none());
+        member.is_some_and(|member| member.runs.is_some() || self.statuses.iter().any(|(of, _)| *of == at))
+    }
+
     /// The members at the host of an address.
     pub fn members_at<'a>(&'a self, address: &str) -> impl Iterator<Item = &'a Member> + use<'a> {
         let host = host_of(address_of(address)).to_owned();

@@ -50,7 +50,7 @@ pub static PLAIN: Platform = Platform {
     name: "systemd",
     signs: &[" etcd[", "etcd.service"],
     kind: Kind::Service("etcd"),
-    own: &[],
+    own: &[("self-managed", "yes")],
     offline: &[],
 };
 
@@ -158,6 +158,6 @@ mod tests {
         let of = |id: &str, name: &str| platforms().find(|platform| platform.id == id).unwrap().commands(name, false);
         assert_eq!(of("k3s", "restart"), ["systemctl restart {unit}"]);
         assert_eq!(of("k3s", "backup"), ["k3s etcd-snapshot save --name before-repair"]);
-        assert_eq!(PLAIN.commands("backup", false).last(), Some(&"etcdctl snapshot save backup.db"));
+        assert_eq!(PLAIN.commands("backup", false).last(), Some(&"etcdctl snapshot save {backup-name}"));
     }
 }

@@ -39,8 +39,9 @@ impl Platform {
     /// How flags are written in its settings. None where they are written as etcd takes them, or where the platform sets them itself.
     pub fn written(&self, flags: &[Flag<'_>]) -> Option<String> {
         let (_, form) = FORMS.iter().find(|(id, _)| *id == self.id)?;
-        // Whom a member finds at its first start the platform tells it, or `member add` in this form.
-        let is_open = |name: &str| !name.starts_with("initial-") && !name.starts_with("discovery");
+        // Platforms with settings of their own also set the flags for a member's first start.
+        let is_open =
+            |name: &str| matches!(form, Form::Variables) || !name.starts_with("initial-") && !name.starts_with("discovery");
         let flags = flags.iter().filter(|(name, _)| is_open(name)).map(|(name, value)| (*name, value.unwrap_or("…")));
         let variable = |name: &str| format!("ETCD_{}", name.to_ascii_uppercase().replace('-', "_"));
         let each: Vec<String> = match form {
@@ -68,7 +69,7 @@ pub fn flags_in(sentence: &str) -> Vec<Flag<'_>> {
     for flag in words.filter_map(|word| word.get(word.find("--")? + 2..)) {
         let end = flag.find(|c: char| !(c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-')).unwrap_or(flag.len());
         let (name, rest) = flag.split_at(end);
-        let is_value = |c: char| c.is_ascii_alphanumeric() || "./:_-@".contains(c);
+        let is_value = |c: char| c.is_ascii_alphanumeric() || "./:_-@=,[]".contains(c);
         let value =
             rest.strip_prefix('=').map(|value| value.split(|c| !is_value(c)).next().unwrap_or_default().trim_end_matches('.'));
         if !name.is_empty() && flags.iter().all(|(known, _)| *known != name) {

@@ -386,7 +386,7 @@ impl Draft {
             first: self.first_seen.as_ref(),
             last: self.last_seen.as_ref(),
             is_outage: impact == Impact::Outage,
-            on: None,
+            cluster: &[],
             is_stopped: false,
         };
         let steps = if self.is_over { &page.steps_afterwards } else { &page.steps };

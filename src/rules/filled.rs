@@ -1,16 +1,19 @@
 //! Fills the steps and commands of a page: names, addresses and paths by the evidence, commands by the platform.
 
+mod conditions;
 mod known;
+mod repair;
 
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
     draft::{list, moment},
-    page::{Page, Planned, Values},
+    page::{Mark, Page, Planned, Values},
+    procedures::Procedure,
 };
 use crate::{
     diagnosis::{Moment, Risk, Step},
-    facts::{Facts, Health, MemberAt, Shown, address_of, host_of},
+    facts::{Facts, MemberAt, Shown, address_of, host_of},
     parse::screens::Run,
     platform::{Kind, PLAIN, Platform, Situation, flags_in, word},
     text::{Untrusted, escape, is_masked},
@@ -22,6 +25,9 @@ const DEEPEST: u8 = 6;
 
 /// Commands behind which etcd is started.
 const STARTS: [&str; 4] = ["{start}", "{restart}", "{apply-settings}", "{apply-unit}"];
+
+/// Commands that change etcd's settings.
+const EDITS: [&str; 3] = ["{apply-settings}", "{edit-settings}", "{join-settings}"];
 
 /// Commands that stop etcd.
 const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
@@ -43,8 +49,8 @@ pub(super) struct Filling<'f> {
     pub(super) last: Option<&'f Moment>,
     /// Whether clients cannot write, so that the API server of Kubernetes does not answer.
     pub(super) is_outage: bool,
-    /// The platform of which a page speaks, whatever the evidence shows.
-    pub(super) on: Option<&'static Platform>,
+    /// The members that the cluster has after a step that restores or adds one. It is empty if they are not all known.
+    pub(super) cluster: &'f [MemberAt],
     /// Whether an earlier step has stopped etcd, and none has started it since.
     pub(super) is_stopped: bool,
 }
@@ -52,7 +58,18 @@ pub(super) struct Filling<'f> {
 impl<'f> Filling<'f> {
     /// Of no member in particular.
     pub(super) fn of_cluster(facts: &'f Facts, values: &'f Values, is_outage: bool, words: &'f Words) -> Self {
-        Self { facts, words, members: &[], values, variant: "", first: None, last: None, is_outage, on: None, is_stopped: false }
+        Self {
+            facts,
+            words,
+            members: &[],
+            values,
+            variant: "",
+            first: None,
+            last: None,
+            is_outage,
+            cluster: &[],
+            is_stopped: false,
+        }
     }
 }
 
@@ -62,11 +79,45 @@ impl Filling<'_> {
         self.steps_if(planned, &|name| self.holds(name))
     }
 
+    /// Whether all conditions of a step hold.
+    pub(super) fn applies(&self, planned: &Planned) -> bool {
+        planned.conditions.iter().all(|(wanted, name)| self.holds(name) == *wanted)
+    }
+
     /// The steps whose conditions hold, ready to paste.
     pub(super) fn steps_if(&self, planned: &[Planned], holds: &dyn Fn(&str) -> bool) -> Vec<Step> {
         let applies = |planned: &&Planned| planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted);
         let mut filling = *self;
-        planned.iter().filter(applies).map(|planned| filling.next_step(&planned.step)).collect()
+        let mut steps: Vec<Step> = Vec::new();
+        for planned in planned.iter().filter(applies) {
+            match planned.step.command.as_deref().and_then(Procedure::referred_to_by) {
+                Some(procedure) if planned.marks.contains(&Mark::Inline) => {
+                    steps.extend(procedure.steps(self).into_iter().map(|planned| planned.step));
+                }
+                Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
+                    let step = filling.reference(procedure, &planned.step);
+                    // Several references can turn into the same warning.
+                    steps.extend((!steps.contains(&step)).then_some(step));
+                }
+                _ => steps.push(filling.next_step(&planned.step)),
+            }
+        }
+        steps
+    }
+
+    /// A step that refers to a procedure. If the evidence contradicts a precondition of the procedure, the step says what to do instead.
+    fn reference(&mut self, procedure: &Procedure, step: &Step) -> Step {
+        if let Some(instead) = procedure.instead(self) {
+            return instead;
+        }
+        let mut step = self.next_step(step);
+        if let Some((first, others)) = self.members.split_first()
+            && others.iter().all(|other| self.facts.key(*other) == self.facts.key(*first))
+            && procedure.is_for_faulty_member()
+        {
+            step.command = Some(procedure.command_for(&self.facts.key(*first)));
+        }
+        step
     }
 
     /// Fills one step, and notes whether it leaves etcd stopped: later commands depend on that.
@@ -98,8 +149,7 @@ impl Filling<'_> {
         {
             append(&mut sentence, &format!(" {}", self.words.no_systemd));
         }
-        let is_setting =
-            command.is_some_and(|command| command.contains("{apply-settings}") || command.contains("{edit-settings}"));
+        let is_setting = command.is_some_and(|command| EDITS.iter().any(|edit| command.contains(edit)));
         if is_setting && self.has_command("reset-settings") {
             append(&mut sentence, &format!(" {}", self.words.settings_of_operator));
         }
@@ -181,8 +231,8 @@ impl Filling<'_> {
         Some(if shows.is_empty() { command } else { format!("{command}: {}", self.sentence(shows)) })
     }
 
-    fn platform(&self) -> &'static Platform {
-        self.on.unwrap_or_else(|| self.facts.platform.as_ref().map_or(&PLAIN, |known| known.value))
+    pub(super) fn platform(&self) -> &'static Platform {
+        self.facts.platform.as_ref().map_or(&PLAIN, |known| known.value)
     }
 
     /// Whether the platform has a command of this name.
@@ -205,49 +255,16 @@ impl Filling<'_> {
     fn commands(&self, name: &str) -> Vec<&'static str> {
         let situation = Situation { is_offline: self.is_outage, is_api_2: self.facts.is_api_2(), is_stopped: self.is_stopped };
         let mut commands = self.platform().commands_by(name, situation);
+        // An etcdctl on the host saves a snapshot there, not into the folder of a container.
+        if name == "backup" && self.facts.asked.is_answered() && commands.iter().all(|command| command.starts_with("etcdctl ")) {
+            commands = PLAIN.commands_by(name, situation);
+        }
         let collections = &self.facts.collections;
         let reads_journal = |command: &&str| command.contains("journalctl ");
         if !collections.is_empty() && collections.iter().all(|of| of.has_no_journal) && !commands.iter().all(reads_journal) {
             commands.retain(|command| !reads_journal(command));
         }
         commands
-    }
-
-    /// Whether a step's condition holds.
-    pub(super) fn holds(&self, name: &str) -> bool {
-        match name {
-            "replaceable" => self.is_replaceable(),
-            // Of several the second takes the quorum with it.
-            "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
-            "stopped" => self.is_outage,
-            // A snapshot needs a member that runs.
-            "unanswered" => {
-                let is_well = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
-                let mut services = self.facts.services().map(|(_, service)| service.runs).peekable();
-                let stand_still = services.peek().is_some() && services.all(|runs| !runs);
-                !is_well && (stand_still || (0..self.facts.members.len()).any(|at| self.is_down(at)))
-            }
-            "removed" => {
-                let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));
-                own.any(|member| self.facts.is_removed(member))
-            }
-            "emptied" => self.values.contains_key(name) && self.is_replaceable(),
-            "kubernetes" => self.facts.holds_kubernetes(),
-            // Somebody has just locked out Kubernetes, which has no password.
-            "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
-            // `_etcd-server._tcp.example.org` has no address.
-            "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
-            // The API server compacts every five minutes; where nobody does, old revisions fill the database.
-            "history" => !self.facts.holds_kubernetes() || self.facts.was_never_compacted(),
-            "own-root" => self.facts.data_root.is_some(),
-            "uncompacted" => self.facts.was_never_compacted(),
-            // Where history is left, a compaction frees space first.
-            "full" => !self.holds("history") && self.is_full(),
-            // What the API server has to save it cannot save while the alarm is on: there the quota is raised last.
-            "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
-            name if name == self.variant => true,
-            name => self.in_words(name).is_some() || self.has_command(name),
-        }
     }
 
     /// A value as a reader sees it.
@@ -274,7 +291,7 @@ impl Filling<'_> {
                 let told = self.evidence(name).map(|value| value.escaped().to_string());
                 told.or_else(|| self.values.get(name).map(|value| self.words.value(value)))
             }
-            _ => self.values.get(name).map(|value| self.words.value(value)),
+            _ => self.values.get(name).map(|value| self.words.value(value)).or_else(|| self.repair_words(name)),
         }
     }
 
@@ -339,7 +356,7 @@ impl Filling<'_> {
             "minutes" => ten_minutes(self.last.filter(|last| last.at.is_none())?.as_read.raw()),
             "endpoints" => self.all_endpoints(&[]).map(|all| all.join(",")),
             "other-endpoints" => self.others().map(|all| all.join(",")),
-            "healthy-endpoints" => self.asked().map(|all| all.join(",")),
+            "healthy-endpoints" => self.values.get(name).cloned().or_else(|| self.asked().map(|all| all.join(","))),
             "each" => self.all_endpoints(&[]).map(|all| all.join(" ")),
             "ips" => {
                 self.all_endpoints(&[]).map(|all| all.iter().map(|url| host_of(address_of(url))).collect::<Vec<_>>().join(","))
@@ -359,7 +376,7 @@ impl Filling<'_> {
                 let member = self.member()?;
                 Some(format!("{:x}", self.facts.id_among_others(member).or(member.id)?))
             }
-            _ => None,
+            _ => self.repair_value(name),
         }
     }
 
@@ -433,7 +450,8 @@ pub fn usual_path(facts: &Facts, name: &str) -> Option<String> {
 pub fn shows(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
         "DATA_DIR" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => "{settings}",
-        "PEER" | "ENDPOINT" | "ID" | "NAME" | "PEER_URL" | "TLS_URL" | "CLIENT_ADDRESS" => "{member-list}",
+        "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "INITIAL_CLUSTER" | "ID" | "NAME" | "PEER_URL" | "TLS_URL"
+        | "CLIENT_ADDRESS" => "{member-list}",
         "DEVICE" | "MOUNT" => "df -h",
         "LOG_FILE" => "find / -xdev -name '*.log' -mtime -7 -exec grep -ls etcdserver {} +",
         "INTERFACE" => "ip -brief link",
@@ -523,7 +541,7 @@ mod tests {
         // A snapshot is of one member.
         assert_eq!(
             filling.command("{backup}").as_deref(),
-            Some("etcdctl --endpoints=https://10.0.0.1:2379 snapshot save backup.db")
+            Some("etcdctl --endpoints=https://10.0.0.1:2379 snapshot save before-repair-$(date +%s).db")
         );
     }
 }

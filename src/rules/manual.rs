@@ -1,26 +1,25 @@
-//! A page for reading: with the steps and the commands of the platform that the evidence shows. Without evidence it is for etcd as a service of systemd,
-//! and has the ways of other platforms below; `<NAME>` stands for what nothing tells.
+//! A page for reading, with the steps and commands of the platform that the evidence shows. Without evidence it is for etcd as a service of systemd,
+//! and `<NAME>` stands for each unknown value.
 
 use super::{
     filled::{Filling, hole},
-    page::{Values, conditions, platforms},
+    page::{Values, prefixes},
 };
 use crate::{
     diagnosis::{Risk, Step},
     facts::{Facts, MemberAt},
-    platform::Platform,
     text::is_number,
     words::{Words, sentence_by},
 };
 
-/// Steps whose condition is the usual one: a page for reading has these. `certificates` stands in no report, which tells etcdctl all it needs.
-const USUAL: &[&str] = &["new-leader", "replaceable", "certificates", "io-limit", "throttled", "others", "older-version"];
+/// Conditions that usually hold. A page for reading has the steps with these.
+const USUAL: &[&str] = &["new-leader", "io-limit", "throttled", "others", "older-version"];
 
 /// Those of them whose value the step has: with evidence it is known, or there is no such step.
 const WITH_VALUE: &[&str] = &["new-leader", "others", "older-version"];
 
 /// Conditions that the evidence decides, whoever asks.
-const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "full", "raise-first"];
+const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "only-member"];
 
 /// The evidence with which a page is read.
 #[derive(Clone, Copy, Debug)]
@@ -34,26 +33,19 @@ pub struct Read<'e> {
 }
 
 impl super::Rule {
-    /// Whether its page has a way of its own for the platform of the evidence.
-    pub fn has_own_way(&self, facts: &Facts) -> bool {
-        facts.platform.as_ref().is_some_and(|known| self.page().steps_on(known.value.id).is_some())
-    }
-
-    /// What its page says to do: in the platform's own way, where it has one.
+    /// The steps of its page, for evidence that has no finding of this rule.
     pub fn steps_for(&self, read: Read<'_>, words: &Words) -> Vec<Step> {
         let (page, values) = (self.page_in(words), Values::new());
         let filling = read.filling(&values, words);
-        let on = read.facts.platform.as_ref().and_then(|known| page.steps_on(known.value.id));
-        // What etcdctl has to be told is told before the first command that runs it.
         let holds = |name: &str| if WITH_VALUE.contains(&name) { filling.holds(name) } else { is_usual(&filling, name) };
-        filling.steps_if(on.unwrap_or(&page.steps), &|name| name != "certificates" && holds(name))
+        filling.steps_if(&page.steps, &holds)
     }
 
     /// Its page for reading, with what the evidence tells of the members where to act, and these steps.
     pub fn manual_of(&self, read: Read<'_>, steps: &[Step], words: &Words) -> String {
         let values = Values::new();
         let page = steps_first(self.words_in(words));
-        written(&page, &read.filling(&values, words), Some((steps, self.has_own_way(read.facts))))
+        written(&page, &read.filling(&values, words), Some(steps))
     }
 }
 
@@ -82,10 +74,15 @@ fn is_usual(filling: &Filling<'_>, name: &str) -> bool {
     USUAL.contains(&name) || filling.has_command(name) || OF_EVIDENCE.contains(&name) && filling.holds(name)
 }
 
-/// How a step begins that needs care.
-fn careful(words: &Words) -> String {
-    let careful = words.marks.aside(&words.text.risks.first().map_or("", |(_, mark)| mark).to_lowercase());
-    format!("{}{}", careful.trim_start(), words.answer.list[2])
+/// The mark in front of a step with a risk.
+fn risk_mark(risk: Risk, words: &Words) -> String {
+    let name = match risk {
+        Risk::None => return String::new(),
+        Risk::Careful => "careful",
+        Risk::Dangerous => "dangerous",
+    };
+    let mark = words.text.risks.iter().find(|(known, _)| *known == name).map_or(name, |(_, mark)| mark);
+    format!("{}{}", words.marks.aside(&mark.to_lowercase()).trim_start(), words.answer.list[2])
 }
 
 /// A heading in the language of the words.
@@ -93,46 +90,37 @@ fn title<'t>(english: &'t str, words: &Words) -> &'t str {
     words.headings.iter().find(|(known, _)| *known == english).map_or(english, |(_, title)| *title)
 }
 
-/// A page as it is printed. Steps that are given stand in place of its own; whether they are the platform's own way is said beside them.
-fn written(page: &str, filling: &Filling<'_>, given: Option<(&[Step], bool)>) -> String {
+/// A page as it is printed. Steps that are given stand in place of its own.
+fn written(page: &str, filling: &Filling<'_>, given: Option<&[Step]>) -> String {
     let words = filling.words;
-    let careful = careful(words);
     let (mut out, mut number, mut is_left_out, mut is_skipped) = (String::new(), 0, false, false);
-    let mut on = filling.on;
+    // The line that names the page's procedure has an empty one behind it.
+    let procedure = page.lines().find(|line| line.starts_with("Procedure: "));
+    let page = procedure.map_or_else(|| page.to_owned(), |line| page.replacen(&format!("{line}\n\n"), "", 1));
     for line in page.lines() {
         if let Some(heading) = line.strip_prefix("## ") {
-            let of_platforms = platforms(heading);
-            is_skipped = given.is_some_and(|(_, is_own)| of_platforms.is_some() || is_own && heading == "Last resort");
-            (on, number) = (None, 0);
-            let mut shown = title(heading, words).to_owned();
-            if let Some(ids) = of_platforms {
-                let all: Vec<&Platform> = ids.filter_map(Platform::of_id).collect();
-                on = all.first().copied();
-                let names: Vec<&str> = all.iter().map(|platform| platform.name).collect();
-                shown = format!("{}{}{}", title("Do", words), words.marks.colon, names.join(words.answer.list[0]));
-            }
-            if !is_skipped {
-                out.push_str(&format!("## {shown}\n"));
-            }
-            if let Some((steps, _)) = given.filter(|_| heading == "Do") {
-                out.push_str(&numbered(steps, &careful));
-                is_skipped = true;
-            }
+            number = 0;
+            out.push_str(&format!("## {}\n", title(heading, words)));
+            let steps = given.filter(|_| heading == "Do");
+            is_skipped = steps.is_some();
+            out.extend(steps.map(|steps| numbered(steps, words)));
             continue;
         }
         if is_skipped {
             continue;
         }
-        let filling = &Filling { on, ..*filling };
         let item = line.split_once(". ").filter(|(n, _)| is_number(n));
         let mut line = line.to_owned();
         if let Some((_, item)) = item {
-            let (conditions, step) = conditions(item);
-            let is_usual =
-                |name: &str| is_usual(filling, name) && !(name == "certificates" && filling.facts.asked.is_plain_http());
-            is_left_out = conditions.iter().any(|(wanted, name)| is_usual(name) != *wanted);
+            let (conditions, _, step) = prefixes(item);
+            is_left_out = conditions.iter().any(|(wanted, name)| is_usual(filling, name) != *wanted);
             number += u32::from(!is_left_out);
-            line = format!("{number}. {}", step.replacen("[careful] ", &careful, 1));
+            let step = match step.rsplit_once(" `").filter(|(_, command)| command.contains("{hashkv}")) {
+                Some((sentence, command)) => format!("[careful] {sentence} {} `{command}", words.hash_blocks_writes),
+                None => step.to_owned(),
+            };
+            let step = step.replacen("[careful] ", &risk_mark(Risk::Careful, words), 1);
+            line = format!("{number}. {}", step.replacen("[dangerous] ", &risk_mark(Risk::Dangerous, words), 1));
         } else if !line.starts_with(' ') {
             is_left_out = false;
         }
@@ -146,10 +134,10 @@ fn written(page: &str, filling: &Filling<'_>, given: Option<(&[Step], bool)>) ->
 }
 
 /// Steps as a list, each command on lines of its own.
-fn numbered(steps: &[Step], careful: &str) -> String {
+pub fn numbered(steps: &[Step], words: &Words) -> String {
     let mut out = String::new();
     for (n, step) in (1..).zip(steps) {
-        let mark = if step.risk == Risk::None { "" } else { careful };
+        let mark = risk_mark(step.risk, words);
         out.push_str(&format!("\n{n}. {mark}{}\n", step.step));
         if let Some(command) = &step.command {
             out.push('\n');
@@ -225,6 +213,6 @@ mod tests {
     fn a_page_for_reading_tells_a_url_by_the_variable() {
         assert_eq!(by_variable("`etcdctl --endpoints=a x; etcdctl y`"), "`ETCDCTL_ENDPOINTS=a etcdctl x; etcdctl y`");
         let page = manual("## Do\n\n1. Save it. `{backup-each}`\n", &EN);
-        assert!(page.contains("`ETCDCTL_ENDPOINTS=<ENDPOINT> etcdctl snapshot save backup.db`"), "{page}");
+        assert!(page.contains("`ETCDCTL_ENDPOINTS=<ENDPOINT> etcdctl snapshot save before-repair-$(date +%s).db`"), "{page}");
     }
 }

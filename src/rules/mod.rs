@@ -10,6 +10,7 @@ mod likely;
 mod manual;
 mod measures;
 pub mod page;
+pub mod procedures;
 mod row;
 mod signs;
 
@@ -25,7 +26,7 @@ use crate::{
 };
 
 pub use filled::{answering, etcdctl, shows, usual_path};
-pub use manual::{Read, by_variable};
+pub use manual::{Read, by_variable, numbered};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};
 

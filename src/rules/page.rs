@@ -19,6 +19,8 @@ pub struct Page {
     pub title: String,
     /// Names of Prometheus alerts that ask for this page.
     pub alerts: Vec<String>,
+    /// The procedure that `explain` prints below the page.
+    pub procedure: Option<String>,
     /// Sentences by variant: `active`, `recovered`, `unknown`, and others that the rule names.
     pub says: BTreeMap<String, String>,
     /// What it means.
@@ -27,8 +29,6 @@ pub struct Page {
     pub confirm: Vec<String>,
     /// What to do while it goes on, in order.
     pub steps: Vec<Planned>,
-    /// The same on platforms that have a way of their own, by their ids: `## Do on k3s, rke2`.
-    pub steps_on: Vec<(Vec<String>, Vec<Planned>)>,
     /// What to do once it is over, in order.
     pub steps_afterwards: Vec<Planned>,
     /// The one command that settles it.
@@ -42,8 +42,27 @@ pub struct Page {
 pub struct Planned {
     /// Names of values that have to be known, or must not be: `[if leader]`, `[if no leader]`.
     pub conditions: Vec<(bool, String)>,
+    /// Marks that say how the step is used: `[check]`, `[each member]`.
+    pub marks: Vec<Mark>,
     /// The step.
     pub step: Step,
+}
+
+/// A mark in front of a step, beside its conditions and its risk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// `[check]`: the step checks a precondition or the result of a procedure.
+    Check,
+    /// `[each member]`: the step is done for every member.
+    EachMember,
+    /// `[each other]`: the step is done for every member but the chosen one.
+    EachOther,
+    /// `[part NAME]`: the steps of that part stand here.
+    Part(String),
+    /// `[inline]`: a report has the steps of the procedure in place of the command that prints them.
+    Inline,
+    /// `[no member]`: the procedure that the step refers to is not for the finding's member.
+    NoMember,
 }
 
 /// A case of a page.
@@ -73,18 +92,10 @@ impl Page {
                 "Do afterwards" => page.steps_afterwards = items(body).iter().map(|item| planned(item)).collect(),
                 "Ask" => page.ask = paragraph(body).replace('`', ""),
                 "Misleads when" => page.misleads = body.trim().to_owned(),
-                heading => page.steps_on.extend(platforms(heading).map(|on| {
-                    let steps = items(body).iter().map(|item| planned(item)).collect();
-                    (on.map(str::to_owned).collect(), steps)
-                })),
+                _ => {}
             }
         }
         page
-    }
-
-    /// What to do on a platform that has a way of its own.
-    pub fn steps_on(&self, platform: &str) -> Option<&[Planned]> {
-        self.steps_on.iter().find(|(on, _)| on.iter().any(|id| id == platform)).map(|(_, steps)| steps.as_slice())
     }
 
     fn head(&mut self, body: &str) {
@@ -93,13 +104,15 @@ impl Page {
                 self.title = title.trim().to_owned();
             } else if let Some(alerts) = line.strip_prefix("Alerts: ") {
                 self.alerts = alerts.split(',').map(|a| a.trim().to_owned()).collect();
+            } else if let Some(procedure) = line.strip_prefix("Procedure: ") {
+                self.procedure = Some(procedure.trim().to_owned());
             }
         }
     }
 }
 
 /// The parts of a page below `## ` headings; the first has no heading.
-fn sections(text: &str) -> Vec<(&str, &str)> {
+pub(super) fn sections(text: &str) -> Vec<(&str, &str)> {
     let mut out = Vec::new();
     let mut rest = text;
     let mut heading = "";
@@ -117,23 +130,18 @@ fn sections(text: &str) -> Vec<(&str, &str)> {
     }
 }
 
-/// The ids of platforms in a heading: `Do on k3s, rke2`.
-pub(super) fn platforms(heading: &str) -> Option<impl Iterator<Item = &str>> {
-    heading.strip_prefix("Do on ").map(|ids| ids.split(", "))
-}
-
 fn variant(line: &str) -> Option<(String, String)> {
     let (name, sentence) = line.strip_prefix("- ")?.split_once(": ")?;
     Some((name.to_owned(), sentence.trim().to_owned()))
 }
 
-fn paragraph(body: &str) -> String {
+pub(super) fn paragraph(body: &str) -> String {
     // Chinese sentences stand without a blank between them.
     body.split_whitespace().collect::<Vec<_>>().join(" ").replace("。 ", "。")
 }
 
 /// List items, their continued lines joined.
-fn items(body: &str) -> Vec<String> {
+pub(super) fn items(body: &str) -> Vec<String> {
     let mut out: Vec<String> = Vec::new();
     for line in body.lines() {
         let starts =
@@ -150,20 +158,32 @@ fn items(body: &str) -> Vec<String> {
     out
 }
 
-fn planned(item: &str) -> Planned {
-    let (conditions, item) = conditions(item);
-    Planned { conditions, step: step(item) }
+/// Reads `[if name] [if no name] [check] [careful] Words. `command``.
+pub(super) fn planned(item: &str) -> Planned {
+    let (conditions, marks, item) = prefixes(item);
+    Planned { conditions, marks, step: step(item) }
 }
 
-/// `[if name] [if no name] Step`: the conditions, and the step.
-pub(super) fn conditions(item: &str) -> (Vec<(bool, String)>, &str) {
-    let (mut conditions, mut rest) = (Vec::new(), item);
-    while let Some((condition, behind)) = rest.strip_prefix("[if ").and_then(|rest| rest.split_once("] ")) {
-        let unwanted = condition.strip_prefix("no ");
-        conditions.push((unwanted.is_none(), unwanted.unwrap_or(condition).to_owned()));
-        rest = behind;
+/// Splits a step into its conditions, its marks, and the rest, which begins with its risk.
+pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
+    let (mut conditions, mut marks, mut rest) = (Vec::new(), Vec::new(), item);
+    while let Some((inside, behind)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+        match inside.split_once(' ').unwrap_or((inside, "")) {
+            ("if", condition) => {
+                let unwanted = condition.strip_prefix("no ");
+                conditions.push((unwanted.is_none(), unwanted.unwrap_or(condition).to_owned()));
+            }
+            ("check", "") => marks.push(Mark::Check),
+            ("inline", "") => marks.push(Mark::Inline),
+            ("each", "member") => marks.push(Mark::EachMember),
+            ("each", "other") => marks.push(Mark::EachOther),
+            ("no", "member") => marks.push(Mark::NoMember),
+            ("part", name) => marks.push(Mark::Part(name.to_owned())),
+            _ => break,
+        }
+        rest = behind.trim_start();
     }
-    (conditions, rest)
+    (conditions, marks, rest)
 }
 
 /// `[careful] Words. `command``: risk and command are optional.
@@ -226,7 +246,6 @@ mod tests {
 
     const PAGE: &str = "# a.b\n\nAlerts: etcdOne, etcdTwo\n\n## Says\n\n- active: {who|a member} is down.\n\n## Means\n\nOne\ntwo.\n\n\
         ## Confirm\n\n- `df -h`: full.\n\n## Do\n\n1. Look at the\n   unit. `systemctl status etcd`\n2. [if data] [if no quorum] [dangerous] Wipe it.\n\n\
-        ## Do on k3s, rke2\n\n1. Join it again.\n\n\
         ## Ask\n\n`df -h`\n\n## Misleads when\n\nNever.\n\n## Cases\n\n### fires: it is down\n\n`nodes/a/etcd.log`\n```text\nline\n```\n\n- state: active\n";
 
     #[test]
@@ -238,8 +257,6 @@ mod tests {
         assert_eq!(steps[0].command.as_deref(), Some("systemctl status etcd"));
         assert_eq!((steps[1].risk, steps[1].command.as_deref()), (Risk::Dangerous, None));
         assert_eq!(page.steps[1].conditions, [(true, "data".to_owned()), (false, "quorum".to_owned())]);
-        assert_eq!(page.steps_on("rke2").map(|steps| steps[0].step.step.as_str()), Some("Join it again."));
-        assert_eq!(page.steps_on("kubeadm"), None);
         assert_eq!((page.ask.as_str(), page.confirm[0].as_str()), ("df -h", "df -h: full."));
         let case = &cases(PAGE)[0];
         assert_eq!(case.files, [("nodes/a/etcd.log".to_owned(), "line\n".to_owned())]);

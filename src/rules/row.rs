@@ -9,6 +9,7 @@ use super::{
     draft::{Harm, Ruling},
     manual, measures,
     page::{self, Case, Page},
+    procedures::Procedure,
     signs::{
         client_refusals::{self, Refusal},
         log_lines::Lines,
@@ -208,6 +209,11 @@ impl Rule {
     /// Its page for reading, without the cases.
     pub fn manual(&self, words: &Words) -> String {
         manual::manual(self.words_in(words), words)
+    }
+
+    /// The procedure that `explain` prints below its page.
+    pub fn procedure(&self) -> Option<&'static Procedure> {
+        Procedure::named(self.page().procedure.as_deref()?)
     }
 
     /// The cases of its page: evidence, and what must come out.

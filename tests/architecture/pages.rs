@@ -24,8 +24,7 @@ pub(crate) fn gaps(name: &str, text: &str) -> Vec<String> {
         out.push(format!("{file}: the title `# {title}` should be the code whose file this is: `{code}`"));
     }
     let headings: Vec<&str> = lines.iter().filter_map(|(line, _)| line.strip_prefix("## ")).map(str::trim).collect();
-    // The steps of a platform with a way of its own are as many as there are platforms.
-    for heading in headings.iter().filter(|heading| !SECTIONS.contains(heading) && !heading.starts_with("Do on ")) {
+    for heading in headings.iter().filter(|heading| !SECTIONS.contains(heading)) {
         out.push(format!("{file}: `## {heading}` is no section; there are: {}", SECTIONS.join(", ")));
     }
     for section in SECTIONS {

@@ -7,7 +7,10 @@ use clap::{Arg, Command, CommandFactory, builder::PossibleValuesParser};
 use clap_complete::Shell;
 
 use super::{Exit, output::Output};
-use crate::rules::RULES;
+use crate::{
+    platform::platforms,
+    rules::{RULES, procedures::PROCEDURES},
+};
 
 /// For which shell.
 #[derive(Debug, clap::Args)]
@@ -37,10 +40,12 @@ fn program() -> Command {
     let program = super::Arguments::command();
     // A definition takes no names that end with it, and the program ends after this.
     let names: Vec<&'static str> = program.get_subcommands().map(|command| &*command.get_name().to_owned().leak()).collect();
-    let codes = || PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()));
+    let procedures = || PROCEDURES.iter().map(|procedure| procedure.name);
+    let codes = || PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()).chain(procedures()));
     let mut program = program.mut_subcommands(|command| {
         command.mut_args(|arg| match arg.get_id().as_str() {
             "code" => arg.value_parser(codes()),
+            "platform" => arg.value_parser(PossibleValuesParser::new(platforms().map(|platform| platform.id))),
             "command" => arg.value_parser(PossibleValuesParser::new(&names)),
             _ => arg,
         })

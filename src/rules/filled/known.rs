@@ -21,7 +21,14 @@ impl Filling<'_> {
         match name {
             // A container has folders of its own.
             "data-dir" if matches!(self.platform().kind, Kind::Container(_)) => None,
-            "data-dir" | "inner-data-dir" => self.common(&|at| facts.data_dir_of(at)).filter(|path| path.raw().starts_with('/')),
+            "data-dir" | "inner-data-dir" => {
+                // A directory that is named after its member is not that of another one.
+                let fits = |at: MemberAt, path: &Untrusted| {
+                    self.members.first().is_none_or(|own| *own == at)
+                        || facts.member(at).is_none_or(|member| !is_called_after(path, member))
+                };
+                self.common(&|at| facts.data_dir_of(at).filter(|path| fits(at, path))).filter(|path| path.raw().starts_with('/'))
+            }
             // One beside the data directory's own folder stays there when that is renamed.
             "wal-dir" => {
                 let path = flag("wal-dir").or_else(|| self.stray_wal())?;
@@ -82,6 +89,7 @@ impl Filling<'_> {
             // A snapshot is refused by several at once.
             "healthy-endpoint" => self.asked()?.into_iter().next().map(Untrusted::from),
             "ip" => self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into()),
+            "peer-ip" => self.peer_url().map(|url| host_of(address_of(url.raw())).into()),
             "healthy-ip" => self.endpoint(self.healthy().next()?).map(|url| host_of(address_of(&url)).into()),
             "peer" => {
                 // Where all of them have the fault, the way from the first one to another is measured.
@@ -152,7 +160,7 @@ impl Filling<'_> {
     }
 
     /// The name by which people find a member.
-    pub(super) fn host(&self, at: MemberAt) -> Untrusted {
+    pub(in crate::rules) fn host(&self, at: MemberAt) -> Untrusted {
         self.facts.member(at).and_then(|member| member.host.clone()).unwrap_or_else(|| self.facts.key(at))
     }
 
@@ -168,7 +176,7 @@ impl Filling<'_> {
     }
 
     /// A member's address for clients: without a scheme where it is plain HTTP, as etcdctl 3 takes it.
-    pub(super) fn endpoint(&self, at: MemberAt) -> Option<String> {
+    pub(in crate::rules) fn endpoint(&self, at: MemberAt) -> Option<String> {
         let member = self.facts.member(at)?;
         let url = named(&member.endpoints).next().map(str::to_owned).or_else(|| self.likely_endpoint(member))?;
         let url = url.trim_end_matches('/');
@@ -325,17 +333,6 @@ impl Filling<'_> {
     /// Whether a majority answers without the members where to act.
     pub(super) fn keeps_quorum(&self) -> bool {
         self.facts.voters().is_some_and(|voters| self.healthy().count() >= quorum(voters))
-    }
-
-    /// Whether the evidence has all that the removal of a member takes: that it is down, its id, its data, and a quorum without it. Where
-    /// something else owns the membership, that one's way is the safe one.
-    pub(super) fn is_replaceable(&self) -> bool {
-        let [at] = self.members else { return false };
-        let is_known = self.ready("id").is_some() && self.evidence("name").is_some() && self.evidence("peer-url").is_some();
-        let has_data = self.facts.data_dir_of(*at).is_some() && self.facts.flag_of(*at, "wal-dir").is_none();
-        let is_owner = matches!(self.platform().kind, Kind::Service(_)) && !self.platform().is_kubernetes();
-        let is_down = self.facts.healthy_answer(*at).is_none();
-        is_known && has_data && is_owner && is_down && self.keeps_quorum()
     }
 
     /// Whether the database holds hardly any free space, so that a defragmentation frees nothing.

@@ -6,9 +6,6 @@ use crate::parse::etcdctl::{AlarmKind, Status};
 /// A smaller quota than the largest request (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7) is a slip: 8 bytes, where 8 GB were meant.
 const SMALLEST: u64 = 3 << 19;
 
-/// A quarter of the default: whoever reaches such a quota has set it too low.
-const LOW: u64 = quotas::DEFAULT / 4;
-
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::NoSpace).collect();
     let refused: Vec<_> = facts.errors.iter().filter(|error| error.text.raw().contains("database space exceeded")).collect();
@@ -65,6 +62,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     };
     draft.reword(if draft.is_over() { "recovered" } else { variant });
     answering::tell(facts, &mut draft);
+    let slow_request = draft.members.iter().find_map(|at| clients::slow_request(facts, Some(*at)));
+    draft.values.extend(slow_request.and_then(|line| clients::keys(&[line])).map(|keys| ("keys-of", keys)));
     draft.agreed(are_several([!alarms.is_empty(), !refused.is_empty(), !logged.is_empty()]));
     if let Some((_, sighting)) = logged.first() {
         draft.seen(moment(&sighting.first), moment(&sighting.last));
@@ -114,7 +113,7 @@ fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
         draft.values.extend(quota.filter(|quota| *quota < SMALLEST).map(|_| ("tiny", String::new())));
         draft.values.extend(quota.filter(|quota| bytes.saturating_mul(2) < *quota).map(|_| ("leftover", String::new())));
         // Nobody names the quota, and the database is far from the default: a smaller one was set, or the alarm is an old one. A defragmentation cures neither.
-        let is_small = quota.is_none() && quotas::smallest(facts).is_none() && *bytes < LOW;
+        let is_small = quota.is_none() && quotas::smallest(facts).is_none() && *bytes < quotas::LOW;
         draft.values.extend(is_small.then(|| [("small", String::new()), ("leftover", String::new())]).into_iter().flatten());
         // From the alarm on nothing is written any more: where nobody names the quota, it is about this size.
         let reached = quota.unwrap_or(*bytes);
@@ -128,7 +127,7 @@ fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
     quotas::compare(facts, &members, draft);
     let is_told = ["tiny", "leftover", "theirs"].iter().any(|name| draft.values.contains_key(name));
     // Somebody set a quota that no cluster can live with: what frees space helps for a moment.
-    if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= LOW)) && !is_told {
+    if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= quotas::LOW)) && !is_told {
         draft.value("tiny", "").value("low", "");
     }
     draft.at(members);

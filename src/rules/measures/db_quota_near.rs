@@ -26,7 +26,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let shown = seen.iter().flat_map(|s| s.quotes.iter().map(|quote| told_of(facts, s.member, quote)));
     let mut draft = Draft::of("active", shown.take(9));
     if let Some(draft) = &mut draft {
-        draft.at(seen.iter().filter_map(|s| s.member)).harms(Harm::None);
+        draft.at(seen.iter().filter_map(|s| s.member)).harms(Harm::None).value("near", "");
         draft.at_most(if most >= CRITICAL { Severity::Critical } else { Severity::Warning });
         draft.value("share", format!("{:.0} %", (most * 100.0).floor()));
         draft.number("percent_of_quota", (most * 100.0).floor() as i64);

@@ -9,6 +9,9 @@ use crate::{
 /// The quota where the flag is not set, in bytes (DefaultQuotaBytes, all 3.x: 2 GiB).
 pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
 
+/// A quarter of the default. A cluster that reaches such a quota has it set too low.
+pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
+
 /// The largest that etcd's documentation suggests, in bytes ("Storage size limit"); from a larger one on etcd warns at its start.
 const LARGEST: u64 = 8 << 30;
 

@@ -1,0 +1,132 @@
+//! A procedure as `explain` prints it: for the platform and the member that the evidence or the command line names.
+
+use super::{Evidence, commands, judge};
+use crate::{
+    bundle::Source,
+    diagnosis::{Diagnosis, Finding, Impact, State, Step},
+    facts::{Facts, Known, MemberAt},
+    parse::etcdctl::hex_id,
+    platform::Platform,
+    rules::{
+        Read, numbered,
+        procedures::{Procedure, Subject},
+    },
+    words::{Values, Words, fill, listed},
+};
+
+/// The choices on the command line. They override the evidence.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Choice<'c> {
+    /// The name, host or ID of the member that the procedure is for.
+    pub member: Option<&'c str>,
+    /// The platform on which etcd runs.
+    pub platform: Option<&'static Platform>,
+}
+
+/// The chosen member is not in the evidence.
+#[derive(Debug, thiserror::Error)]
+#[error("the evidence has no member {given}; its members: {known}")]
+pub struct UnknownMember {
+    given: String,
+    known: String,
+}
+
+/// The procedure as Markdown. Without evidence, its commands have placeholders.
+///
+/// # Errors
+/// When the evidence does not have the chosen member.
+pub fn procedure(
+    procedure: &Procedure,
+    evidence: Option<&Evidence>,
+    choice: Choice<'_>,
+    words: &Words,
+) -> Result<String, UnknownMember> {
+    let mut facts = evidence.map(|evidence| evidence.facts.clone()).unwrap_or_default();
+    if let Some(platform) = choice.platform {
+        facts.platform = Some(Known { value: platform, quote: Source::new("--platform").line(1, platform.id).quote() });
+    }
+    let diagnosis = evidence.map(|evidence| judge(evidence, words));
+    let members = match choice.member {
+        Some(name) => vec![find_member(&facts, name)?],
+        None => diagnosis.as_ref().map(|diagnosis| default_members(procedure, &facts, diagnosis)).unwrap_or_default(),
+    };
+    // During a restore the API server is stopped, whatever the evidence showed.
+    let is_outage = matches!(procedure.name, "restore-backup" | "recover-from-member")
+        || diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.verdict.impact == Impact::Outage);
+    let plan = procedure.plan(Read { facts: &facts, members: &members, is_outage }, words);
+    // A report's own steps also have what its rule has measured.
+    let of_report = diagnosis.as_ref().filter(|_| choice.member.is_none() && choice.platform.is_none());
+    let steps = match of_report.and_then(|diagnosis| finding_with_steps_of(procedure, diagnosis, words)) {
+        Some(finding) => finding.steps.clone(),
+        None => {
+            let mut steps: Vec<Step> = plan.steps.into_iter().map(|planned| planned.step).collect();
+            commands::prepare_steps(&mut steps, &mut [], &facts, is_outage, plan.shell_host.as_ref(), words);
+            steps
+        }
+    };
+    let mut page = format!("# {}\n\n{}\n\n", procedure.name, procedure.document(words).summary);
+    if members.is_empty() && procedure.subject != Subject::Cluster && !facts.members.is_empty() && !plan.requires.is_empty() {
+        let values = Values::from([("name", procedure.name.to_owned()), ("members", member_names(&facts, words))]);
+        page += &format!("{}\n\n", fill(words.procedure.choose_member, &values));
+    }
+    if !plan.requires.is_empty() {
+        let list: String = plan.requires.iter().map(|condition| format!("- {condition}\n")).collect();
+        page += &format!("## {}\n\n{list}\n", words.procedure.requires);
+    }
+    let platform = facts.platform.as_ref().map(|known| ("platform", known.value.name.to_owned()));
+    page += &format!("## {}\n{}", fill(words.procedure.steps, &Values::from_iter(platform)), numbered(&steps, words));
+    page.extend(plan.source.map(|source| fill(words.procedure.source, &Values::from([("source", source.to_owned())])) + "\n"));
+    Ok(page)
+}
+
+/// The active finding whose steps include those of the procedure.
+fn finding_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis, words: &Words) -> Option<&'d Finding> {
+    let includes = |finding: &&Finding| {
+        let page = crate::rules::Rule::of(finding.code).map(|rule| rule.page_in(words));
+        page.is_some_and(|page| page.procedure.as_deref() == Some(procedure.name))
+    };
+    let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active);
+    active.filter(|_| procedure.subject == Subject::Cluster).find(includes)
+}
+
+/// The member that a name, a host or an ID means. Of two rows with one name, it is the one in the member list.
+fn find_member(facts: &Facts, given: &str) -> Result<MemberAt, UnknownMember> {
+    let is_meant = |at: &MemberAt| {
+        facts.member(*at).is_some_and(|member| {
+            let mut names = [Some(&member.key), member.name.as_ref(), member.host.as_ref()].into_iter().flatten();
+            names.any(|name| name.raw() == given) || member.id.is_some() && member.id == hex_id(given)
+        })
+    };
+    facts.expected().chain(0..facts.members.len()).find(is_meant).ok_or_else(|| {
+        let known = if facts.members.is_empty() { "none".to_owned() } else { member_names(facts, &crate::words::EN) };
+        UnknownMember { given: crate::text::escape(given).to_string(), known }
+    })
+}
+
+fn member_names(facts: &Facts, words: &Words) -> String {
+    let mut names: Vec<String> = facts.members.iter().map(|member| member.key.escaped().to_string()).collect();
+    names.dedup();
+    let [between, last, _] = words.answer.list;
+    listed(names.iter().map(String::as_str), between, last)
+}
+
+/// The member that the procedure is for if nobody chooses one. It is none where the evidence leaves a choice: a guess could cost the best copy.
+fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) -> Vec<MemberAt> {
+    let voters: Vec<MemberAt> = facts.expected().collect();
+    let only = |members: Vec<MemberAt>| Some(members).filter(|members| members.len() == 1).unwrap_or_default();
+    let running = || voters.iter().copied().filter(|at| facts.is_running(*at));
+    match procedure.subject {
+        Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
+        _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
+        Subject::Survivor => facts.furthest(&voters).map_or_else(|| only(running().collect()), |progress| vec![progress.member]),
+        Subject::Faulty => {
+            let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active);
+            let commands: Vec<&str> =
+                active.flat_map(|finding| &finding.steps).filter_map(|step| step.command.as_deref()).collect();
+            let named = facts.members.iter().filter(|member| commands.contains(&procedure.command_for(&member.key).as_str()));
+            let mut members: Vec<MemberAt> = named.filter_map(|member| find_member(facts, member.key.raw()).ok()).collect();
+            members.dedup();
+            only(members)
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! Repair procedures: each is written once, in a file of this folder, with its variants by platform. Pages refer to them by name.
+//!
+//! `docs/architecture.md` describes the files.
+
+mod plan;
+
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use super::{
+    filled::Filling,
+    page::{Planned, items, paragraph, planned, sections},
+};
+use crate::{
+    diagnosis::Step,
+    platform::{Platform, word},
+    text::Untrusted,
+    words::{EN, Words},
+};
+
+pub use plan::{Plan, PlannedStep};
+
+/// The command that prints a page or a procedure, without the name.
+pub const EXPLAIN: &str = "etcd-triage explain ";
+
+/// A repair with its preconditions, its steps and its checks.
+#[derive(Debug)]
+pub struct Procedure {
+    /// Its name on the command line.
+    pub name: &'static str,
+    /// The member that its steps are for.
+    pub subject: Subject,
+    /// Its file in each language.
+    files: [(&'static str, &'static str); 2],
+}
+
+/// The member that the steps of a procedure are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// One member that is stopped, while etcdctl asks the others.
+    Faulty,
+    /// The member whose data is kept.
+    Survivor,
+    /// All members.
+    Cluster,
+}
+
+macro_rules! procedure {
+    ($name:literal, $subject:ident) => {
+        Procedure {
+            name: $name,
+            subject: Subject::$subject,
+            files: [("en", include_str!(concat!($name, ".md"))), ("zh", include_str!(concat!($name, ".zh.md")))],
+        }
+    };
+}
+
+/// All procedures.
+pub static PROCEDURES: [Procedure; 6] = [
+    procedure!("free-quota", Cluster),
+    procedure!("recover-from-member", Survivor),
+    procedure!("renew-certificates", Cluster),
+    procedure!("replace-member", Faulty),
+    procedure!("restore-backup", Cluster),
+    procedure!("stop-and-start", Faulty),
+];
+
+/// The file of a procedure, parsed.
+#[derive(Debug, Default)]
+pub struct Document {
+    /// The paragraph that says what the procedure does.
+    pub summary: String,
+    /// The sections by their headings: `Requires`, `Instead`, `Do`, `Do on k3s, rke2`, `Do elsewhere`, `Part NAME`.
+    pub sections: BTreeMap<&'static str, Section>,
+}
+
+/// A list of steps.
+#[derive(Debug, Default)]
+pub struct Section {
+    /// The guide that the steps follow.
+    pub source: Option<&'static str>,
+    /// The steps, in order.
+    pub steps: Vec<Planned>,
+}
+
+/// The parsed files, by language and name.
+static DOCUMENTS: LazyLock<BTreeMap<(&str, &str), Document>> = LazyLock::new(|| {
+    let parse = |procedure: &'static Procedure| {
+        procedure.files.iter().map(move |(language, text)| ((*language, procedure.name), Document::parse(text)))
+    };
+    PROCEDURES.iter().flat_map(parse).collect()
+});
+
+impl Document {
+    fn parse(text: &'static str) -> Self {
+        let mut document = Self::default();
+        for (heading, body) in sections(text) {
+            if heading.is_empty() {
+                document.summary = paragraph(body.split_once('\n').map_or("", |(_title, summary)| summary));
+            } else {
+                let source = body.lines().find_map(|line| line.strip_prefix("Source: "));
+                let steps = items(body).iter().map(|item| planned(item)).collect();
+                document.sections.insert(heading, Section { source, steps });
+            }
+        }
+        document
+    }
+
+    /// The heading and the steps of a platform's variant. A platform that manages etcd itself never gets the steps for doing it by hand.
+    pub fn variant(&self, platform: &Platform) -> Option<(&'static str, &Section)> {
+        let is_own =
+            |heading: &str| heading.strip_prefix("Do on ").is_some_and(|ids| ids.split(", ").any(|id| id == platform.id));
+        let is_self_managed = !platform.commands("self-managed", false).is_empty();
+        let own = self.sections.iter().find(|(heading, _)| is_own(heading));
+        let elsewhere = || self.sections.get_key_value("Do elsewhere").filter(|_| !is_self_managed);
+        own.or_else(elsewhere).or_else(|| self.sections.get_key_value("Do")).map(|(heading, section)| (*heading, section))
+    }
+}
+
+impl Procedure {
+    /// The procedure of this name.
+    pub fn named(name: &str) -> Option<&'static Self> {
+        PROCEDURES.iter().find(|procedure| procedure.name.eq_ignore_ascii_case(name))
+    }
+
+    /// The procedure that a command prints.
+    pub fn referred_to_by(command: &str) -> Option<&'static Self> {
+        Self::named(command.strip_prefix(EXPLAIN)?.split(' ').next()?)
+    }
+
+    /// The command that prints the procedure for a member.
+    pub fn command_for(&self, member: &Untrusted) -> String {
+        let option = word(member.raw()).map(|member| format!(" --member {member}"));
+        format!("{EXPLAIN}{}{}", self.name, option.unwrap_or_default())
+    }
+
+    /// Its file in a language, or in English if there is no translation.
+    pub fn document(&self, words: &Words) -> &'static Document {
+        static EMPTY: LazyLock<Document> = LazyLock::new(Document::default);
+        DOCUMENTS.get(&(words.name, self.name)).or_else(|| DOCUMENTS.get(&(EN.name, self.name))).unwrap_or(&EMPTY)
+    }
+
+    pub(super) fn is_for_faulty_member(&self) -> bool {
+        self.subject == Subject::Faulty
+    }
+
+    /// The step to take instead, if the evidence contradicts a precondition.
+    pub(super) fn instead(&self, filling: &Filling<'_>) -> Option<Step> {
+        let alternatives = &self.document(filling.words).sections.get("Instead")?.steps;
+        let first = alternatives.iter().find(|planned| filling.applies(planned))?;
+        Some({ *filling }.next_step(&first.step))
+    }
+}
+
+/// The steps of a part, which any procedure can use.
+fn part(name: &str, words: &Words) -> &'static [Planned] {
+    let heading = format!("Part {name}");
+    let section = PROCEDURES.iter().find_map(|procedure| procedure.document(words).sections.get(heading.as_str()));
+    section.map_or(&[], |section| &section.steps)
+}

@@ -1,0 +1,153 @@
+//! Turns a procedure into the steps for one cluster: chooses the variant, puts in the parts, and repeats steps for each member.
+
+use super::{Procedure, Subject, part};
+use crate::{
+    diagnosis::Step,
+    facts::MemberAt,
+    rules::{
+        Read,
+        filled::Filling,
+        page::{Mark, Planned, Values},
+    },
+    text::Untrusted,
+    words::Words,
+};
+
+/// A procedure as it applies to one cluster.
+#[derive(Debug)]
+pub struct Plan {
+    /// The conditions that must hold before the first step.
+    pub requires: Vec<String>,
+    /// The guide that the steps follow.
+    pub source: Option<&'static str>,
+    /// The steps. If the evidence contradicts a precondition, there is one step that says what to do instead.
+    pub steps: Vec<PlannedStep>,
+    /// The host on which etcdctl can be run throughout.
+    pub shell_host: Option<Untrusted>,
+}
+
+/// A step of a plan.
+#[derive(Clone, Debug)]
+pub struct PlannedStep {
+    /// The step, ready to paste.
+    pub step: Step,
+    /// Whether it checks a precondition or the result.
+    pub is_check: bool,
+}
+
+impl Procedure {
+    /// The procedure for the cluster of the evidence.
+    pub fn plan(&self, read: Read<'_>, words: &Words) -> Plan {
+        let values = Values::new();
+        let filling = Filling { members: read.members, ..Filling::of_cluster(read.facts, &values, read.is_outage, words) };
+        if let Some(step) = self.instead(&filling) {
+            let steps = vec![PlannedStep { step, is_check: false }];
+            return Plan { requires: Vec::new(), source: None, steps, shell_host: None };
+        }
+        let document = self.document(words);
+        let requires = document.sections.get("Requires").map_or(&[][..], |section| &section.steps);
+        let shell_host = if self.is_for_faulty_member() { filling.other_member() } else { read.members.first().copied() };
+        Plan {
+            requires: filling.steps(requires).into_iter().map(|step| step.step).collect(),
+            source: document.variant(filling.platform()).and_then(|(_, section)| section.source),
+            steps: self.steps(&filling),
+            shell_host: shell_host.map(|at| filling.host(at)),
+        }
+    }
+
+    /// The steps of the platform's variant.
+    pub(in crate::rules) fn steps(&self, filling: &Filling<'_>) -> Vec<PlannedStep> {
+        let Some((_, variant)) = self.document(filling.words).variant(filling.platform()) else { return Vec::new() };
+        let all = filling.all_members();
+        let others: Vec<MemberAt> = all.iter().copied().filter(|at| !filling.is_chosen(*at)).collect();
+        let chosen = filling.members.get(..1).unwrap_or_default();
+        let mut values = filling.values.clone();
+        let cluster = match self.subject {
+            Subject::Cluster => all.clone(),
+            Subject::Faulty if all.is_empty() || chosen.is_empty() => Vec::new(),
+            Subject::Faulty => [others.as_slice(), chosen].concat(),
+            Subject::Survivor => {
+                // Members that answered before the recovery belong to the old cluster.
+                let endpoint = chosen.first().and_then(|at| filling.endpoint(*at));
+                values.insert("healthy-endpoints", endpoint.unwrap_or_else(|| "<ENDPOINT>".to_owned()));
+                chosen.to_vec()
+            }
+        };
+        // Without a chosen member, nobody knows which ones the others are.
+        let others = if chosen.is_empty() { Vec::new() } else { others };
+        let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
+        planner.add(&variant.steps, Filling { values: &values, cluster: &cluster, ..*filling }, false);
+        planner.steps
+    }
+}
+
+/// Collects the steps of a plan in order.
+struct Planner {
+    /// All members; empty if they are not known.
+    all: Vec<MemberAt>,
+    /// All members but the chosen one.
+    others: Vec<MemberAt>,
+    /// Whether the steps so far have left etcd stopped.
+    is_stopped: bool,
+    steps: Vec<PlannedStep>,
+}
+
+impl Planner {
+    /// Adds the steps that apply. With `for_each_member`, each of them is done on all members before the next.
+    fn add(&mut self, steps: &[Planned], filling: Filling<'_>, for_each_member: bool) {
+        for planned in steps.iter().filter(|planned| filling.applies(planned)) {
+            let for_each_member = for_each_member || planned.marks.contains(&Mark::EachMember);
+            let for_each_other = planned.marks.contains(&Mark::EachOther);
+            if for_each_other && filling.holds("only-member") {
+                continue;
+            }
+            let included = planned.marks.iter().find_map(|mark| match mark {
+                Mark::Part(name) => Some(part(name, filling.words)),
+                _ => None,
+            });
+            match included {
+                Some(steps) if for_each_other => self.add_member_by_member(steps, filling),
+                Some(steps) => self.add(steps, filling, for_each_member),
+                None if for_each_other => self.add_for_each(planned, filling, &self.others.clone()),
+                None if for_each_member => self.add_for_each(planned, filling, &self.all.clone()),
+                None => self.push(planned, filling),
+            }
+        }
+    }
+
+    /// Adds all the steps for one other member, then for the next. The cluster grows by one member each time.
+    fn add_member_by_member(&mut self, steps: &[Planned], filling: Filling<'_>) {
+        if self.others.is_empty() {
+            self.add(steps, Filling { members: &[], cluster: &[], ..filling }, false);
+        }
+        let mut cluster = filling.members.to_vec();
+        for at in self.others.clone() {
+            cluster.push(at);
+            self.add(steps, Filling { members: &[at], cluster: &cluster, ..filling }, false);
+        }
+    }
+
+    /// Adds a step for several members: once if its command is the same on all of them, else once for each.
+    fn add_for_each(&mut self, planned: &Planned, filling: Filling<'_>, members: &[MemberAt]) {
+        let command_of = |at: &MemberAt| {
+            let mut of_member = Filling { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..filling };
+            of_member.next_step(&planned.step).command
+        };
+        let commands: Vec<Option<String>> = members.iter().map(command_of).collect();
+        if commands.iter().all(|command| Some(command) == commands.first()) {
+            return self.push(planned, Filling { members, ..filling });
+        }
+        let was_stopped = self.is_stopped;
+        for at in members {
+            self.is_stopped = was_stopped;
+            self.push(planned, Filling { members: std::slice::from_ref(at), ..filling });
+        }
+    }
+
+    fn push(&mut self, planned: &Planned, filling: Filling<'_>) {
+        let mut filling = Filling { is_stopped: self.is_stopped, ..filling };
+        let step = filling.next_step(&planned.step);
+        self.is_stopped = filling.is_stopped;
+        self.steps.push(PlannedStep { step, is_check: planned.marks.contains(&Mark::Check) });
+    }
+}
