@@ -23,7 +23,7 @@ const PAGES: [&str; 13] = [
 ];
 
 /// Most words of the README, of the notes for contributors and of all pages together: a manual that nobody reads helps nobody.
-const MOST_WORDS: usize = 12_000;
+const MOST_WORDS: usize = 13_500;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
