@@ -449,3 +449,15 @@ fn the_help_of_deep_says_that_writes_wait() {
     assert!(help("en").contains("itswriteswaitmeanwhile"), "{}", help("en"));
     assert!(help("zh").contains("写入会被阻塞"), "{}", help("zh"));
 }
+
+#[test]
+fn a_printed_script_warns_that_it_leaves_no_file_out() {
+    let warning = |flags: &[&str]| {
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_etcd-triage")).args(["collect", "--print-script"]).args(flags).output().unwrap();
+        assert!(output.status.success() && output.stdout.starts_with(b"#!"));
+        String::from_utf8_lossy(&output.stderr).into_owned()
+    };
+    assert!(warning(&["--drop", "journal/*"]).contains("collect --from BUNDLE"));
+    assert_eq!(warning(&[]), "");
+}

@@ -236,6 +236,9 @@ fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result
     if arguments.user.is_some() || arguments.password_file.is_some() {
         output.complain(words.collect.script_login);
     }
+    if arguments.sharing.limits_what_is_shared() {
+        output.complain(words.collect.script_shares_all);
+    }
     let options = options_for_others(arguments, &|_| None).map_err(|words| output.refuse(words))?;
     elsewhere::print_script(&options, arguments.deadline, output)
 }

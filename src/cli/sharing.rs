@@ -59,6 +59,11 @@ impl What {
 }
 
 impl Shares {
+    /// Whether a flag asks to leave files out or to replace names.
+    pub(super) fn limits_what_is_shared(&self) -> bool {
+        !self.redact.is_empty() || !self.drop.is_empty() || self.preview
+    }
+
     /// With the map that is there already; the error is for the operator.
     pub(super) fn read(&self, to_stdout: bool) -> Result<Sharing, String> {
         if to_stdout && !self.redact.is_empty() && self.map.is_none() {
