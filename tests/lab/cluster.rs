@@ -46,10 +46,15 @@ pub(crate) struct Cluster {
     plan: Plan,
 }
 
+/// The folder that `etcd-versions` fills.
+pub(crate) fn unpacked() -> PathBuf {
+    env::var_os("ETCD_TRIAGE_LAB_ETCD")
+        .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"), PathBuf::from)
+}
+
 /// Where the programs of a version lie.
-fn programs(version: &str) -> PathBuf {
-    let unpacked = env::var_os("ETCD_TRIAGE_LAB_ETCD")
-        .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"), PathBuf::from);
+pub(crate) fn programs(version: &str) -> PathBuf {
+    let unpacked = unpacked();
     let programs = unpacked.join(version);
     assert!(programs.join("etcd").exists(), "etcd {version} is not in {}: see CONTRIBUTING.md", unpacked.display());
     programs

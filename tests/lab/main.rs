@@ -20,6 +20,7 @@ mod load;
 mod network;
 mod node;
 mod plan;
+mod procedures;
 mod program;
 mod record;
 #[path = "../recorded/mod.rs"]

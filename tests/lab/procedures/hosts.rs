@@ -1,0 +1,202 @@
+//! The hosts of a cluster, with stand-ins for systemd or the kubelet, so that printed commands can stop and start etcd.
+
+use std::{
+    fs,
+    process::Output,
+    sync::Arc,
+    thread,
+    time::{Duration, Instant},
+};
+
+use super::{kubeadm, systemd};
+use crate::{
+    cluster::programs,
+    dice::Dice,
+    network::Network,
+    node::{Blueprint, Node},
+    plan::Disk,
+    program::said,
+    task::Task,
+};
+
+const STAND_INS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/procedures/stand-ins");
+
+/// How long a cluster may take until it is as a test wants it. An API server on a busy machine takes the longest.
+const LIMIT: Duration = Duration::from_secs(150);
+
+/// How etcd is installed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Layout {
+    /// A unit that runs as the user etcd, without TLS. The data directory is a mount point.
+    Systemd,
+    /// Static pods with TLS, and an API server on the first host.
+    Kubeadm,
+    /// As `Kubeadm`, but the data lies elsewhere on the host than `--data-dir` says.
+    KubeadmVolume,
+}
+
+/// What the hosts are set up with.
+#[derive(Clone, Copy)]
+pub(super) struct Setup<'a> {
+    pub(super) layout: Layout,
+    pub(super) version: &'a str,
+    pub(super) members: usize,
+    /// Further flags of each member.
+    pub(super) flags: &'a [&'a str],
+}
+
+/// The hosts, a member on each.
+pub(super) struct Hosts {
+    pub(super) layout: Layout,
+    /// Before the nodes, in which they run.
+    supervisors: Vec<Task>,
+    pub(super) nodes: Vec<Arc<Node>>,
+    _network: Network,
+}
+
+impl Hosts {
+    /// Installs and starts the cluster, and waits until it is healthy.
+    pub(super) fn start(setup: Setup) -> Self {
+        let dice = &mut Dice::new(53);
+        let network = Network::new(dice);
+        let is_unit = setup.layout == Layout::Systemd;
+        let programs = programs(setup.version);
+        let node = |index: usize| {
+            let name = format!("{}{}", if is_unit { "db" } else { "cp" }, index + 1);
+            let (address, disk) = (network.address(index), is_unit.then_some((1024, Disk::Sound)));
+            let node = Node::start(&Blueprint { name: &name, address, programs: Some(&programs), disk }, dice);
+            network.connect(&node);
+            for file in fs::read_dir(STAND_INS).expect("the stand-ins are there").flatten() {
+                fs::copy(file.path(), node.path("/usr/local/bin").join(file.file_name())).expect("a stand-in can be copied");
+            }
+            Arc::new(node)
+        };
+        let nodes: Vec<_> = (0..setup.members).map(node).collect();
+        let mut hosts = Self { layout: setup.layout, supervisors: Vec::new(), nodes, _network: network };
+        hosts.supervisors = hosts.nodes.iter().map(|node| supervise(node, if is_unit { "etcd" } else { "kubelet" })).collect();
+        hosts.await_that("systemd", || {
+            hosts.nodes.iter().all(|node| node.run(&["sh", "-c", "ls /run/systemd/*/active"], &[]).status.success())
+        });
+        if is_unit {
+            systemd::install(&hosts, setup.flags);
+        } else {
+            kubeadm::install(&hosts, setup.flags);
+        }
+        hosts.await_health();
+        hosts
+    }
+
+    /// The hosts with an API server.
+    pub(super) fn control_plane(&self) -> Vec<usize> {
+        if self.layout == Layout::Systemd { Vec::new() } else { vec![0] }
+    }
+
+    /// The data directory, as the host sees it.
+    pub(super) fn data_dir(&self) -> &'static str {
+        if self.layout == Layout::KubeadmVolume { "/srv/etcd" } else { "/var/lib/etcd" }
+    }
+
+    /// A URL of a member.
+    pub(super) fn url(&self, who: usize, port: u16) -> String {
+        format!("{}://{}:{port}", if self.layout == Layout::Systemd { "http" } else { "https" }, self.nodes[who].address())
+    }
+
+    /// `--initial-cluster` of the first so many members.
+    pub(super) fn initial_cluster(&self, members: usize) -> String {
+        (0..members).map(|who| format!("{}={}", self.nodes[who].name(), self.url(who, 2380))).collect::<Vec<_>>().join(",")
+    }
+
+    /// The flags of etcdctl and curl for a client's certificates.
+    pub(super) fn tls(&self) -> &'static str {
+        if self.layout == Layout::Systemd { "" } else { kubeadm::CLIENT_TLS }
+    }
+
+    /// The command line of etcdctl for one member.
+    pub(super) fn etcdctl(&self, who: usize) -> String {
+        format!("etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s", self.url(who, 2379), self.tls())
+    }
+
+    /// Runs etcdctl on a host against its own member. A shell reads the arguments.
+    pub(super) fn ask(&self, who: usize, arguments: &str) -> Output {
+        self.nodes[who].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(who))], &[])
+    }
+
+    /// As `ask`, for what must succeed; gives the standard output.
+    pub(super) fn must(&self, who: usize, arguments: &str) -> String {
+        let output = self.ask(who, arguments);
+        assert!(output.status.success(), "{}\n{}", said(&["etcdctl", arguments], &output), self.logs());
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    }
+
+    /// Stops a member, for a fault.
+    pub(super) fn stop(&self, who: usize) {
+        let node = &self.nodes[who];
+        let command = match self.layout {
+            Layout::Systemd => "systemctl stop etcd",
+            _ => "systemctl stop kubelet; crictl stop --timeout 10 $(crictl ps --name '^etcd$' -q)",
+        };
+        let output = node.run_within(&["sh", "-ec", command], &[], LIMIT);
+        assert!(output.status.success(), "{}", said(&[command], &output));
+    }
+
+    /// Starts a member that `stop` stopped, without waiting for it.
+    pub(super) fn resume(&self, who: usize) {
+        self.nodes[who].must(&[
+            "systemctl",
+            "start",
+            "--no-block",
+            if self.layout == Layout::Systemd { "etcd" } else { "kubelet" },
+        ]);
+    }
+
+    /// Whether a member says that it is healthy.
+    pub(super) fn is_healthy(&self, who: usize) -> bool {
+        let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(who, 2379));
+        self.nodes[who].run(&["sh", "-c", &command], &[]).status.success()
+    }
+
+    /// Waits until all members and API servers are healthy.
+    pub(super) fn await_health(&self) {
+        self.await_that("healthy members", || (0..self.nodes.len()).all(|who| self.is_healthy(who)));
+        self.await_that("a ready API server", || self.control_plane().iter().all(|who| kubeadm::is_ready(&self.nodes[*who])));
+    }
+
+    /// Waits for a condition; fails with the ends of all logs if it does not come.
+    pub(super) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
+        let until = Instant::now() + LIMIT;
+        while !holds() {
+            assert!(Instant::now() < until, "waited in vain for: {what}\n{}", self.logs());
+            thread::sleep(Duration::from_millis(500));
+        }
+    }
+
+    /// The last lines of each member and API server.
+    pub(super) fn logs(&self) -> String {
+        let end = |node: &Arc<Node>| {
+            node.store_journal();
+            let lines = node.shell("{ journalctl --no-pager -n 10; tail -v -n 10 /run/pods/*/log; } 2>/dev/null | cut -c-400");
+            format!("--- {}\n{lines}", node.name())
+        };
+        self.nodes.iter().map(end).collect()
+    }
+}
+
+/// Starts the stand-in for systemd, whose lines go to the node's journal.
+fn supervise(node: &Arc<Node>, unit: &str) -> Task {
+    let host = Arc::clone(node);
+    let on_line = move |at_us: u64, _: u32, line: &str| match line.split_once(' ') {
+        Some(("systemd", message)) if message.contains("etcd.service") => host.journal().systemd(6, message),
+        Some((pid, message)) => pid.parse().into_iter().for_each(|pid| host.journal().printed(at_us, pid, message)),
+        None => {}
+    };
+    Task::start(node, &["service", unit], &[], Box::new(on_line), Box::new(|_| {}))
+}
+
+impl Drop for Hosts {
+    fn drop(&mut self) {
+        // A unit's processes hold the supervisor's output open, and its task would wait for them.
+        for node in &self.nodes {
+            node.run(&["sh", "-c", "rm /run/systemd/*/wanted; kill -s KILL $(cat /run/systemd/*/pid)"], &[]);
+        }
+    }
+}

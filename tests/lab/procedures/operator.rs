@@ -1,0 +1,158 @@
+//! A person who collects the evidence, reads the report, and follows its steps to the letter.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::Path,
+    thread,
+    time::{Duration, Instant},
+};
+
+use serde_json::Value;
+
+use super::{hosts::Hosts, shell::Shell, steps::Step};
+use crate::record::{PROGRAM, run_collect};
+
+/// Where the bundles of all hosts lie on the first one.
+const BUNDLES: &str = "/root/bundles";
+
+/// Where the backup lies on each host.
+pub(super) const BACKUP: &str = "/root/nightly.db";
+
+/// How long a step is repeated whose sentence says so.
+const PATIENCE: Duration = Duration::from_secs(120);
+
+/// The person, with a terminal on each host.
+pub(super) struct Operator<'a> {
+    hosts: &'a Hosts,
+    shells: BTreeMap<usize, Shell>,
+    /// The host for steps that name none.
+    usual: usize,
+    /// Whether a step said to restart etcd's clients.
+    pub(super) restarted_clients: bool,
+    /// All that was read, pasted and printed.
+    transcript: String,
+    /// Where the transcript and the bundles are kept.
+    folder: &'a Path,
+}
+
+impl<'a> Operator<'a> {
+    /// Begins at the first host.
+    pub(super) fn new(hosts: &'a Hosts, folder: &'a Path) -> Self {
+        Self { hosts, shells: BTreeMap::new(), usual: 0, restarted_clients: false, transcript: String::new(), folder }
+    }
+
+    fn note(&mut self, text: &str) {
+        self.transcript += text;
+        fs::write(self.folder.join("transcript.txt"), &self.transcript).expect("the transcript can be written");
+    }
+
+    /// Runs `collect` on every host and `analyze` on all bundles. Gives the code of the diagnosis and its steps.
+    pub(super) fn diagnose(&mut self) -> (String, Vec<Step>) {
+        let nodes = &self.hosts.nodes;
+        nodes.iter().for_each(|node| node.store_journal());
+        let bundles: Vec<Vec<u8>> = thread::scope(|scope| {
+            let asked: Vec<_> = nodes.iter().map(|node| scope.spawn(|| run_collect(node, &["--interval", "1s"]).1)).collect();
+            asked.into_iter().map(|asked| asked.join().expect("a collection ends")).collect()
+        });
+        for (node, bundle) in nodes.iter().zip(&bundles) {
+            let name = format!("{}.tar.gz", node.name());
+            nodes[0].write(&format!("{BUNDLES}/{name}"), bundle);
+            fs::write(self.folder.join(name), bundle).expect("a bundle can be kept");
+        }
+        nodes[0].shell(&format!("ln -sf {PROGRAM} /usr/local/bin/etcd-triage"));
+        let analyze = format!("etcd-triage analyze --format json {BUNDLES}/*");
+        let output = nodes[0].run_within(&["sh", "-c", &analyze], &[], PATIENCE);
+        let report: Value = serde_json::from_slice(&output.stdout).expect("the report is JSON");
+        let code = report["verdict"]["primary"].as_str().unwrap_or("unknown").to_owned();
+        let finding = report["findings"].as_array().into_iter().flatten().find(|finding| finding["code"] == *code);
+        let steps = finding.map(|finding| Step::all_of_json(&finding["do"])).unwrap_or_default();
+        self.note(&format!("{:#}\n{steps:#?}\n", report["verdict"]));
+        (code, steps)
+    }
+
+    /// Runs the command of the report that prints a procedure, and gives the steps of that. The way may lead over another one.
+    pub(super) fn look_up(&mut self, procedure: &str) -> Vec<Step> {
+        let find = |text: &str, name: &str| {
+            let wanted = format!("etcd-triage explain {name}");
+            text.lines().map(str::trim).find(|line| line.starts_with(&wanted) && line.contains(BUNDLES)).map(str::to_owned)
+        };
+        // Only the text names the bundles in such commands. The exit code of analyze is its verdict.
+        let report = self.read(&format!("etcd-triage analyze -v {BUNDLES}/* || true"));
+        let command = find(&report, procedure).or_else(|| find(&self.read(&find(&report, "")?), procedure));
+        let command = command.unwrap_or_else(|| panic!("the report does not lead to {procedure}:\n{report}"));
+        Step::all_of_markdown(&self.read(&command))
+    }
+
+    fn read(&mut self, command: &str) -> String {
+        self.paste(0, command).unwrap_or_else(|printed| panic!("`{command}` failed:\n{printed}"))
+    }
+
+    /// Follows the steps in their order. `applies` decides those with a condition.
+    pub(super) fn follow(&mut self, steps: &[Step], applies: impl Fn(&Step) -> bool) {
+        assert!(!steps.is_empty(), "there are no steps to follow");
+        for step in steps {
+            let is_skipped = step.has_condition() && !applies(step);
+            self.note(&format!("\n## {}{}\n", if is_skipped { "(does not apply) " } else { "" }, step.sentence));
+            if is_skipped {
+                continue;
+            }
+            let Some(command) = &step.command else {
+                self.restarted_clients |= step.says("restart") && step.says("client");
+                continue;
+            };
+            let command = command.replace("<BACKUP_FILE>", BACKUP);
+            for who in self.hosts_of(step) {
+                self.carry_out(step, &command, who);
+                if step.says("for etcdctl") {
+                    self.usual = who;
+                }
+                if step.says("wait until a member answers") {
+                    self.hosts.await_that("a member that answers", || self.hosts.ask(who, "endpoint status").status.success());
+                }
+            }
+        }
+    }
+
+    fn hosts_of(&self, step: &Step) -> Vec<usize> {
+        let index = |name: &&str| {
+            let found = self.hosts.nodes.iter().position(|node| node.name() == *name || node.address().to_string() == *name);
+            found.unwrap_or_else(|| panic!("there is no host \"{name}\": {}", step.sentence))
+        };
+        match step.hosts().as_deref() {
+            None | Some(["a member", ..]) => vec![self.usual],
+            Some(["every control plane node", ..]) => self.hosts.control_plane(),
+            Some(names) => names.iter().map(index).collect(),
+        }
+    }
+
+    fn carry_out(&mut self, step: &Step, command: &str, who: usize) {
+        let node = &self.hosts.nodes[who];
+        node.write("/run/edits", step.edits().as_bytes());
+        let until = Instant::now() + PATIENCE;
+        while let Err(printed) = self.paste(who, command) {
+            if step.tolerates(&printed) {
+                return;
+            }
+            let (name, sentence) = (node.name(), &step.sentence);
+            assert!(
+                step.says("repeat") && Instant::now() < until,
+                "a step failed on {name}: {sentence}\n{command}\n{printed}{}",
+                self.hosts.logs()
+            );
+            thread::sleep(Duration::from_secs(2));
+        }
+    }
+
+    fn paste(&mut self, who: usize, command: &str) -> Result<String, String> {
+        let node = &self.hosts.nodes[who];
+        if command.contains("journalctl") {
+            node.store_journal();
+        }
+        self.note(&format!("{}# {command}\n", node.name()));
+        let outcome = self.shells.entry(who).or_insert_with(|| Shell::open(node)).paste(command);
+        let (Ok(printed) | Err(printed)) = &outcome;
+        self.note(printed);
+        outcome
+    }
+}

@@ -1,0 +1,206 @@
+//! Faults that a procedure cures, each played from a healthy cluster to one that serves its old data.
+
+use std::{fs, path::Path};
+
+use super::{
+    clients::Client,
+    hosts::{Hosts, Layout, Setup},
+    operator::{BACKUP, Operator},
+    steps::Step,
+};
+
+/// Large enough for an API server's own objects, and filled in seconds.
+const QUOTA: &str = "--quota-backend-bytes=16777216";
+const QUOTA_BYTES: u64 = 16_777_216;
+
+/// A fault and its cure.
+#[derive(Clone, Copy)]
+pub(super) struct Scenario {
+    pub(super) name: &'static str,
+    members: usize,
+    flags: &'static [&'static str],
+    fault: fn(&Hosts, &mut [Client]),
+    /// The procedure that the report must lead to. Without one, the report's own steps are followed.
+    procedure: Option<&'static str>,
+}
+
+const fn scenario(name: &'static str, fault: fn(&Hosts, &mut [Client]), procedure: &'static str) -> Scenario {
+    Scenario { name, members: 3, flags: &[], fault, procedure: Some(procedure) }
+}
+
+/// All scenarios.
+pub(super) const ALL: [Scenario; 7] = [
+    scenario("replace-member", |hosts, _| wipe(hosts, &[2]), "replace-member"),
+    Scenario { members: 1, ..scenario("restore-one", damage_all_after_backup, "restore-backup") },
+    scenario("restore-three", damage_all_after_backup, "restore-backup"),
+    scenario("recover", |hosts, _| wipe(hosts, &[1, 2]), "recover-from-member"),
+    scenario("recover-behind", wipe_all_but_one_that_is_behind, "recover-from-member"),
+    Scenario { name: "quota-history", members: 3, flags: &[QUOTA], fault: rewrite_one_value, procedure: None },
+    Scenario { name: "quota-keys", members: 3, flags: &[QUOTA], fault: write_many_keys, procedure: None },
+];
+
+impl Scenario {
+    /// Plays the scenario, and says how it went. Bundles and transcript go to `folder`.
+    pub(super) fn play(self, layout: Layout, version: &str, folder: &Path) -> String {
+        let hosts = &Hosts::start(Setup { layout, version, members: self.members, flags: self.flags });
+        let mut clients = Client::all(hosts);
+        let old = write(hosts, &mut clients, 0, "old");
+        (self.fault)(hosts, &mut clients);
+
+        let mut operator = Operator::new(hosts, folder);
+        let (code, report) = operator.diagnose();
+        match self.procedure {
+            Some(procedure) => {
+                let steps = operator.look_up(procedure);
+                operator.follow(&steps, |_| false);
+            }
+            None => {
+                assert_eq!(code, "db.quota-exceeded");
+                // The only step that applies under a condition is the one that raises the quota.
+                let is_tight =
+                    |step: &Step| !step.says("below 80 percent of the quota") || largest_database(hosts) >= QUOTA_BYTES / 5 * 4;
+                operator.follow(&report, |step| step.says("skip this if") && is_tight(step));
+            }
+        }
+        hosts.await_health();
+        assert_one_cluster(hosts);
+        if operator.restarted_clients && !can_bump_revision(hosts) {
+            clients.iter_mut().for_each(|client| client.reload(hosts, 0));
+        }
+        if self.procedure.is_none() {
+            assert_room_for_writes(hosts);
+        }
+        let mut outcome = code;
+        for client in clients {
+            for who in 0..self.members {
+                let (names, _) = client.list(hosts, who);
+                assert!(old.iter().all(|name| names.contains(name)), "{:?} on member {who} has only {names:?}", client.store);
+            }
+            // More writes than were lost, so that a revision that went back passes the watcher's again.
+            (0..8).for_each(|number| client.write(hosts, number % self.members, &format!("new-{number}")));
+            outcome += &format!("; the watcher of {:?} ", client.store);
+            outcome += client.assert_nothing_missed(hosts, "new-7");
+        }
+        outcome
+    }
+}
+
+/// Each client writes three names by way of a member, and its watcher sees them.
+fn write(hosts: &Hosts, clients: &mut [Client], who: usize, prefix: &str) -> Vec<String> {
+    let names: Vec<String> = (0..3).map(|number| format!("{prefix}-{number}")).collect();
+    for client in clients {
+        names.iter().for_each(|name| client.write(hosts, who, name));
+        client.reload(hosts, who);
+    }
+    names
+}
+
+/// Members lose their data, and are started again.
+fn wipe(hosts: &Hosts, members: &[usize]) {
+    for who in members {
+        hosts.stop(*who);
+        hosts.nodes[*who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+    }
+    resume_and_fail(hosts, members);
+}
+
+/// Starts members that cannot run, and waits until each has ended once.
+fn resume_and_fail(hosts: &Hosts, members: &[usize]) {
+    let ends = |who: usize| {
+        let count = "{ cat /run/systemd/etcd/failures
+            for id in $(crictl ps -a --name '^etcd$' -q); do ls /run/containers/$id/exited; done; } | wc -l";
+        hosts.nodes[who].run(&["sh", "-c", count], &[]).stdout
+    };
+    let before: Vec<_> = members.iter().map(|who| (*who, ends(*who))).collect();
+    members.iter().for_each(|who| hosts.resume(*who));
+    hosts.await_that("members that fail to start", || before.iter().all(|(who, count)| ends(*who) != *count));
+}
+
+/// The first member is down while the others take writes. Then they lose their data, and it is back.
+fn wipe_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
+    // A linearizable read makes sure that it has the earlier writes.
+    hosts.must(0, "get /lab/");
+    hosts.stop(0);
+    hosts.await_that("a quorum of two", || hosts.is_healthy(1));
+    // The API server speaks to the first member alone, so only etcd's own client goes on.
+    write(hosts, &mut clients[..1], 1, "lost");
+    for who in [1, 2] {
+        hosts.stop(who);
+        hosts.nodes[who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+    }
+    hosts.resume(0);
+    // Without it, the two empty members would found a cluster of their own.
+    hosts.await_that("a survivor that listens", || hosts.nodes[0].shell("ss -Hltn").contains(":2380"));
+    resume_and_fail(hosts, &[1, 2]);
+}
+
+/// A backup is taken and lies on all hosts. After more writes, the head of every database is overwritten.
+fn damage_all_after_backup(hosts: &Hosts, clients: &mut [Client]) {
+    hosts.must(0, &format!("snapshot save {BACKUP}"));
+    let backup = fs::read(hosts.nodes[0].path(BACKUP)).expect("the backup was saved");
+    write(hosts, clients, 0, "lost");
+    let members: Vec<usize> = (0..hosts.nodes.len()).collect();
+    for (who, node) in hosts.nodes.iter().enumerate() {
+        node.write(BACKUP, &backup);
+        hosts.stop(who);
+        node.shell(&format!("dd if=/dev/zero of={}/member/snap/db bs=4096 count=2 conv=notrunc", hosts.data_dir()));
+    }
+    resume_and_fail(hosts, &members);
+}
+
+/// Old revisions of one key fill the quota.
+fn rewrite_one_value(hosts: &Hosts, _: &mut [Client]) {
+    hosts.nodes[0].write("/tmp/value", &vec![b'v'; 700_000]);
+    fill(hosts, |_| "put /app/state </tmp/value".to_owned());
+}
+
+/// Keys that are each written once fill the quota, so that compaction frees nothing.
+fn write_many_keys(hosts: &Hosts, _: &mut [Client]) {
+    let value = "v".repeat(6000);
+    fill(hosts, |round| {
+        let puts: String = (0..100).map(|number| format!("put /app/jobs/{round}-{number} {value}\n")).collect();
+        hosts.nodes[0].write("/tmp/txn", format!("\n{puts}\n\n").as_bytes());
+        "txn </tmp/txn".to_owned()
+    });
+}
+
+fn fill(hosts: &Hosts, arguments: impl Fn(usize) -> String) {
+    let is_refused = |round| String::from_utf8_lossy(&hosts.ask(0, &arguments(round)).stderr).contains("database space exceeded");
+    assert!((0..100).any(is_refused), "the quota was not reached");
+    hosts.await_that("the alarm", || hosts.must(0, "alarm list").contains("NOSPACE"));
+}
+
+/// The largest DB SIZE of all members, in bytes.
+fn largest_database(hosts: &Hosts) -> u64 {
+    let status: serde_json::Value = serde_json::from_str(&hosts.must(0, "endpoint status --cluster -w json")).expect("JSON");
+    let sizes = status.as_array().into_iter().flatten().filter_map(|member| member["Status"]["dbSize"].as_u64());
+    sizes.max().expect("a member tells its size")
+}
+
+/// Every host has a started voter of the same cluster, and there is no other member.
+fn assert_one_cluster(hosts: &Hosts) {
+    let list = hosts.must(0, "member list");
+    assert_eq!(list.lines().count(), hosts.nodes.len(), "{list}");
+    for (who, node) in hosts.nodes.iter().enumerate() {
+        let line = format!(", started, {}, {}, {}, false", node.name(), hosts.url(who, 2380), hosts.url(who, 2379));
+        assert!(list.contains(&line), "{} is no started voter:\n{list}", node.name());
+        assert_eq!(hosts.must(who, "member list"), list, "{} is in another cluster", node.name());
+    }
+}
+
+/// 300 writes of 6 kB succeed, spread over the members, and no alarm is raised.
+fn assert_room_for_writes(hosts: &Hosts) {
+    for (who, node) in hosts.nodes.iter().enumerate() {
+        // The gateway takes base64: the key is /more.
+        node.write("/tmp/put", format!(r#"{{"key":"L21vcmU=","value":"{}"}}"#, "dnZ2".repeat(2000)).as_bytes());
+        let answers = node.shell(&format!("curl -s {} -d @/tmp/put '{}/v3/kv/put?[1-100]'", hosts.tls(), hosts.url(who, 2379)));
+        assert_eq!(answers.matches("\"revision\"").count(), 100, "writes to {} were refused: {answers}", node.name());
+    }
+    assert_eq!(hosts.must(0, "alarm list"), "", "the alarm is back");
+}
+
+/// Whether a restore of this release can raise the revision. Watchers are then safe without a restart.
+fn can_bump_revision(hosts: &Hosts) -> bool {
+    let help = hosts.nodes[0].shell("etcdutl snapshot restore --help 2>&1 || etcdctl snapshot restore --help");
+    help.contains("--bump-revision")
+}
