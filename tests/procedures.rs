@@ -402,6 +402,27 @@ fn a_low_quota_that_all_members_share_is_raised_on_all_before_the_alarm_is_disar
 }
 
 #[test]
+fn the_pod_that_runs_etcdctl_has_another_placeholder_than_the_pod_that_is_deleted() {
+    let choice = Choice { member: None, platform: Platform::of_id("bitnami") };
+    let page = analyze::procedure(Procedure::named("replace-member").unwrap(), None, choice, &EN).unwrap();
+    assert_in_order(&page, &["exec <HEALTHY_POD> -c etcd", "delete pvc data-<POD>"]);
+}
+
+#[test]
+fn a_failed_guard_stops_the_whole_command_that_swaps_the_data() {
+    let plans = all_plans().into_iter().filter(|(label, _)| label.ends_with("with evidence"));
+    let commands = plans.flat_map(|(_, steps)| steps).filter_map(|planned| planned.step.command);
+    let swaps: std::collections::BTreeSet<String> = commands.filter(|command| command.contains("/*.snap && ")).collect();
+    assert!(swaps.len() > 3);
+    for swap in swaps {
+        // The guard fails, and an empty PATH lets no program run: any other command would print an error.
+        let script = format!("PATH=; DATA_DIR=/nonexistent; ls() {{ false; }}; {}", swap.replace("[ -e ", "[ -n "));
+        let output = Command::new("bash").args(["-c", &script]).output().expect("bash starts");
+        assert!(!output.status.success() && output.stderr.is_empty(), "{swap}");
+    }
+}
+
+#[test]
 fn a_member_that_the_evidence_lacks_is_refused_with_those_that_it_has() {
     let choice = Choice { member: Some("db-9"), platform: None };
     let error = analyze::procedure(&PROCEDURES[0], Some(&cluster(3, 1, "3.5.30")), choice, &EN).expect_err("there is no db-9");

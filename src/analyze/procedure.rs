@@ -8,7 +8,7 @@ use crate::{
     parse::etcdctl::hex_id,
     platform::Platform,
     rules::{
-        Read, numbered,
+        Read, Rule, numbered,
         procedures::{Procedure, Subject},
     },
     words::{Values, Words, fill, listed},
@@ -56,9 +56,9 @@ pub fn procedure(
     let plan = procedure.plan(Read { facts: &facts, members: &members, is_outage }, words);
     // A report's own steps also have what its rule has measured.
     let of_report = diagnosis.as_ref().filter(|_| choice.member.is_none() && choice.platform.is_none());
-    let steps = match of_report.and_then(|diagnosis| finding_with_steps_of(procedure, diagnosis, words)) {
-        Some(finding) => finding.steps.clone(),
-        None => {
+    let steps = match of_report.map(|diagnosis| findings_with_steps_of(procedure, diagnosis)).as_deref() {
+        Some([finding]) => finding.steps.clone(),
+        _ => {
             let mut steps: Vec<Step> = plan.steps.into_iter().map(|planned| planned.step).collect();
             commands::prepare_steps(&mut steps, &mut [], &facts, is_outage, plan.shell_host.as_ref(), words);
             steps
@@ -79,14 +79,12 @@ pub fn procedure(
     Ok(page)
 }
 
-/// The active finding whose steps include those of the procedure.
-fn finding_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis, words: &Words) -> Option<&'d Finding> {
-    let includes = |finding: &&Finding| {
-        let page = crate::rules::Rule::of(finding.code).map(|rule| rule.page_in(words));
-        page.is_some_and(|page| page.procedure.as_deref() == Some(procedure.name))
-    };
+/// The active findings whose steps include those of the procedure.
+fn findings_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis) -> Vec<&'d Finding> {
+    let includes =
+        |finding: &&Finding| Rule::of(finding.code).and_then(Rule::procedure).is_some_and(|own| own.name == procedure.name);
     let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active);
-    active.filter(|_| procedure.subject == Subject::Cluster).find(includes)
+    active.filter(|_| procedure.subject == Subject::Cluster).filter(includes).collect()
 }
 
 /// The member that a name, a host or an ID means. Of two rows with one name, it is the one in the member list.
@@ -115,7 +113,10 @@ fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) 
     let voters: Vec<MemberAt> = facts.expected().collect();
     let only = |members: Vec<MemberAt>| Some(members).filter(|members| members.len() == 1).unwrap_or_default();
     let running = || voters.iter().copied().filter(|at| facts.is_running(*at));
+    let findings = findings_with_steps_of(procedure, diagnosis);
+    let is_affected = |at: &MemberAt| findings.iter().any(|finding| finding.members.contains(&facts.key(*at)));
     match procedure.subject {
+        Subject::Cluster if voters.iter().any(is_affected) => voters.iter().copied().filter(is_affected).collect(),
         Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
         _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
         Subject::Survivor => facts.furthest(&voters).map_or_else(|| only(running().collect()), |progress| vec![progress.member]),

@@ -433,7 +433,8 @@ pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     // It runs in the container of a member that answers.
     let well: Vec<MemberAt> = of_cluster.healthy().take(1).collect();
     let command = Filling { members: &well, ..of_cluster }.in_shell("etcdctl", 0);
-    command.filter(|command| !command.is_empty())
+    // <POD> in other steps is the faulty pod, whose volume they may delete.
+    command.filter(|command| !command.is_empty()).map(|command| command.replace(&hole("pod"), &hole("healthy-pod")))
 }
 
 /// Where to ask about the cluster: one that answered, else all that are not known to be down.
@@ -449,14 +450,13 @@ pub fn usual_path(facts: &Facts, name: &str) -> Option<String> {
 /// The command whose output has a value that a command leaves open, as in `<DATA_DIR>`.
 pub fn shows(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
-        "DATA_DIR" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => "{settings}",
-        "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "INITIAL_CLUSTER" | "ID" | "NAME" | "PEER_URL" | "TLS_URL"
-        | "CLIENT_ADDRESS" => "{member-list}",
+        "DATA_DIR" | "INITIAL_CLUSTER" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => "{settings}",
+        "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL" | "TLS_URL" | "CLIENT_ADDRESS" => "{member-list}",
         "DEVICE" | "MOUNT" => "df -h",
         "LOG_FILE" => "find / -xdev -name '*.log' -mtime -7 -exec grep -ls etcdserver {} +",
         "INTERFACE" => "ip -brief link",
         "NAMESPACE" => "kubectl get pods -A | grep etcd",
-        "POD" | "NODE" => "{service-status}",
+        "POD" | "HEALTHY_POD" | "NODE" => "{service-status}",
         "IP" | "IPS" => "kubectl get nodes -o wide",
         "CONTAINER" => "{docker} ps -a",
         _ => return None,

@@ -10,6 +10,10 @@ impl Filling<'_> {
             // Of several the second takes the quorum with it.
             "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
             "stopped" => self.is_outage,
+            "none-healthy" => {
+                let fails = |at| self.facts.answers_of(at).next().is_some() && self.facts.healthy_answer(at).is_none();
+                self.is_outage || self.facts.voters().is_some() && self.facts.expected().all(fails)
+            }
             // A snapshot needs a member that runs.
             "unanswered" => {
                 let is_well = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);

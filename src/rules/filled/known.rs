@@ -76,6 +76,7 @@ impl Filling<'_> {
             "name" => self.member()?.name.clone(),
             "peer-url" => self.peer_url(),
             "node" => self.member().map(|member| member.host.clone().or_else(|| member.name.clone()))?,
+            "chosen-node" => self.members.first().and(self.evidence("node")),
             "pod" => self.member()?.name.clone().or_else(|| self.service_names().next()?.0),
             "namespace" => {
                 let mut all = self.service_names().map(|(_, namespace)| namespace);
@@ -256,6 +257,11 @@ impl Filling<'_> {
         let url = own.first()?;
         let speak_tls =
             self.facts.expected().filter_map(|at| self.facts.member(at)).flat_map(|member| &member.peers).any(has_tls);
+        // A log that names a peer by its address alone gives no scheme. Beside clients with TLS, plain HTTP would be a guess.
+        let is_stated = listed.is_some() || !self.facts.flags.is_empty() || !self.facts.setups.is_empty();
+        if !speak_tls && !is_stated && self.facts.asked.files() != [None; 3] {
+            return None;
+        }
         Some(match url.raw().strip_prefix("http://").filter(|_| speak_tls) {
             Some(address) => format!("https://{address}").into(),
             None => url.clone(),
