@@ -3,6 +3,8 @@
 //! A cell is a scenario on a layout and a version, as `restore-three/kubeadm/3.5.30`. Its bundles and its transcript stay in
 //! `target/tmp/procedures/`.
 
+#![expect(clippy::disallowed_macros, reason = "a run of the matrix takes long, so each cell is printed as it ends")]
+
 mod clients;
 mod hosts;
 mod kubeadm;
