@@ -163,9 +163,10 @@ fn go_level_word(text: &str) -> Option<(Level, &str)> {
     WORDS.iter().find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))
 }
 
-/// Drops `[core] [Channel #1 SubChannel #2] `.
+/// Drops `[core] [Channel #1 SubChannel #2] `. The API server of Kubernetes 1.34 prints no blank after the last tag.
 fn without_grpc_tags(mut text: &str) -> &str {
-    while let Some((_, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
+    while let Some((tag, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+        let Some(rest) = rest.strip_prefix(' ').or_else(|| tag.starts_with("Channel #").then_some(rest)) else { break };
         text = rest;
     }
     text

@@ -23,6 +23,7 @@ fn every_generation_of_etcd_is_read_by_its_own_header() {
         ("2021-03-01 10:15:02.123456 C | listen tcp 1: x", Form::Capnslog, Some(Level::Critical), None, "listen tcp 1: x"),
         ("2021-03-01 10:15:02.123456 I | etcdserver/api: t", Form::Capnslog, Some(Level::Info), Some("etcdserver/api"), "t"),
         ("2021-03-01 10:15:02.123456 [server.go:861] D | raft: t", Form::Capnslog, Some(Level::Debug), Some("raft"), "t"),
+        ("WARNING: 2021/03/01 10:15:02 [core] [Channel #1 SubChannel #2]grpc: t", Form::Grpc, Some(Level::Warn), None, "grpc: t"),
         ("WARNING: 2021/03/01 10:15:02 [core] [Channel #1] grpc: t", Form::Grpc, Some(Level::Warn), None, "grpc: t"),
         ("raft2021/03/01 10:15:02 INFO: t", Form::GoLog, Some(Level::Info), Some("raft"), "t"),
         ("{\"level\":\"warn\",\"ts\":\"2023-05-04T10:15:02Z\",\"msg\":\"m\"}", Form::Zap, Some(Level::Warn), None, "m"),
