@@ -48,6 +48,8 @@ fn actual(key: &str, came: &Came, rule: &Rule) -> String {
         "explains" => list(found.map(|f| f.explains.iter().map(ToString::to_string).collect()).unwrap_or_default()),
         "count" => found.and_then(|f| f.count).map_or("none".into(), |count| count.to_string()),
         "findings" => came.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string(),
+        "first-step" => found.and_then(|f| f.steps.first()).map_or("none".into(), |step| step.step.clone()),
+        "rows" => came.diagnosis.members.len().to_string(),
         "undecided" => list(came.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect()),
         "outcome" => match came.outcome {
             Outcome::Pass => "pass".into(),
@@ -66,6 +68,13 @@ fn run_by_steps(came: &Came, rule: &Rule, words: &str) -> String {
     if commands.iter().any(|command| command.contains(words)) { words.to_owned() } else { commands.join("; ") }
 }
 
+/// The expected list, if no step and no confirming command has any of its items; else the first command that has one.
+fn never_run(came: &Came, rule: &Rule, list: &str) -> String {
+    let steps = finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
+    let mut commands = steps.chain(finding(came, rule).into_iter().flat_map(|f| &f.confirm));
+    commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
+}
+
 /// What is wrong with a case, if anything.
 fn complaint(rule: &Rule, case: &Case) -> Option<String> {
     let came = run(rule, case);
@@ -80,7 +89,11 @@ fn complaint(rule: &Rule, case: &Case) -> Option<String> {
         other => Some(format!("`{other}` is none of fires, quiet, unknown")),
     };
     let differs = case.expect.iter().find_map(|(key, expected)| {
-        let got = if key == "runs" { run_by_steps(&came, rule, expected) } else { actual(key, &came, rule) };
+        let got = match key.as_str() {
+            "runs" => run_by_steps(&came, rule, expected),
+            "never-runs" => never_run(&came, rule, expected),
+            _ => actual(key, &came, rule),
+        };
         (got != *expected).then(|| format!("{key}: expected {expected}, got {got}"))
     });
     by_kind.or(differs)

@@ -5,6 +5,7 @@ mod bystanders;
 mod close;
 mod hosts;
 mod order;
+mod other_cluster;
 mod present;
 mod strangers;
 mod told;
@@ -179,6 +180,7 @@ impl Gathering {
         for (path, node, extract) in texts {
             all.enter(&path, node.as_deref(), *extract);
         }
+        all.join_other_clusters();
         for (id, dialled) in std::mem::take(&mut all.peers) {
             all.registry.claim(Claim { id: Some(id), peers: dialled.into_iter().collect(), ..Claim::default() });
         }

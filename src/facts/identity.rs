@@ -158,6 +158,19 @@ impl Registry {
         self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| row.ids.contains(&id))).map(Ref)
     }
 
+    /// The ID that a member list has for a member.
+    pub(super) fn listed_id(&self, member: Ref) -> Option<u64> {
+        self.rows.get(self.root(member.0)).filter(|row| row.listed)?.ids.first().copied()
+    }
+
+    /// The only listed member on the host of an etcd that no list has.
+    pub(super) fn listed_on_host_of(&self, unlisted: Ref) -> Option<Ref> {
+        let own = self.rows.get(self.root(unlisted.0)).filter(|row| !row.listed && row.host.is_some())?;
+        let is_there = |row: &Identity| row.listed && (row.host == own.host || is_same_machine(row, own));
+        let mut found = self.live.iter().copied().filter(|at| self.rows.get(*at).is_some_and(is_there));
+        found.next().filter(|_| found.next().is_none()).map(Ref)
+    }
+
     /// The only member that has none of these ids, where they are those of all others; and whether a list says that there are no more.
     pub(super) fn only_other(&self, ids: &BTreeSet<u64>) -> Option<(Ref, bool)> {
         let known = self.live.iter().filter_map(|at| Some((*at, self.rows.get(*at)?))).filter(|(_, row)| !row.ids.is_empty());

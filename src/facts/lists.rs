@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::SignedDuration;
 
-use super::{Facts, Member, address_of, host_of, is_local};
+use super::{Facts, Member, MemberAt, address_of, host_of, is_local};
 use crate::{
     bundle::Quote,
     parse::{
-        etcdctl::{Answer, Said},
+        etcdctl::{Answer, Said, hex_id},
         log::When,
     },
     text::Untrusted,
@@ -71,6 +71,19 @@ impl MemberList {
         self.rows.iter().find(|row| row.id == id).map(|row| &row.quote)
     }
 
+    /// The row with a member's ID, else the only one with its peer address, else the only one with its name.
+    fn row_for(&self, member: &Member) -> Option<&Row> {
+        let only = |fits: &dyn Fn(&Row) -> bool| {
+            let mut rows = self.rows.iter().filter(|row| fits(row));
+            rows.next().filter(|_| rows.next().is_none())
+        };
+        let is_own = |url: &Untrusted| member.peers.iter().any(|own| address_of(own.raw()) == address_of(url.raw()));
+        let by_id = self.rows.iter().find(|row| Some(row.id) == member.id);
+        by_id
+            .or_else(|| only(&|row| row.peers.iter().any(is_own)))
+            .or_else(|| only(&|row| row.name.is_some() && row.name == member.name))
+    }
+
     /// Whether it was asked for before another one.
     fn is_before(&self, other: &Self) -> bool {
         let (own, its) = (self.quote.citation(), other.quote.citation());
@@ -120,16 +133,45 @@ impl Facts {
         })
     }
 
-    /// The id under which the others list a member that answers by another one, as it does once it is a cluster of its own.
-    pub fn id_among_others(&self, member: &Member) -> Option<u64> {
-        let own = member.id?;
-        // Any other list that has it may be of the only cluster to which it belongs: some hosts run a member of each of two.
-        let (own_lists, others): (Vec<&MemberList>, Vec<_>) = self.lists.iter().partition(|list| list.row_of(own).is_some());
-        let newest = others.last().filter(|_| own_lists.iter().all(|list| list.rows.len() == 1))?;
-        let places: BTreeSet<&str> = member.peers.iter().map(|url| address_of(url.raw())).collect();
-        let is_its = |row: &&Row| row.peers.iter().any(|url| places.contains(address_of(url.raw())));
-        let mut there = newest.rows.iter().filter(is_its);
-        there.next().filter(|_| there.next().is_none()).map(|row| row.id)
+    /// The ID by which the rest of the cluster knows a member, for `member remove` and `member update`.
+    ///
+    /// A member that was started for another cluster has another ID in its own log and its own list, so the lists of healthy members decide.
+    /// There is no ID if those lists do not have the member, or if lists of two clusters disagree and neither is known to be the healthy one.
+    pub fn id_among_others(&self, at: MemberAt) -> Option<u64> {
+        let member = self.member(at)?;
+        if self.lists.is_empty() {
+            return member.id.filter(|id| self.listed && member.expected || !self.is_only_own_id(at, *id));
+        }
+        let healthy = self.ids_of_healthy(at);
+        let mut lists: Vec<&MemberList> = self.lists.iter().filter(|list| !list.ids().is_disjoint(&healthy)).collect();
+        if lists.is_empty() {
+            // A member that was restored as a cluster of one lists only itself.
+            let is_alone = |list: &MemberList| list.rows.len() == 1 && list.row_for(member).is_some();
+            let are_all_alone = self.lists.iter().all(is_alone);
+            lists = self.lists.iter().filter(|list| are_all_alone || !is_alone(list)).collect();
+        }
+        let found: Vec<(&MemberList, u64)> =
+            lists.into_iter().filter_map(|list| Some((list, list.row_for(member)?.id))).collect();
+        // A removed member is in no list, and that contradicts nothing.
+        let is_removed = || self.is_removed(member) || self.sightings("peer-says-removed").any(|(log, _)| log.member == Some(at));
+        let Some((newest, id)) = found.last() else { return member.id.filter(|_| is_removed()) };
+        // Lists of one cluster share a member, even across a replacement.
+        found.iter().all(|(list, _)| !list.ids().is_disjoint(&newest.ids())).then_some(*id)
+    }
+
+    /// The IDs that healthy members other than this one give as their own, in a status or in their logs.
+    fn ids_of_healthy(&self, but: MemberAt) -> BTreeSet<u64> {
+        let is_healthy = |at: MemberAt| at != but && self.healthy_answer(at).is_some();
+        let answered = self.statuses.iter().filter(|(at, _)| is_healthy(*at)).filter_map(|(_, status)| status.value.member_id);
+        let logs = self.logs.iter().filter(|log| log.member.is_some_and(is_healthy));
+        answered.chain(logs.flat_map(|log| &log.log.ids).filter_map(|id| hex_id(id.raw()))).collect()
+    }
+
+    /// Whether a member is refused as one of another cluster, and no other member uses this ID for it.
+    fn is_only_own_id(&self, at: MemberAt, id: u64) -> bool {
+        let others = self.logs.iter().filter(|log| log.member != Some(at));
+        self.sightings("peer-cluster-id-mismatch").any(|(log, _)| log.member == Some(at))
+            && !others.flat_map(|log| log.log.sightings()).any(|seen| seen.peer_id() == Some(id))
     }
 
     /// Whether the newest list has a member of this id.
@@ -202,7 +244,11 @@ impl Facts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::Source;
+    use crate::{
+        bundle::Source,
+        facts::{Health, HealthAnswer, MemberLog},
+        parse::logbook::{Log, Writer},
+    };
 
     #[test]
     fn a_member_that_left_is_removed_by_the_id_that_the_others_know() {
@@ -223,10 +269,36 @@ mod tests {
         };
         let (first, second) = ("http://10.0.0.1:2380", "http://10.0.0.2:2380");
         let member = Member { id: Some(7), peers: vec![first.into()], ..Member::default() };
-        let among = |lists: Vec<MemberList>| Facts { lists, ..Facts::default() }.id_among_others(&member);
+        let among =
+            |lists: Vec<MemberList>| Facts { lists, members: vec![member.clone()], ..Facts::default() }.id_among_others(0);
         assert_eq!(among(vec![list(&[(1, first), (2, second)]), list(&[(7, first)])]), Some(1));
         // It was added again.
-        assert_eq!(among(vec![list(&[(1, first), (2, second)]), list(&[(7, first), (2, second)])]), None);
-        assert_eq!(among(vec![list(&[(7, first)])]), None);
+        assert_eq!(among(vec![list(&[(1, first), (2, second)]), list(&[(7, first), (2, second)])]), Some(7));
+        assert_eq!(among(vec![list(&[(7, first)])]), Some(7));
+        assert_eq!(among(Vec::new()), Some(7));
+        // The list has neither its ID nor its address.
+        assert_eq!(among(vec![list(&[(2, second)])]), None);
+        // Two clusters list it, and nothing shows which of them is healthy.
+        assert_eq!(among(vec![list(&[(1, first), (2, second)]), list(&[(7, first), (8, second)])]), None);
+        // The second member is healthy and gives its ID as 2, so the list with that ID counts, though the other is newer.
+        let (mut log, quote) = (Log::default(), source.line(1, "").quote());
+        log.ids.insert("2".into());
+        let answer =
+            HealthAnswer { member: 1, health: Health::Healthy, error: None, asked_by: None, when: None, took: None, quote };
+        let facts = Facts {
+            lists: vec![list(&[(1, first), (2, second)]), list(&[(7, first), (8, second)])],
+            members: vec![member.clone(), Member::default()],
+            logs: vec![MemberLog {
+                member: Some(1),
+                writer: Writer::default(),
+                log,
+                until: None,
+                is_prose: false,
+                copy_of: None,
+            }],
+            health: vec![answer],
+            ..Facts::default()
+        };
+        assert_eq!(facts.id_among_others(0), Some(1));
     }
 }

@@ -372,10 +372,7 @@ impl Filling<'_> {
                 Some(format!("$(df --output=target {path} | tail -n1)"))
             }
             "new-leader-id" => Some(format!("{:x}", self.facts.member(self.new_leader()?)?.id?)),
-            "id" => {
-                let member = self.member()?;
-                Some(format!("{:x}", self.facts.id_among_others(member).or(member.id)?))
-            }
+            "id" => Some(format!("{:x}", self.facts.id_among_others(self.subject()?)?)),
             _ => self.repair_value(name),
         }
     }

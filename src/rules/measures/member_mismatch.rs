@@ -235,11 +235,13 @@ fn line_and_path(status: &Known<Status>) -> (&str, u64) {
 struct Side {
     writers: BTreeSet<MemberAt>,
     peers: BTreeSet<MemberAt>,
+    /// Peers that are named by an ID which no known member has.
+    unknown_peers: BTreeSet<u64>,
 }
 
 impl Side {
     fn size(&self) -> usize {
-        self.writers.len().max(self.peers.len())
+        self.writers.len().max(self.peers.len() + self.unknown_peers.len())
     }
 
     /// Its members by their own logs, else as others name them.
@@ -289,7 +291,9 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
     draft.values.extend((variant == "founding").then(|| ("other-way", String::new())));
     let is_asked = |log: &MemberLog| log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
     draft.agreed(right.is_some() && seen.iter().any(|(log, _)| is_asked(log)));
-    draft.values.extend((variant == OWN).then(|| [(OWN, String::new()), ("other-way", String::new())]).into_iter().flatten());
+    draft
+        .values
+        .extend((variant == OWN).then(|| [("serves", String::new()), ("other-way", String::new())]).into_iter().flatten());
     if variant == "stranger" {
         draft.value("callee", list(&callees)).value("other-way", "");
     }
@@ -326,7 +330,9 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
         let peer = sighting.peer_id().and_then(|id| facts.member_once(id));
         for (own, other) in &sighting.unequal {
             sides.entry(own.clone()).or_default().writers.extend(log.member);
-            sides.entry(other.clone()).or_default().peers.extend(peer);
+            let side = sides.entry(other.clone()).or_default();
+            side.peers.extend(peer);
+            side.unknown_peers.extend(sighting.peer_id().filter(|_| peer.is_none()));
         }
     }
     sides
