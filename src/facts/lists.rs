@@ -179,6 +179,11 @@ impl Facts {
         self.lists.last().is_some_and(|list| list.row_of(id).is_some())
     }
 
+    /// Whether the newest list has client URLs for the member with this ID.
+    pub fn lists_client_urls(&self, id: u64) -> bool {
+        self.lists.last().is_some_and(|list| list.rows.iter().any(|row| row.id == id && !row.clients.is_empty()))
+    }
+
     /// Whether members list that all serve their clients without TLS.
     pub fn lists_plain_http(&self) -> bool {
         !self.lists.is_empty() && self.lists.iter().all(|list| list.is_plain_http)

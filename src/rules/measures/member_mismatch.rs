@@ -18,16 +18,16 @@ use crate::{
 
 /// Starts that the cluster's own list of members refuses, with the reason.
 const REFUSED: &[(&str, &str)] = &[
-    (EMPTIED, "its data directory is empty, but the cluster knows this member already"),
+    (emptied::BOOTSTRAPPED, EMPTIED),
     ("start-discovery-registered", "the discovery service knows this name already, but the data directory is empty"),
-    ("start-member-count", "its initial cluster does not match the members of the cluster"),
+    (emptied::MEMBER_COUNT, "its initial cluster does not match the members of the cluster"),
     ("start-names-twice", "two members in its initial cluster have the same name"),
     ("start-not-listed", "its own data does not name it as a member"),
 ];
 /// Those that a correct list of members cures.
-const UNEQUAL: &[&str] = &["start-member-count", "start-names-twice"];
-const EMPTIED: &str = "start-already-bootstrapped";
-/// A member that serves as a cluster of its own, as after a restore on one host: the sentence, and the condition of its steps.
+const UNEQUAL: &[&str] = &[emptied::MEMBER_COUNT, "start-names-twice"];
+const EMPTIED: &str = "its data directory is empty, but the cluster knows this member already";
+/// A member that serves as a cluster of its own, as after a restore on one host.
 const OWN: &str = "own";
 
 /// Peer addresses that are not those of the cluster; where a name does not resolve it is no wonder, and another fault.
@@ -50,26 +50,14 @@ const OTHER_IDS: Lines = Lines {
 };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let mut drafts = Vec::new();
-    for (id, reason) in REFUSED {
-        for mut draft in (Lines { messages: std::slice::from_ref(id), ..LINES }).search(facts) {
-            draft.value("reason", reason);
-            draft.values.extend((*id == EMPTIED).then(|| ("emptied", "yes".to_owned())));
-            if *id == EMPTIED {
-                setups::tell_earlier_dir(facts, &mut draft);
-            }
-            draft.values.extend(UNEQUAL.contains(id).then(|| ("unequal", String::new())));
-            tell_move(facts, &mut draft);
-            drafts.push(draft);
+    let mut drafts = refused_starts(facts);
+    // Without enough data for a quorum no setting helps and no member can be replaced: `quorum.lost` reports that.
+    if let Some((gone, _)) = emptied::without_quorum(facts) {
+        drafts.retain(|draft| !gone.iter().any(|emptied| draft.members.contains(&emptied.member)));
+        if drafts.is_empty() {
+            return Ruling::Pass;
         }
     }
-    // One start has one reason: 3.5 says of unequal lists both what is unequal and that the addresses were looked at.
-    let mut by_urls = OTHER_URLS.search(facts);
-    by_urls.retain(|draft| !drafts.iter().any(|told: &Draft| told.members == draft.members && told.others == draft.others));
-    for draft in &mut by_urls {
-        draft.value("reason", "its peer address is not the one that the cluster knows").value("unequal", "");
-    }
-    drafts.extend(by_urls);
     for draft in drafts.iter_mut().filter(|draft| draft.members.iter().any(|at| facts.is_stranger(*at))) {
         draft.at_most(Severity::Warning);
     }
@@ -102,6 +90,33 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         drafts.extend(by_leaders(facts));
     }
     Ruling::of_logs(facts, drafts)
+}
+
+/// Starts that the cluster refused, each with its reason.
+fn refused_starts(facts: &Facts) -> Vec<Draft> {
+    let gone = emptied::members(facts);
+    let mut drafts = Vec::new();
+    for (id, reason) in REFUSED {
+        for mut draft in (Lines { messages: std::slice::from_ref(id), ..LINES }).search(facts) {
+            let is_gone = gone.iter().any(|emptied| draft.members.contains(&emptied.member));
+            if *id == emptied::BOOTSTRAPPED || *id == emptied::MEMBER_COUNT && is_gone {
+                draft.value("reason", EMPTIED).value("wiped", "");
+                setups::tell_earlier_dir(facts, &mut draft);
+            } else {
+                draft.value("reason", reason).values.extend(UNEQUAL.contains(id).then(|| ("unequal", String::new())));
+            }
+            tell_move(facts, &mut draft);
+            drafts.push(draft);
+        }
+    }
+    // One start has one reason: 3.5 says of unequal lists both what is unequal and that the addresses were looked at.
+    let mut by_urls = OTHER_URLS.search(facts);
+    by_urls.retain(|draft| !drafts.iter().any(|told: &Draft| told.members == draft.members && told.others == draft.others));
+    for draft in &mut by_urls {
+        draft.value("reason", "its peer address is not the one that the cluster knows").value("unequal", "");
+    }
+    drafts.extend(by_urls);
+    drafts
 }
 
 /// The ids of who answers at an address and of whom his peers mean there, once each.

@@ -17,6 +17,9 @@ fn has_hung_up(lost: &[LostLink], at: MemberAt) -> bool {
 const FEWEST_ELECTIONS: u64 = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+    if let Some(draft) = by_lost_data(facts) {
+        return Ruling::Fail(vec![draft]);
+    }
     match at_the_end(facts) {
         // What is over is told where nothing is left open of the present.
         ruling @ (Ruling::Pass | Ruling::Unknown(None)) => {
@@ -28,6 +31,20 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
         ruling => ruling,
     }
+}
+
+/// So many members have lost their data that the quorum cannot come back by itself.
+fn by_lost_data(facts: &Facts) -> Option<Draft> {
+    let (gone, voters) = emptied::without_quorum(facts)?;
+    let mut draft = Draft::of("emptied", gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)))?;
+    let missing: Vec<MemberAt> = gone.iter().map(|emptied| emptied.member).collect();
+    let leaderless = leaderless(facts);
+    draft.agreed(!leaderless.is_empty()).show(leaderless).harms(Harm::All).value("wiped", "");
+    draft.value("voters", voters).value("missing", missing.len()).number("voters", voters).number("missing", missing.len());
+    let left: Vec<Untrusted> = facts.expected().filter(|at| !missing.contains(at)).map(|at| facts.key(at)).collect();
+    draft.values.extend((!left.is_empty()).then(|| ("left", list(&left))));
+    draft.seen(leader_lost(facts, &missing).and_then(moment), None).at(missing);
+    Some(draft)
 }
 
 /// An outage that is over, with its times.

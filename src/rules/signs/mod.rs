@@ -8,6 +8,7 @@ pub(super) mod clients;
 pub(super) mod conditions;
 pub(super) mod defect_needs;
 pub(super) mod disk_errors;
+pub(super) mod emptied;
 pub(super) mod endings;
 pub(super) mod late_heartbeats;
 pub(super) mod leader_changes;

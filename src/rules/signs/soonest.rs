@@ -57,8 +57,10 @@ fn is_damaged(facts: &Facts, at: MemberAt) -> bool {
     };
     let of_host = |host: Option<&Untrusted>| host.and_then(|host| facts.member_on(host));
     let mut own = facts.logs.iter().filter(|log| log.member.or_else(|| of_host(log.writer.host.as_ref())) == Some(at));
-    own.any(|log| {
-        let serving = || log.log.sightings().filter(|s| s.message.class == Class::Serving);
-        log.log.sightings().any(|s| is_sign(s.message) && !serving().any(|up| s.last.is_before(&up.last)))
-    })
+    let is_emptied = super::emptied::members(facts).iter().any(|emptied| emptied.member == at);
+    is_emptied
+        || own.any(|log| {
+            let serving = || log.log.sightings().filter(|s| s.message.class == Class::Serving);
+            log.log.sightings().any(|s| is_sign(s.message) && !serving().any(|up| s.last.is_before(&up.last)))
+        })
 }
