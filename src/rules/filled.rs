@@ -373,6 +373,11 @@ impl Filling<'_> {
             }
             "new-leader-id" => Some(format!("{:x}", self.facts.member(self.new_leader()?)?.id?)),
             "id" => Some(format!("{:x}", self.facts.id_among_others(self.subject()?)?)),
+            "refused-cert" if self.values.contains_key("client") => {
+                let of_api_server = self.in_shell("api-server-cert", 0).filter(|_| self.values.contains_key("api-server"));
+                Some(of_api_server.unwrap_or_else(|| hole("client-cert")))
+            }
+            "refusing-ca" if self.values.contains_key("client") => Some(self.in_shell("ca", 0).unwrap_or_else(|| hole("ca"))),
             _ => self.repair_value(name),
         }
     }

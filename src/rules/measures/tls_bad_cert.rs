@@ -19,17 +19,12 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if let Some(draft) = by_own_settings(facts) {
         return Ruling::Fail(vec![draft]);
     }
-    let distrusted = peer_complaints::with_reason(facts, &[Reason::CertAuthority]);
-    // Whose names do not fit is at fault himself. With an unknown authority the odd one is: who trusts nobody, or whom nobody trusts.
-    let named = match complaints.is_empty() {
-        true => peer_complaints::odd_ones(&distrusted),
-        false => peer_complaints::blamed(&complaints),
-    };
-    complaints.extend(distrusted);
+    complaints.extend(peer_complaints::with_reason(facts, &[Reason::CertAuthority]));
     // With a certificate that etcd does not accept, a collection learns nothing, and shows no fault but its own.
     if !facts.collections.is_empty()
         && !complaints.is_empty()
         && complaints.iter().all(|complaint| complaint.is_of_commands(facts))
+        && client_certificates::told_by_client(facts).is_none()
     {
         return match facts.all_healthy() {
             Some(_) => Ruling::of_logs(facts, None),
@@ -39,8 +34,12 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if let Some(draft) = by_bare_clients(facts, &complaints) {
         return Ruling::Fail(vec![draft]);
     }
+    let of_clients = client_certificates::take(facts, &mut complaints);
     let Some(first) = complaints.first() else {
-        let found = by_echoes(facts).or_else(|| by_clients(facts)).or_else(|| by_gateway_alone(facts, &of_gateway));
+        let found = by_echoes(facts)
+            .or_else(|| client_certificates::draft(facts, &of_clients))
+            .or_else(|| by_clients(facts))
+            .or_else(|| by_gateway_alone(facts, &of_gateway));
         let found = found.or_else(|| by_echoes_alone(facts));
         // What etcd's own gateway lacks, a collection with the files of the server lacks too.
         if found.is_none() && !of_gateway.is_empty() && !facts.collections.is_empty() && !facts.has_answers() {
@@ -49,8 +48,26 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
         return Ruling::of_logs(facts, found);
     };
+    let named = at_fault(facts);
     let cures = peer_complaints::cures(facts, &complaints, &named);
-    Ruling::Fail(vec![peer_complaints::draft(facts, first, &complaints, &named, cures)])
+    let of_members = peer_complaints::draft(facts, first, &complaints, &named, cures);
+    Ruling::of_logs(facts, client_certificates::choose(Some(of_members), client_certificates::draft(facts, &of_clients)))
+}
+
+/// The members whose certificates have the wrong names or usage. With an unknown CA it is the odd one: it trusts nobody, or nobody trusts it.
+fn at_fault(facts: &Facts) -> BTreeSet<Party> {
+    let of_members = |reason| {
+        let mut complaints = peer_complaints::with_reason(facts, &[reason]);
+        client_certificates::take(facts, &mut complaints);
+        complaints
+    };
+    let mut refused = of_members(Reason::CertRefused);
+    refused.retain(|complaint| !complaint.is_of_gateway(facts));
+    if refused.is_empty() {
+        peer_complaints::odd_ones(&of_members(Reason::CertAuthority))
+    } else {
+        peer_complaints::blamed(&refused)
+    }
 }
 
 /// Go's word for a connection without a certificate, where one is demanded.

@@ -9,9 +9,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 
 /// What members say that look at it.
 fn by_lines(facts: &Facts) -> Option<Draft> {
-    let complaints = peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]);
+    let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]);
+    let of_clients = client_certificates::take(facts, &mut complaints);
     // A new certificate is refused by all; a clock that is behind refuses all.
     let named = peer_complaints::odd_ones(&complaints);
     let cures = peer_complaints::cures(facts, &complaints, &named);
-    Some(peer_complaints::draft(facts, complaints.first()?, &complaints, &named, cures))
+    let of_members = complaints.first().map(|first| peer_complaints::draft(facts, first, &complaints, &named, cures));
+    client_certificates::choose(of_members, client_certificates::draft(facts, &of_clients))
 }

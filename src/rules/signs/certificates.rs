@@ -2,7 +2,10 @@
 
 use jiff::SignedDuration;
 
-use super::screens::{self, member_of};
+use super::{
+    client_certificates::{API_SERVER, CLIENT},
+    screens::{self, member_of},
+};
 use crate::{
     diagnosis::Severity,
     facts::{Facts, MemberAt, Shown, address_of, host_of},
@@ -25,7 +28,27 @@ pub(in crate::rules) enum Side {
 pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) -> Ruling {
     let mut drafts = Vec::from_iter(told);
     let is_well = facts.all_healthy().is_some();
-    for (shown, certificate) in facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side)) {
+    let outside = facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
+    let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
+    let is_clients = |draft: &Draft| draft.values.contains_key(CLIENT);
+    if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || bearer(facts, shown, certificate).is_some()) {
+        // The certificates of etcd itself need renewing, and its probes and its gateway show them as clients. One renewal covers all.
+        drafts.retain(|draft| !is_clients(draft));
+        others.extend(of_api_server);
+    } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
+        let line = screens::line(facts, shown);
+        let mut draft = drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| Draft::new("api-server", line.clone()));
+        draft.agreed(draft.is_worded(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
+        if let Some(host) = &shown.host {
+            draft.values.entry("client-host").or_insert_with(|| host.escaped().to_string());
+        }
+        return Ruling::Fail(vec![draft]);
+    } else if drafts.iter().any(is_clients) {
+        return Ruling::Fail(drafts);
+    } else {
+        others.extend(of_api_server);
+    }
+    for (shown, certificate) in others {
         let member = bearer(facts, shown, certificate);
         // Of members that refuse each other each one's log accuses the others alone.
         let own = member.filter(|_| is_of_etcd(shown, certificate));
@@ -93,6 +116,11 @@ fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {
 fn is_of_etcd(shown: &Shown, certificate: &Certificate) -> bool {
     let words = shown.command.iter().chain(&certificate.subject).chain(&certificate.issuer).chain(&certificate.names);
     words.map(Untrusted::raw).any(|words| words.to_ascii_lowercase().contains("etcd"))
+}
+
+/// Whether it is the certificate that the API server shows to etcd: kubeadm has this name in its file, its subject and its list.
+fn is_of_api_server(shown: &Shown, certificate: &Certificate) -> bool {
+    certificate.subject.as_ref().or(shown.command.as_ref()).is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
 }
 
 /// `openssl s_client -connect` looks at another host's certificate.

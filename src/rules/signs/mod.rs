@@ -2,6 +2,7 @@
 
 pub(super) mod answering;
 pub(super) mod certificates;
+pub(super) mod client_certificates;
 pub(super) mod client_failures;
 pub(super) mod client_refusals;
 pub(super) mod clients;

@@ -37,7 +37,7 @@ const LINK_MESSAGES: &[&str] = &[
 ];
 
 /// Said of the port for clients, where no peer connects.
-const CLIENT_REJECTED: &str = "client-tls-rejected";
+pub(super) const CLIENT_REJECTED: &str = "client-tls-rejected";
 
 /// Connections that were refused by the side that took them.
 pub(in crate::rules) const REFUSALS: &[&str] =
