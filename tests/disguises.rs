@@ -6,7 +6,7 @@ use etcd_triage::{
     diagnosis::{Code, Diagnosis},
     words::EN,
 };
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::RngSeed};
 
 const PASTE: &str = include_str!("../fixtures/cloudos-wal-not-found/input.txt");
 
@@ -206,7 +206,7 @@ fn a_session_that_was_wrapped_quoted_and_typeset_gets_the_same_answer() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
     fn nothing_that_is_pasted_stops_it(

@@ -30,7 +30,7 @@ use etcd_triage::{
     rules::{RULES, Rule},
     words::EN,
 };
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::RngSeed};
 
 /// All evidence of the pages' cases, and the first customer's paste: every parser's food.
 static FOOD: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
@@ -65,7 +65,7 @@ fn survives(files: Vec<(String, Vec<u8>)>) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 192, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 192, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
     fn cut_anywhere(which in any::<prop::sample::Index>(), at in any::<prop::sample::Index>()) {
@@ -175,19 +175,37 @@ fn asked(name: &str) -> Option<u64> {
     env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is no number")))
 }
 
-fn seed() -> u64 {
-    let now = || std::time::SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_secs());
-    asked("ETCD_TRIAGE_FUZZ_SEED").unwrap_or_else(now)
+/// Seeds to run with: the default one, then every seed that has failed before.
+const SEEDS_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/robust/seeds.txt");
+
+/// Runs a test with `ETCD_TRIAGE_FUZZ_SEED`, or else with each stored seed. A new seed that fails is stored.
+fn with_each_seed(test: fn(u64)) {
+    let text = fs::read_to_string(SEEDS_FILE).expect("the seeds can be read");
+    let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let stored: Vec<u64> = lines.map(|line| line.parse().expect("a seed is a number")).collect();
+    assert!(!stored.is_empty(), "{SEEDS_FILE} has no seed");
+    for seed in asked("ETCD_TRIAGE_FUZZ_SEED").map_or_else(|| stored.clone(), |seed| vec![seed]) {
+        if let Err(panic) = std::panic::catch_unwind(|| test(seed)) {
+            if !stored.contains(&seed) {
+                fs::write(SEEDS_FILE, format!("{text}{seed}\n")).expect("the seed can be stored");
+            }
+            std::panic::resume_unwind(panic);
+        }
+    }
 }
 
 #[test]
 fn every_fixture_cut_and_flipped_gets_an_answer_or_a_refusal() {
+    with_each_seed(cut_and_flip_every_fixture);
+}
+
+fn cut_and_flip_every_fixture(seed: u64) {
     let (cuts, flips) = (asked("ETCD_TRIAGE_FUZZ_CUTS"), asked("ETCD_TRIAGE_FUZZ_FLIPS"));
     let is_full = cuts.is_some() || flips.is_some();
     let seconds = asked("ETCD_TRIAGE_FUZZ_SECONDS").or((!is_full).then_some(EVERY_SECONDS));
     let begun = Instant::now();
     let plan = every::Plan {
-        seed: seed(),
+        seed,
         cuts: cuts.unwrap_or(u64::from(!is_full)),
         flips: flips.unwrap_or(if is_full { 0 } else { 5 }),
         until: seconds.map(|seconds| begun + Duration::from_secs(seconds)),
@@ -214,8 +232,11 @@ fn every_fixture_cut_and_flipped_gets_an_answer_or_a_refusal() {
 
 #[test]
 fn damaged_fixtures_get_an_answer_or_a_refusal_in_time_and_in_bounded_memory() {
+    with_each_seed(damage_random_fixtures);
+}
+
+fn damage_random_fixtures(seed: u64) {
     let seconds = asked("ETCD_TRIAGE_FUZZ_SECONDS").unwrap_or(SECONDS);
-    let seed = seed();
     let containers = containers();
     assert!(containers.len() > 200, "{} fixtures", containers.len());
     let home = tempfile::tempdir().expect("a folder can be made");

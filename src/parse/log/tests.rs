@@ -285,6 +285,8 @@ fn every_sample_of_the_catalogue_is_read_and_found_as_its_own_wording() {
 }
 
 proptest::proptest! {
+    #![proptest_config(proptest::test_runner::Config { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn whatever_stands_in_a_line_reading_it_ends_well(
         text in r#"(Aug 28 |3月 03 |2021-03-01T|E0617 |\[Sun Nov 2)?[0-9: .Z+-]{0,12}(h etcd\[1\]: |\{"level":"|a \| |\t)?.{0,30}"#,
