@@ -1,6 +1,6 @@
 //! What earlier reports teach: how much each sign, idea and word of a report speaks for each cause.
 //!
-//! `likeness.tsv` has the weights of a logistic regression over public reports whose cause is known. `tests/likeness/` learns them, and tells how often
+//! `likeness.tsv` has the weights of a logistic regression over public reports whose cause is known. `tests/daily/diagnoses/likeness/` learns them, and tells how often
 //! they are right on reports that they were not learned from.
 
 use std::{

@@ -23,7 +23,7 @@ mod plan;
 mod procedures;
 mod program;
 mod record;
-#[path = "../recorded/mod.rs"]
+#[path = "../support/recorded.rs"]
 mod recorded;
 mod scenarios;
 mod script;

@@ -1,4 +1,4 @@
-//! Lines of ordinary evidence, which no detector may take for a secret. What each must see, `tests/secrets.rs` has.
+//! Lines of ordinary evidence, which no detector may take for a secret. What each must see, `tests/daily/privacy/secrets.rs` has.
 
 use super::recognise;
 

@@ -1,0 +1,6 @@
+//! The command line, and its compatibility with earlier releases.
+
+mod cli;
+mod each;
+mod plan;
+mod released;

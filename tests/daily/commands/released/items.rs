@@ -1,0 +1,25 @@
+//! The stable items of the library in each release, and the two macros in which they are listed. Nothing here runs: it has to compile.
+
+#![expect(clippy::type_complexity, reason = "a signature is written out as it was released")]
+
+/// The struct has these public fields, of these types. It may have more.
+macro_rules! fields {
+    ($of:ty { $($name:ident: $type:ty),+ $(,)? }) => {
+        let _ = |it: &$of| {
+            $(let _: *const $type = &raw const it.$name;)+
+        };
+    };
+}
+
+/// The type implements these traits.
+macro_rules! traits {
+    ($of:ty: $($name:path),+) => {{
+        fn implements<T>() where $(T: $name),+ {}
+        implements::<$of>();
+    }};
+}
+
+#[path = "../../../released/9a234a5/items.rs"]
+mod first;
+#[path = "../../../released/3a19ae31/items.rs"]
+mod second;

@@ -1,0 +1,318 @@
+//! Tests made of the table of published defects: each is the cause where a release that has it shows its sign, and never on a release that is mended.
+
+use std::sync::Arc;
+
+use etcd_triage::{
+    analyze,
+    bundle::Limits,
+    diagnosis::{Diagnosis, Severity},
+    knowledge::{Defect, Harm, Knowledge, Need},
+    words::EN,
+};
+
+use crate::analysis::input_of;
+
+const CODE: &str = "version.known-bug";
+
+/// A row of the table with the texts that etcd prints.
+struct Row {
+    id: &'static str,
+    since: Vec<&'static str>,
+    fixed: Vec<&'static str>,
+    kind: &'static str,
+    needs: Vec<&'static str>,
+    /// Texts and states, and whether they need what the defect needs beside them.
+    signs: Vec<(&'static str, bool)>,
+}
+
+fn rows() -> Vec<Row> {
+    let mut lines = include_str!("../../../src/knowledge/defects.tsv").lines().map(|line| line.split('\t').collect::<Vec<_>>());
+    let head = lines.next().expect("the table has a head");
+    let list = |cell: &'static str, by: &str| cell.split(by).map(str::trim).filter(|item| !item.is_empty()).collect::<Vec<_>>();
+    let rows = lines.map(|cells| {
+        let get = |name: &str| head.iter().position(|column| *column == name).and_then(|at| cells.get(at)).copied().unwrap_or("");
+        let own = list(get("signs"), ";;").into_iter().map(|text| (text, text.starts_with('(')));
+        let hints = list(get("hints"), ";;").into_iter().map(|text| (text, true));
+        Row {
+            id: get("id"),
+            since: list(get("since"), ","),
+            fixed: list(get("fixed"), ","),
+            kind: get("kind"),
+            needs: list(get("needs"), ","),
+            signs: own.chain(hints).collect(),
+        }
+    });
+    rows.collect()
+}
+
+/// A line of etcd's log, the `second` after its start.
+fn line(second: usize, level: &str, rest: &str) -> String {
+    format!("{{\"level\":\"{level}\",\"ts\":\"2026-11-22T16:00:{second:02}.929Z\",\"caller\":\"x/y.go:1\",{rest}}}\n")
+}
+
+fn start(release: &str) -> String {
+    line(
+        10,
+        "info",
+        &format!(
+            "\"msg\":\"starting an etcd server\",\"etcd-version\":\"{release}\",\"name\":\"db-1\",\"data-dir\":\"/var/lib/etcd\""
+        ),
+    )
+}
+
+/// What a log holds of a cluster that uses or met this.
+fn used(need: &str) -> String {
+    let msg = |text: &str| line(5, "info", &format!("\"msg\":\"{text}\""));
+    match need {
+        "auth" => msg("enabled authentication"),
+        "learner" => {
+            line(5, "warn", "\"msg\":\"rejecting promote learner: learner is not ready\",\"learner-id\":\"8e9e05c52164694d\"")
+        }
+        "lease" | "watch" => line(
+            5,
+            "warn",
+            "\"msg\":\"apply request took too long\",\"took\":\"150ms\",\"expected-duration\":\"100ms\",\"prefix\":\"read-only range \",\
+             \"request\":\"key:\\\"/registry/pods/a\\\" \",\"response\":\"size:5\",\"error\":\"\"",
+        ),
+        "crash" => {
+            "Nov 22 16:00:05 db-1 kernel: Out of memory: Killed process 2339 (etcd) total-vm:125kB, anon-rss:57kB\n".to_owned()
+        }
+        "stop" => line(5, "info", "\"msg\":\"received signal; shutting down\",\"signal\":\"terminated\""),
+        "defrag" => line(5, "info", "\"msg\":\"defragmenting\",\"path\":\"/var/lib/etcd/member/snap/db\""),
+        "snapshot" => line(5, "info", "\"msg\":\"applied snapshot\",\"current-snapshot-index\":5"),
+        "member-added" => line(5, "info", "\"msg\":\"added member\",\"added-peer-id\":\"8e9e05c52164694d\""),
+        "removal" => line(5, "info", "\"msg\":\"removed member\",\"removed-remote-peer-id\":\"8e9e05c52164694d\""),
+        "tls" => flag("cert-file"),
+        "single" | "rare" | "" => String::new(),
+        flag_of => flag(flag_of.strip_prefix("flag:").expect("the test knows how each need looks")),
+    }
+}
+
+fn flag(name: &str) -> String {
+    line(5, "info", &format!("\"msg\":\"Running: \",\"args\":[\"etcd\",\"--name=db-1\",\"--{name}=x\"]"))
+}
+
+/// The line of a text or a state.
+fn sign(text: &str) -> String {
+    let said = match text {
+        "(differ)" => "\"msg\":\"found hash mismatch\",\"revision-1\":39,\"hash-1\":1,\"revision-2\":39,\"hash-2\":2".to_owned(),
+        "(damage)" => return "panic: page 12 already freed\n".to_owned(),
+        "(backwards)" => return "panic: store.keyindex: put with unexpected smaller revision [{4 0} / {5 0}]\n".to_owned(),
+        text => format!("\"msg\":\"{}\"", text.replace("{}", "\",\"error\":\"")),
+    };
+    line(40, "panic", &said)
+}
+
+const TWICE: &str = "\
+8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
+91bc3c398fb3c146, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
+";
+
+/// The second one votes at first.
+const DEMOTED: &str = "\
+8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
+91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false
+$ etcdctl --endpoints=10.0.0.2:2379 member list
+8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
+91bc3c398fb3c146, unstarted, , http://10.0.0.2:2380, , true
+";
+
+/// The member list that shows a state.
+fn listed(state: &str) -> Option<String> {
+    let rows = match state {
+        "(doubled)" => TWICE,
+        "(demoted)" => DEMOTED,
+        _ => return None,
+    };
+    Some(format!("$ etcdctl member list\n{rows}"))
+}
+
+/// Its end tells whether the second one is a learner.
+const LEFT: &str = "\
+8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
+91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, ";
+
+fn judge(files: &[(&str, String)], knowledge: &Arc<Knowledge>) -> Diagnosis {
+    let read = analyze::read_with(&[input_of(files)], &Limits::default(), knowledge).expect("memory can be read");
+    analyze::judge(&read, &EN)
+}
+
+/// A log with the sign of a defect on a release, and what the defect needs where the sign alone tells nothing.
+fn shown(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
+    let needs: String = if needs_more { row.needs.iter().map(|need| used(need)).collect() } else { String::new() };
+    let mut files = vec![];
+    if let "(voters-left)" | "(learners-left)" = text {
+        let forced = "\"msg\":\"forcing restart member\",\"cluster-id\":\"50006427b7308f\",\"local-member-id\":\"8e9e05c52164694d\",\"commit-index\":16";
+        files.push(("member-list.txt", format!("$ etcdctl member list\n{LEFT}{}\n", text == "(learners-left)")));
+        files.push(("etcd.log", start(release) + &line(12, "info", forced)));
+    } else if let Some(list) = listed(text) {
+        files.push(("member-list.txt", list));
+        files.push(("etcd.log", start(release)));
+    } else if text.starts_with('[') {
+        files.push(("report.txt", format!("We run etcd {release}. {}\n", told(text))));
+    } else {
+        files.push(("etcd.log", needs + &start(release) + &sign(text)));
+    }
+    judge(&files, &Knowledge::built_in())
+}
+
+/// How somebody tells of a sign that no program prints; one without words here fails the test of its row.
+fn told(sign: &str) -> &'static str {
+    match sign {
+        "[removed-return]" => "Since yesterday's reboot the removed members are back in the list, and nothing can be written.",
+        "[defrag-crashes]" => "It panics when I run defrag against all members while our clients write.",
+        "[grown-by-defrag]" => "After etcdctl defrag the database was twice as large as before.",
+        "[followers-swell]" => "The memory of the two followers grows and grows, but the leader is fine.",
+        "[not-in-own-list]" => {
+            "The variables that etcdctl member add prints have an ETCD_INITIAL_CLUSTER without the new member."
+        }
+        "[proxy-ends-watches]" => {
+            "Through the grpc-proxy each watch ends at once with context canceled. Sent directly to a member, it stays open."
+        }
+        "[tracing-swells]" => "Since we switched on distributed tracing the memory of etcd grows until it is killed.",
+        _ => "",
+    }
+}
+
+fn accused(diagnosis: &Diagnosis) -> Vec<&str> {
+    let loud = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity >= Severity::Warning);
+    loud.flat_map(|finding| &finding.defects).map(|defect| defect.id.as_str()).collect()
+}
+
+/// What an old release left behind stops the next minor one.
+fn stopped(row: &Row, release: &str) -> String {
+    if row.kind != "upgrade" {
+        return release.to_owned();
+    }
+    let mut parts = release.split('.').map(|part| part.parse::<u8>().expect("a number"));
+    let (major, minor) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+    format!("{major}.{}.9", minor + 1)
+}
+
+#[test]
+fn a_defect_with_its_sign_is_the_cause_on_a_release_that_has_it() {
+    let (rows, mut wrong, mut tried) = (rows(), Vec::new(), 0);
+    for row in &rows {
+        for (text, needs_more) in &row.signs {
+            for release in &row.since {
+                tried += 1;
+                let came = shown(row, text, *needs_more, &stopped(row, release));
+                // Two defects can print one text: either is right.
+                let alike =
+                    |id: &&str| rows.iter().any(|other| other.id == *id && other.signs.iter().any(|(own, _)| own == text));
+                let is_named = accused(&came).iter().any(|id| *id == row.id || alike(id));
+                // A full disk is the cause there, and the defect makes a crash of it.
+                let cause = if text.ends_with("no space left on device") { "disk.full" } else { CODE };
+                if came.verdict.primary.map(|code| code.as_str()) != Some(cause) || !is_named {
+                    wrong.push(format!("{} on {release}, {text}: {:?}, {:?}", row.id, came.verdict.primary, accused(&came)));
+                }
+            }
+        }
+    }
+    assert!(tried > 40 && wrong.is_empty(), "{tried} tried\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_release_that_is_mended_is_never_accused() {
+    let (mut wrong, mut tried) = (Vec::new(), 0);
+    for row in rows().iter().filter(|row| row.kind != "upgrade") {
+        for (text, needs_more) in &row.signs {
+            for release in &row.fixed {
+                tried += 1;
+                let came = shown(row, text, *needs_more, release);
+                if accused(&came).contains(&row.id) {
+                    wrong.push(format!("{} on {release}, {text}", row.id));
+                }
+            }
+        }
+    }
+    assert!(tried > 40 && wrong.is_empty(), "{tried} tried\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn an_upgrade_is_not_put_down_to_an_old_release_that_is_mended() {
+    for row in rows().iter().filter(|row| row.kind == "upgrade") {
+        assert!(!row.signs.is_empty(), "{}: what stops an upgrade has a sign", row.id);
+        for (release, (text, _)) in row.fixed.iter().flat_map(|release| row.signs.iter().map(move |sign| (release, sign))) {
+            let other = start(release).replace("db-1", "db-2");
+            let list = listed(text);
+            let log = start(&stopped(row, release)) + &if list.is_some() { String::new() } else { sign(text) };
+            let files = [("db-1/etcd.log", log), ("db-2/etcd.log", other), ("db-1/member-list.txt", list.unwrap_or_default())];
+            let came = judge(&files, &Knowledge::built_in());
+            assert!(!accused(&came).contains(&row.id), "{} with {release}", row.id);
+        }
+    }
+}
+
+/// The names of the defects that a note tells of, where no other defect is known.
+fn noted(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
+    let mut only = (*Knowledge::built_in()).clone();
+    only.defects = vec![defect.clone()].into();
+    let came = judge(files, &Arc::new(only));
+    let notes = came.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity == Severity::Info);
+    notes.flat_map(|note| &note.defects).map(|defect| defect.id.clone()).collect()
+}
+
+#[test]
+fn by_its_release_alone_a_defect_is_a_note_only_where_the_cluster_uses_what_it_needs() {
+    let known = Knowledge::built_in();
+    let two = "$ etcdctl member list\n8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
+               91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false\n";
+    let one = two.split_inclusive('\n').take(2).collect::<String>();
+    for (row, defect) in rows().iter().zip(known.defects.iter()) {
+        assert_eq!(row.id, &*defect.id);
+        let release = row.since.first().expect("a defect begins somewhere");
+        let plain = [("member-list.txt", two.to_owned()), ("etcd.log", start(release))];
+        let needs: String = row.needs.iter().map(|need| used(need)).collect();
+        let list = if row.needs.contains(&"single") { one.clone() } else { two.to_owned() };
+        let using = [("member-list.txt", list), ("etcd.log", needs + &start(release))];
+        let is_anybodys = defect.needs.iter().all(|need| matches!(need, Need::Event(_)));
+        let is_hidden = defect.needs.contains(&Need::Rare);
+        assert_eq!(!noted(defect, &plain).is_empty(), is_anybodys, "{}: a cluster that uses nothing in particular", row.id);
+        assert_eq!(!noted(defect, &using).is_empty(), !is_hidden, "{}: a cluster that uses what it needs", row.id);
+    }
+    assert!(known.defects.iter().any(|defect| defect.harms == Harm::Security));
+}
+
+#[test]
+fn a_site_adds_a_defect_without_a_compiler() {
+    let table = "id\tsince\tfixed\tkind\tneeds\tsigns\thints\tharm\tcure\tsource\n\
+                 ours-1\t3.5.9\t3.5.10\tcrash\t\tour own patch gave up\t\tThe patch of our build crashes etcd.\tUse build 7.\tticket 12\n";
+    let known = Arc::new(Knowledge::built_in().with("site.tsv", table).expect("the table can be read"));
+    let log = |release: &str| [("etcd.log", start(release) + &sign("our own patch gave up"))];
+    let came = judge(&log("3.5.9"), &known);
+    assert_eq!(accused(&came), ["ours-1"]);
+    assert_eq!(came.verdict.headline, "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd.");
+    assert!(accused(&judge(&log("3.5.10"), &known)).is_empty());
+}
+
+/// A defect, releases that have it, and releases that do not.
+type Releases<'a> = (&'a str, &'a [[u8; 3]], &'a [[u8; 3]]);
+
+/// Asserts for each defect which releases have it, and which do not.
+fn assert_releases(cases: &[Releases<'_>]) {
+    let known = Knowledge::built_in();
+    for (id, with, without) in cases {
+        let defect = known.defects.iter().find(|defect| &*defect.id == *id).expect("the defect is in the table");
+        assert!(with.iter().all(|release| defect.is_in(*release)), "{id} is in {with:?}");
+        assert!(!without.iter().any(|release| defect.is_in(*release)), "{id} is not in {without:?}");
+    }
+}
+
+#[test]
+fn a_fix_counts_in_the_series_that_got_it_and_in_no_other() {
+    assert_releases(&[
+        ("snapshot-directory-not-synced", &[[3, 5, 34], [3, 6, 14], [3, 7, 1]], &[[3, 5, 35], [3, 6, 15], [3, 7, 2]]),
+        ("txn-lease-panic", &[[3, 5, 37], [3, 7, 5]], &[[3, 6, 16]]),
+    ]);
+}
+
+#[test]
+fn older_series_that_got_a_fix_had_the_defect() {
+    assert_releases(&[
+        ("cve-2018-16886-gateway-common-name", &[[3, 2, 25]], &[[3, 1, 20], [3, 2, 26]]),
+        ("wal-file-removed-at-shutdown", &[[3, 2, 27]], &[[3, 2, 28]]),
+        ("defrag-leftover-file-corruption", &[[3, 2, 28]], &[[3, 2, 29]]),
+        ("future-watch-panic-3-3", &[[3, 1, 15], [3, 2, 20]], &[[3, 1, 16], [3, 2, 21]]),
+    ]);
+}

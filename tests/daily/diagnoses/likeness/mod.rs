@@ -1,0 +1,218 @@
+//! `src/knowledge/likeness.tsv` is learned from reports whose cause is known, and goes on learning: what the present table knows stays.
+//!
+//! `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::likeness -- --nocapture` writes it anew. A place is a folder with one folder a report, its texts in
+//! `input/` and the code of its cause as `primary` in `expected.toml` (`accept` may hold further codes that are as right); or a table like those in
+//! `tests/daily/diagnoses/likeness/written/`: code, accepted codes, and the text with ` / ` for a line end. A table is taken for one that a model wrote.
+
+#![expect(clippy::disallowed_methods, reason = "a test of files reads and writes them, where the environment asks for it")]
+#![expect(clippy::disallowed_macros, reason = "who learns a table wants to know how often it is right")]
+
+mod regression;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env, fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use regression::{Learned, Present, Report};
+
+use etcd_triage::{
+    analyze::read_with,
+    bundle::{Input, Limits},
+    judge::Similar,
+    knowledge::{Knowledge, plain, words},
+    rules::RULES,
+};
+
+/// Fewest reports that hold a word of the table: others are names, or chance.
+const FEWEST_REPORTS: usize = 2;
+
+/// Most bytes of a text in which words are looked for: what people write of a fault is shorter.
+const MOST_BYTES: usize = 50_000;
+
+/// Parts into which the reports are divided, to learn from all but one and try on that one.
+const PARTS: usize = 6;
+
+/// How much a report counts that a model wrote, beside one that somebody had.
+const WRITTEN: f64 = 0.3;
+
+const HEAD: &str = "\
+# What speaks for each cause, learned by tests/likeness from reports. A model decided which cause each has: of a public one from the end of its thread.
+feature\trarity\tcauses
+";
+
+fn table() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/knowledge/likeness.tsv")
+}
+
+/// Somebody's report, and what it turned out to be.
+struct Told {
+    files: Vec<(String, Vec<u8>)>,
+    cause: String,
+    accepted: Vec<String>,
+    weight: f64,
+}
+
+/// All reports of a folder or a table.
+fn told(place: &Path) -> Vec<Told> {
+    if place.is_file() {
+        let rows = fs::read_to_string(place).expect("a table of reports");
+        let row = |line: &str| {
+            let mut cells = line.splitn(3, '\t');
+            let mut cell = || cells.next().expect("three columns").to_owned();
+            let (cause, accepted) = (cell(), cell().split(' ').filter(|code| !code.is_empty()).map(str::to_owned).collect());
+            Told {
+                files: vec![("ticket.txt".into(), cell().replace(" / ", "\n").into_bytes())],
+                cause,
+                accepted,
+                weight: WRITTEN,
+            }
+        };
+        return rows.lines().map(row).collect();
+    }
+    let mut folders: Vec<PathBuf> = fs::read_dir(place).expect("a folder").map(|entry| entry.expect("an entry").path()).collect();
+    folders.sort();
+    folders.iter().filter_map(|folder| of_folder(folder)).collect()
+}
+
+fn of_folder(folder: &Path) -> Option<Told> {
+    let expected: toml::Table = fs::read_to_string(folder.join("expected.toml")).ok()?.parse().expect("expected.toml is TOML");
+    let cause = expected.get("primary")?.as_str()?.to_owned();
+    let accepted = expected.get("accept").and_then(toml::Value::as_array).into_iter().flatten();
+    let accepted = accepted.filter_map(|code| Some(code.as_str()?.to_owned())).filter(|code| *code != cause).collect();
+    let input = folder.join("input");
+    Some(Told { files: if input.is_dir() { texts(&input, "") } else { return None }, cause, accepted, weight: 1.0 })
+}
+
+/// All texts below a folder, with their paths.
+fn texts(folder: &Path, below: &str) -> Vec<(String, Vec<u8>)> {
+    let mut entries: Vec<_> = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry")).collect();
+    entries.sort_by_key(fs::DirEntry::file_name);
+    let read = |entry: fs::DirEntry| {
+        let (path, name) = (entry.path(), format!("{below}{}", entry.file_name().to_string_lossy()));
+        if path.is_dir() { texts(&path, &format!("{name}/")) } else { vec![(name, fs::read(path).expect("a text"))] }
+    };
+    entries.into_iter().flat_map(read).collect()
+}
+
+/// The names of all features that these reports or the present table have, and the program's knowledge with a table of them without weights.
+fn vocabulary(reports: &[Told], present: &Present) -> (Vec<String>, Arc<Knowledge>) {
+    let known = Knowledge::built_in();
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for (_, bytes) in reports.iter().flat_map(|report| &report.files) {
+        let text = String::from_utf8_lossy(bytes.get(..MOST_BYTES).unwrap_or(bytes)).into_owned();
+        let all: BTreeSet<String> =
+            text.lines().flat_map(|line| words(&plain(line)).map(str::to_owned).collect::<Vec<_>>()).collect();
+        all.into_iter().for_each(|word| *counts.entry(word).or_default() += 1);
+    }
+    let of_words = counts.into_iter().filter(|(_, count)| *count >= FEWEST_REPORTS).map(|(word, _)| word);
+    let of_signs = known.kinds.iter().flat_map(|kind| [format!("[{}]", kind.name), format!("[{} over]", kind.name)]);
+    let all = of_signs.chain(known.ideas()).chain(of_words).chain(present.rows.keys().cloned());
+    let names: Vec<String> = all.collect::<BTreeSet<_>>().into_iter().collect();
+    let rows: String = names.iter().map(|name| format!("{name}\t0\t\n")).collect();
+    let known = known.with("likeness.tsv", &format!("{HEAD}{rows}")).expect("a table");
+    (names, Arc::new(known))
+}
+
+fn report(told: Told, knowledge: &Arc<Knowledge>) -> Option<Report> {
+    let evidence = read_with(&[Input::Memory(told.files)], &Limits::default(), knowledge).ok()?;
+    let features = Similar::of(&evidence.heard, &evidence.facts, knowledge)?.features().clone();
+    Some(Report { features, cause: told.cause, accepted: told.accepted, weight: told.weight })
+}
+
+/// The present table: the rarity and the weights of each feature, and how common the causes are.
+fn present() -> Present {
+    let text = fs::read_to_string(table()).expect("the table is there");
+    let number = |cell: &str| cell.parse::<f64>().expect("a number") / 100.0;
+    let mut out = Present::default();
+    for line in text.lines().filter(|line| !line.starts_with('#')).skip(1) {
+        let mut cells = line.split('\t');
+        let mut cell = || cells.next().expect("three cells a row");
+        let (name, rarity, weights) = (cell(), cell(), cell());
+        let weights = weights.split(' ').filter_map(|cell| cell.split_once('='));
+        let weights: BTreeMap<String, f64> = weights.map(|(cause, weight)| (cause.to_owned(), number(weight))).collect();
+        if name == "*" {
+            out.common = weights;
+        } else {
+            out.rows.insert(name.to_owned(), (number(rarity), weights));
+        }
+    }
+    out
+}
+
+/// The table as it stands in its file.
+fn written(learned: &Learned, names: &[String]) -> String {
+    let hundredths = |weight: f64| (weight * 100.0).round() as i64;
+    let cells = |weights: &[f64]| {
+        let cells = learned.causes.iter().zip(weights).filter(|(_, weight)| **weight != 0.0);
+        cells.map(|(cause, weight)| format!("{cause}={}", hundredths(*weight))).collect::<Vec<_>>().join(" ")
+    };
+    let rows = names
+        .iter()
+        .zip(&learned.rarity)
+        .zip(&learned.weights)
+        .filter(|(_, weights)| weights.iter().any(|weight| *weight != 0.0));
+    let mut rows: Vec<String> =
+        rows.map(|((name, rarity), weights)| format!("{name}\t{}\t{}\n", hundredths(*rarity), cells(weights))).collect();
+    rows.sort();
+    format!("{HEAD}*\t0\t{}\n{}", cells(&learned.common), rows.concat())
+}
+
+/// How many of the reports have their cause first, and among the first three, for whoever learned from the others.
+fn tried(reports: &[Report], names: &[String], present: &Present) -> (usize, usize) {
+    let (mut first, mut among) = (0, 0);
+    for part in 0..PARTS {
+        let (own, others): (Vec<_>, Vec<_>) = reports.iter().enumerate().partition(|(at, _)| at % PARTS == part);
+        let learned = Learned::from(&others.into_iter().map(|(_, report)| report).collect::<Vec<_>>(), names, present);
+        let known = Knowledge::built_in().with("likeness.tsv", &written(&learned, names)).expect("a table");
+        for (_, report) in own {
+            let features = report.features.iter().filter_map(|at| known.likeness.feature(names.get(usize::from(*at))?)).collect();
+            let is_right =
+                |(code, _): &(&str, f64)| *code == report.cause || report.accepted.iter().any(|accepted| accepted == code);
+            let chances = known.likeness.chances(&features);
+            first += usize::from(chances.iter().take(1).any(is_right));
+            among += usize::from(chances.iter().take(3).any(is_right));
+        }
+    }
+    (first, among)
+}
+
+#[test]
+fn the_table_is_learned_where_reports_are_given() {
+    if let Ok(folders) = env::var("ETCD_TRIAGE_REPORTS") {
+        let all: Vec<Told> = folders.split(':').flat_map(|place| told(Path::new(place))).collect();
+        let present = present();
+        let (names, knowledge) = vocabulary(&all, &present);
+        let reports: Vec<Report> = all.into_iter().filter_map(|told| report(told, &knowledge)).collect();
+        let (first, among) = tried(&reports, &names, &present);
+        println!(
+            "{} reports; learned from others, the first cause is right for {first}, one of the first three for {among}",
+            reports.len()
+        );
+        let learned = Learned::from(&reports.iter().collect::<Vec<_>>(), &names, &present);
+        fs::write(table(), written(&learned, &names)).expect("the table can be written");
+    }
+    let text = fs::read_to_string(table()).expect("the table is there");
+    let names: Vec<&str> = text.lines().skip(3).filter_map(|line| Some(line.split_once('\t')?.0)).collect();
+    assert!(names.len() > 1000 && names.is_sorted(), "{} features", names.len());
+}
+
+/// The cases on the rules' pages are short reports, too, and nothing was learned from them.
+#[test]
+fn one_of_the_first_three_causes_is_right_for_most_cases_of_the_rules_pages() {
+    let knowledge = Knowledge::built_in();
+    let (mut right, mut all) = (0, 0);
+    for entry in RULES {
+        for case in entry.cases().into_iter().filter(|case| case.kind == "fires") {
+            let files = case.files.into_iter().map(|(path, content)| (path, content.into_bytes())).collect();
+            let evidence = read_with(&[Input::Memory(files)], &Limits::default(), &knowledge).expect("a case can be read");
+            let Some(similar) = Similar::of(&evidence.heard, &evidence.facts, &knowledge) else { continue };
+            let causes: Vec<&str> = similar.chances().into_iter().take(3).map(|(code, _)| code.as_str()).collect();
+            all += usize::from(!causes.is_empty());
+            right += usize::from(causes.contains(&entry.code.as_str()));
+        }
+    }
+    assert!(right * 10 > all * 6 && all > 100, "{right} of {all}");
+}

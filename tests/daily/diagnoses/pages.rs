@@ -1,0 +1,281 @@
+//! The cases on the pages of the rules are run: each page proves where its rule fires, stays quiet, and owns up to not knowing.
+
+use std::collections::BTreeMap;
+
+use etcd_triage::{
+    analyze,
+    diagnosis::{Diagnosis, Finding, Outcome, Severity, State},
+    rules::{RULES, Rule, page::Case},
+    words::EN,
+};
+
+use crate::analysis::read_files;
+
+/// What a case's expectation is checked against.
+struct Came {
+    outcome: Outcome,
+    diagnosis: Diagnosis,
+}
+
+fn run(rule: &Rule, case: &Case) -> Came {
+    let evidence = read_files(&case.files);
+    Came { outcome: rule.apply(&evidence.facts, &EN), diagnosis: analyze::judge(&evidence, &EN) }
+}
+
+fn finding<'a>(came: &'a Came, rule: &Rule) -> Option<&'a Finding> {
+    came.diagnosis.findings.iter().find(|f| f.code == rule.code)
+}
+
+fn word(value: impl serde::Serialize) -> String {
+    serde_json::to_value(value).ok().and_then(|v| v.as_str().map(str::to_owned)).unwrap_or_default()
+}
+
+/// What one key of an expectation came to.
+fn actual(key: &str, came: &Came, rule: &Rule) -> String {
+    let found = finding(came, rule);
+    let list = |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
+    match key {
+        "primary" => came.diagnosis.verdict.primary.map_or("none".into(), |code| code.to_string()),
+        "says" => found.map_or("none".into(), |f| f.says.clone()),
+        "state" => found.map_or("none".into(), |f| word(f.state)),
+        "impact" => found.map_or("none".into(), |f| word(f.impact)),
+        "severity" => found.map_or("none".into(), |f| word(f.severity)),
+        "confidence" => found.map_or("none".into(), |f| word(f.confidence)),
+        "members" => list(found.map(|f| f.members.iter().map(|m| m.escaped().to_string()).collect()).unwrap_or_default()),
+        "clients" => {
+            list(found.map(|f| f.clients.iter().map(|client| client.escaped().to_string()).collect()).unwrap_or_default())
+        }
+        "explains" => list(found.map(|f| f.explains.iter().map(ToString::to_string).collect()).unwrap_or_default()),
+        "count" => found.and_then(|f| f.count).map_or("none".into(), |count| count.to_string()),
+        "findings" => came.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string(),
+        "first-step" => found.and_then(|f| f.steps.first()).map_or("none".into(), |step| step.step.clone()),
+        "rows" => came.diagnosis.members.len().to_string(),
+        "undecided" => list(came.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect()),
+        "outcome" => match came.outcome {
+            Outcome::Pass => "pass".into(),
+            Outcome::Fail(_) => "fail".into(),
+            Outcome::Unknown(_) => "unknown".into(),
+            Outcome::NotApplicable => "not applicable".into(),
+        },
+        other => format!("`{other}` is no key of a case"),
+    }
+}
+
+/// These words, if a command of the finding's steps has them; else all of the commands.
+fn run_by_steps(came: &Came, rule: &Rule, words: &str) -> String {
+    let commands: Vec<&str> =
+        finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
+    if commands.iter().any(|command| command.contains(words)) { words.to_owned() } else { commands.join("; ") }
+}
+
+/// The expected list, if no step and no confirming command has any of its items; else the first command that has one.
+fn never_run(came: &Came, rule: &Rule, list: &str) -> String {
+    let steps = finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
+    let mut commands = steps.chain(finding(came, rule).into_iter().flat_map(|f| &f.confirm));
+    commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
+}
+
+/// What is wrong with a case, if anything.
+fn complaint(rule: &Rule, case: &Case) -> Option<String> {
+    let came = run(rule, case);
+    let active = finding(&came, rule).is_some_and(|f| f.state == State::Active);
+    let by_kind = match case.kind.as_str() {
+        "fires" if !active => Some("no active finding".to_owned()),
+        "quiet" if active => Some(format!("an active finding: {}", finding(&came, rule).map_or("", |f| &f.says))),
+        "unknown" if !matches!(came.outcome, Outcome::Unknown(_)) => {
+            Some(format!("the outcome is {}", actual("outcome", &came, rule)))
+        }
+        "fires" | "quiet" | "unknown" => None,
+        other => Some(format!("`{other}` is none of fires, quiet, unknown")),
+    };
+    let differs = case.expect.iter().find_map(|(key, expected)| {
+        let got = match key.as_str() {
+            "runs" => run_by_steps(&came, rule, expected),
+            "never-runs" => never_run(&came, rule, expected),
+            _ => actual(key, &came, rule),
+        };
+        (got != *expected).then(|| format!("{key}: expected {expected}, got {got}"))
+    });
+    by_kind.or(differs)
+}
+
+#[test]
+fn every_case_of_every_page_comes_out_as_it_says() {
+    let mut complaints = Vec::new();
+    for rule in RULES {
+        for case in &rule.cases() {
+            assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
+            if let Some(complaint) = complaint(rule, case) {
+                complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
+            }
+        }
+    }
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+#[test]
+fn a_wrong_expectation_is_noticed() {
+    let rule = RULES.iter().find(|e| e.code.as_str() == "wal.missing").unwrap();
+    let mut case = rule.cases().remove(0);
+    assert_eq!(complaint(rule, &case), None);
+    case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
+    assert!(complaint(rule, &case).is_some());
+    case.kind = "quiet".into();
+    assert!(complaint(rule, &case).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
+}
+
+#[test]
+fn every_finding_of_the_cases_has_words_and_no_hole_in_them() {
+    for rule in RULES {
+        for case in &rule.cases() {
+            for finding in run(rule, case).diagnosis.findings {
+                let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
+                for sentence in words {
+                    let at = format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
+                    assert!(!sentence.trim().is_empty(), "{at}: an empty sentence");
+                    assert!(!sentence.contains("  ") && !sentence.contains("``") && !sentence.contains("()"), "{at}: {sentence}");
+                }
+                assert!(!finding.evidence.is_empty(), "{}: a finding without evidence", finding.code);
+                assert!(!finding.means.is_empty() && !finding.confirm.is_empty());
+                assert!(finding.state == State::Active || !finding.steps.is_empty(), "{}: what to do afterwards?", finding.code);
+            }
+        }
+    }
+}
+
+/// Parts of commands that can destroy data.
+const DESTROYING: &[&str] =
+    &["member remove", "force-new-cluster", "snapshot restore", "remove-member", "rm -", "mv ", "fsck", "mkfs"];
+
+fn destroys(command: &str) -> bool {
+    DESTROYING.iter().any(|words| command.contains(words))
+}
+
+#[test]
+fn no_step_of_a_report_can_destroy_data() {
+    assert!(destroys("etcdctl member remove 8e9e05c52164694d") && !destroys("etcdctl member list"));
+    for rule in RULES {
+        let page = rule.page();
+        let commands = page.steps.iter().chain(&page.steps_afterwards).filter_map(|planned| planned.step.command.as_ref());
+        for command in commands.chain(&page.confirm).chain([&page.ask]) {
+            assert!(!destroys(command), "src/rules/pages/{}.md: `{command}` belongs under \"Last resort\"", rule.code);
+        }
+    }
+}
+
+#[test]
+fn what_may_be_primary_is_never_a_note_and_what_explains_runs_in_no_circle() {
+    for rule in RULES {
+        let reaches_itself = |code| {
+            let mut seen = vec![code];
+            let mut at = 0;
+            while let Some(next) = seen.get(at).copied() {
+                let explains = RULES.iter().find(|e| e.code == next).map_or(&[][..], |e| e.explains);
+                if explains.contains(&code) {
+                    return true;
+                }
+                seen.extend(explains.iter().filter(|c| !seen.contains(c)).copied().collect::<Vec<_>>());
+                at += 1;
+            }
+            false
+        };
+        assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
+        for case in &rule.cases() {
+            let came = run(rule, case);
+            let primary = came.diagnosis.verdict.primary;
+            let loud = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
+            assert!(came.diagnosis.findings.iter().find(loud).is_none_or(|f| f.severity >= Severity::Warning));
+        }
+    }
+}
+
+#[test]
+fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_log() {
+    for rule in RULES {
+        for id in rule.messages {
+            let message = etcd_triage::messages::by_id(id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
+            let seen = message.wordings.iter().any(|wording| !wording.sample.is_empty());
+            // What clients are told is seen in their output; the forms that were never recorded are listed here until they are.
+            let not_recorded = [
+                "answer-too-large",
+                "auth-revision-old",
+                "auth-token-unreadable",
+                "auth-v2-password",
+                "cluster-corrupt",
+                "content-check-failed-at-start",
+                "content-revision-ahead",
+                "db-bucket-missing",
+                "db-defrag-panic",
+                "db-event-unreadable",
+                "db-index-older",
+                "db-meta-invalid",
+                "db-restore-failed",
+                "db-revision-backwards",
+                "db-revision-missing",
+                "db-txn-failed-midway",
+                "fd-accept-failed",
+                "health-corrupt-alarm",
+                "kernel-oom-group",
+                "members-differ-in-stores",
+                "peer-id-mismatch",
+                "peer-version-incompatible",
+                "raft-commit-beyond-log",
+                "raft-log-conflict",
+                "raft-log-gap",
+                "raft-message-unreadable",
+                "raft-snapshot-message-unreadable",
+                "raft-too-much-uncommitted",
+                "snap-recover-failed",
+                "start-arch-unsupported",
+                "start-cluster-version-unfit",
+                "start-downgrade-join",
+                "start-names-twice",
+                "start-schema-invalid",
+                "start-too-many-learners",
+                "systemd-oom-killed",
+                "wal-bad-name",
+                "wal-locked",
+                "wal-repair-failed",
+                "wal-repair-file-failed",
+            ];
+            assert!(
+                seen || not_recorded.contains(id),
+                "{}: no wording of {id} in src/messages/ has a sample line: add one that was really printed, behind `>`",
+                rule.code
+            );
+            assert!(!seen || !not_recorded.contains(id), "{}: {id} was recorded since; take it off the list", rule.code);
+        }
+    }
+}
+
+#[test]
+fn every_alert_of_the_etcd_mixin_leads_to_a_page() {
+    // contrib/mixin and Documentation/etcd-mixin of 3.3 to 3.7; the last ones are of 2.3 to 3.2, without etcd's name.
+    let alerts = [
+        "etcdMembersDown",
+        "etcdInsufficientMembers",
+        "etcdNoLeader",
+        "etcdHighNumberOfFailedGRPCRequests",
+        "etcdHighNumberOfFailedHTTPRequests",
+        "etcdGRPCRequestsSlow",
+        "etcdHTTPRequestsSlow",
+        "etcdMemberCommunicationSlow",
+        "etcdHighNumberOfFailedProposals",
+        "etcdHighFsyncDurations",
+        "etcdHighCommitDurations",
+        "etcdBackendQuotaLowSpace",
+        "etcdDatabaseQuotaLowSpace",
+        "etcdExcessiveDatabaseGrowth",
+        "etcdDatabaseHighFragmentationRatio",
+        "InsufficientMembers",
+        "EtcdMemberCommunicationSlow",
+        "FdExhaustionClose",
+    ];
+    for alert in alerts {
+        assert!(etcd_triage::rules::find(alert).is_some(), "no page has `Alerts: {alert}`");
+    }
+    // This one waits for the page of its code.
+    let is_there = RULES.iter().any(|rule| rule.code.as_str() == "leader.flapping");
+    assert_eq!(etcd_triage::rules::find("etcdHighNumberOfLeaderChanges").is_some(), is_there);
+    assert!(etcd_triage::rules::find("etcd").is_none());
+}

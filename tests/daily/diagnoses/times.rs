@@ -1,0 +1,80 @@
+//! Bundles of one cluster that were made at different times: the newest tells how it is, and what an earlier one told stays told.
+
+use etcd_triage::{
+    analyze,
+    bundle::{Input, Limits},
+    diagnosis::{Diagnosis, State},
+    words::EN,
+};
+
+use crate::analysis::input_of;
+
+/// A host's bundle: what etcdctl and `ps` said at a minute past ten.
+fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
+    let command = "etcdctl endpoint health --cluster";
+    let row = |path: &str, typed: &str| {
+        let argv: Vec<String> = typed.split(' ').map(|word| format!("\"{word}\"")).collect();
+        format!(
+            "{{\"path\":\"nodes/{host}/{path}\",\"kind\":\"etcdctl\",\"argv\":[{}],\"state\":\"collected\",\"exit_code\":0,\
+             \"started\":\"2026-12-21T10:{minute:02}:05Z\"}}",
+            argv.join(",")
+        )
+    };
+    let manifest = format!(
+        "{{\"format\":\"etcd-triage/bundle/1.0\",\"collection\":\"{minute:016x}\",\"host\":\"{host}\",\
+         \"started\":\"2026-12-21T10:{minute:02}:00Z\",\"finished\":\"2026-12-21T10:{minute:02}:20Z\",\"rows\":[\n{},\n{}\n]}}\n",
+        row("etcdctl/endpoint-health-cluster.txt", command),
+        row("host/ps.txt", "ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args"),
+    );
+    let files = [
+        ("manifest.json".to_owned(), manifest),
+        (format!("nodes/{host}/etcdctl/endpoint-health-cluster.txt"), health.to_owned()),
+        (
+            format!("nodes/{host}/host/ps.txt"),
+            format!("USER         PID    PPID STAT                  STARTED   RSS %CPU COMMAND\n{ps}"),
+        ),
+    ];
+    input_of(&files)
+}
+
+fn health(down: Option<u32>) -> String {
+    let said = |n: u32| match down {
+        Some(gone) if gone == n => {
+            format!("http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n")
+        }
+        _ => format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n"),
+    };
+    (1..=3).map(said).collect()
+}
+
+fn etcd(host: u32) -> String {
+    format!(
+        "etcd          81       1 Ssl  Mon Dec 21 09:00:00 2026 43556  0.2 /usr/bin/etcd --name=db-{host} --advertise-client-urls=http://10.0.0.{host}:2379\n"
+    )
+}
+
+fn diagnosis(inputs: &[Input]) -> Diagnosis {
+    analyze::analyze(inputs, &Limits::default(), &EN).expect("memory can always be read")
+}
+
+#[test]
+fn a_member_that_was_down_and_is_back_minutes_later_is_over_and_still_told() {
+    let during = || bundle("db-1", 2, &health(Some(3)), &etcd(1));
+    let there = || bundle("db-3", 2, "", "");
+    assert_eq!(diagnosis(&[during(), there()]).verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
+    let later = bundle("db-3", 9, &health(None), &etcd(3));
+    let both = diagnosis(&[during(), there(), later]);
+    assert_eq!(both.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy.transient"), "{:#?}", both.findings);
+    let told = both.findings.iter().find(|finding| finding.code.as_str() == "member.down").expect("the outage stays told");
+    assert_eq!((told.state, told.members.len()), (State::Recovered, 1));
+    assert!(told.says.starts_with("An earlier collection (2026-12-21T10:02:20Z) found: "), "{}", told.says);
+}
+
+#[test]
+fn bundles_that_were_made_one_after_the_other_are_of_one_time() {
+    let inputs =
+        [bundle("db-1", 2, &health(Some(3)), &etcd(1)), bundle("db-2", 4, &health(Some(3)), &etcd(2)), bundle("db-3", 6, "", "")];
+    let told = diagnosis(&inputs);
+    assert_eq!(told.verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
+    assert_eq!(told.findings.len(), 1, "{:#?}", told.findings);
+}

@@ -1,0 +1,131 @@
+//! Hostile inputs, each with what it gets: read by a person, and held word for word. `fixtures/hostile/README.md` lists them.
+
+#![expect(clippy::disallowed_methods, reason = "these tests make inputs and run the program on them")]
+#![expect(clippy::indexing_slicing, clippy::panic, reason = "what is cut, is cut at a known place")]
+
+mod bombs;
+mod inputs;
+mod tarball;
+mod within;
+mod zipfile;
+
+use std::{
+    collections::BTreeSet,
+    env, fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use crate::program::program;
+
+/// What is run on an input that is kept: what it holds, and the verdict.
+const BOTH: &[&[&str]] = &[&["inspect"], &["analyze", "-q"]];
+
+/// Lines that are kept at each end of a long screen, and columns of a line.
+const ENDS: usize = 40;
+const WIDEST: usize = 240;
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/hostile")
+}
+
+fn is_writing() -> bool {
+    env::var_os("ETCD_TRIAGE_WRITE").is_some()
+}
+
+/// Address space that the program gets, in KiB: what it needs for itself, its threads and blocks, and no room for many copies of an input.
+const ROOM: u32 = 192 << 10;
+
+/// What the program says of an input, run where it lies, with so much memory that no input can be held in it many times.
+fn says(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
+    let mut out = String::new();
+    for command in commands {
+        let arguments = [command, &[input][..]].concat();
+        let script = format!("ulimit -v {ROOM}; exec \"$0\" \"$@\"");
+        let mut bounded = Command::new("sh");
+        bounded.args(["-c", &script]).arg(program()).args(&arguments).current_dir(folder);
+        let output = bounded.output().expect("the program can be started");
+        let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("what is printed is UTF-8");
+        let exit = output.status.code().unwrap_or_else(|| panic!("{input}: it was killed: {}", text(&output.stderr)));
+        out += &format!("$ etcd-triage {}\n{}{}(exit {exit})\n", arguments.join(" "), text(&output.stdout), text(&output.stderr));
+    }
+    let out = shortened(&out);
+    assert!(!out.chars().any(|c| c.is_control() && c != '\n'), "control characters reach the terminal: {out:?}");
+    out
+}
+
+/// A screen that goes on with the same for pages, without the middle of it.
+fn shortened(text: &str) -> String {
+    let lines: Vec<String> = text
+        .lines()
+        .map(|line| match line.char_indices().nth(WIDEST) {
+            Some((at, _)) => format!("{}…", &line[..at]),
+            None => line.to_owned(),
+        })
+        .collect();
+    if lines.len() <= 2 * ENDS {
+        return lines.join("\n") + "\n";
+    }
+    let middle = format!("[{} more lines]", lines.len() - 2 * ENDS);
+    [&lines[..ENDS], &[middle][..], &lines[lines.len() - ENDS..]].concat().join("\n") + "\n"
+}
+
+/// Holds what is said of a fixture against what is written there.
+fn hold(name: &str, said: &str, complaints: &mut Vec<String>) {
+    let path = root().join(name).join("says.txt");
+    if is_writing() {
+        fs::write(&path, said).expect("the fixture can be written");
+    }
+    let expected = fs::read_to_string(&path).unwrap_or_default();
+    if said != expected {
+        complaints.push(format!("{name}: it says\n{said}\nand {} has\n{expected}", path.display()));
+    }
+}
+
+#[test]
+fn each_hostile_input_gets_what_is_written_beside_it() {
+    let mut complaints = Vec::new();
+    for (name, file, bytes) in inputs::small() {
+        let folder = root().join(name);
+        if is_writing() {
+            fs::create_dir_all(&folder).expect("the fixture can be made");
+            fs::write(folder.join(file), bytes).expect("the fixture can be written");
+        }
+        assert!(folder.join(file).is_file(), "{name}: there is no {file}: ETCD_TRIAGE_WRITE=1 makes it");
+        hold(name, &says(&folder, file, BOTH), &mut complaints);
+    }
+    assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
+}
+
+#[test]
+fn each_input_too_large_to_be_kept_is_made_and_gets_what_is_written_for_it() {
+    let mut complaints = Vec::new();
+    for (name, make) in bombs::ALL {
+        let at = tempfile::tempdir().expect("a folder for what is made");
+        let input = make(at.path());
+        if is_writing() {
+            fs::create_dir_all(root().join(name)).expect("the fixture can be made");
+        }
+        hold(name, &says(at.path(), input, &[&["inspect"]]), &mut complaints);
+    }
+    assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
+}
+
+#[test]
+fn each_hostile_input_is_made_here_and_listed() {
+    let names = fs::read_dir(root()).expect("fixtures/hostile can be listed").map(|entry| entry.expect("an entry").file_name());
+    let names: BTreeSet<String> =
+        names.map(|name| name.to_string_lossy().into_owned()).filter(|name| name != "README.md").collect();
+    assert!(names.len() > 70, "{}", names.len());
+    let made: BTreeSet<String> = inputs::small()
+        .iter()
+        .map(|(name, ..)| *name)
+        .chain(bombs::ALL.iter().map(|(name, _)| *name))
+        .map(str::to_owned)
+        .collect();
+    assert_eq!(names, made, "fixtures/hostile holds what tests/daily/input/hostile makes");
+    let page = fs::read_to_string(root().join("README.md")).expect("the list is there");
+    let listed: BTreeSet<String> =
+        page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next().map(str::to_owned)).collect();
+    assert_eq!(listed, names, "fixtures/hostile/README.md lists each input");
+}

@@ -1,0 +1,26 @@
+//! The tests for daily work. They need no root, no network and no other package.
+//!
+//! They are one program because each test program links the whole library. Slow sweeps are marked `#[ignore]`, and
+//! `tests/run` includes them.
+
+mod commands;
+mod diagnoses;
+mod input;
+mod output;
+mod privacy;
+mod project;
+
+#[path = "../support/analysis.rs"]
+mod analysis;
+#[path = "../support/archives.rs"]
+mod archives;
+#[path = "../support/program.rs"]
+mod program;
+#[path = "../support/recorded.rs"]
+mod recorded;
+#[path = "../support/secrets.rs"]
+mod secrets;
+#[path = "../support/site.rs"]
+#[expect(dead_code, reason = "the tests of `collect` use the rest")]
+#[expect(clippy::disallowed_methods, reason = "a mock site is made of files and programs")]
+mod site;

@@ -1,0 +1,88 @@
+//! The pages say what is true: commands exist, fields are those of a manifest, links lead somewhere. And there are not too many of them.
+
+#![expect(clippy::disallowed_methods, reason = "the test reads pages and a bundle, and runs the program")]
+
+use std::{fs, path::Path, process::Command};
+
+use crate::recorded;
+
+const PAGES: [&str; 13] = [
+    "architecture.md",
+    "at-the-desk.md",
+    "bundle.md",
+    "collecting.md",
+    "contracts.md",
+    "dependencies.md",
+    "foreign-bundles.md",
+    "hostile-input.md",
+    "on-site.md",
+    "performance.md",
+    "procedures.md",
+    "regression.md",
+    "releasing.md",
+];
+
+/// Most words of the README, of the notes for contributors and of all pages together: a manual that nobody reads helps nobody.
+const MOST_WORDS: usize = 13_500;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn page(name: &str) -> String {
+    fs::read_to_string(root().join("docs").join(name)).expect("the page is there")
+}
+
+fn help(command: &str) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_etcd-triage")).args([command, "--help"]).output().expect("the program starts");
+    assert!(output.status.success(), "there is no command {command}");
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+#[test]
+fn the_manual_stays_short() {
+    let others = ["README.md", "CONTRIBUTING.md"].map(|name| fs::read_to_string(root().join(name)).expect("the page is there"));
+    let words: usize = PAGES.iter().map(|name| page(name)).chain(others).map(|text| text.split_whitespace().count()).sum();
+    assert!(words <= MOST_WORDS, "{words} words: shorten what is outdated, and say each thing once");
+}
+
+#[test]
+fn every_command_and_flag_of_the_pages_exists() {
+    for name in PAGES {
+        let text = page(name);
+        for typed in text.split("etcd-triage ").skip(1).map(|rest| rest.split(['`', '\n', '|']).next().unwrap_or_default()) {
+            let mut words = typed.split_whitespace().map(|word| word.trim_end_matches(['.', ',', ':']));
+            let Some(command) = words.next().filter(|word| word.bytes().all(|b| b.is_ascii_lowercase())) else { continue };
+            let help = help(command);
+            for flag in words.filter(|word| word.starts_with("--")) {
+                assert!(help.contains(flag), "docs/{name}: {command} has no {flag}");
+            }
+        }
+    }
+}
+
+#[test]
+fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
+    let readme = fs::read_to_string(root().join("README.md")).expect("there is a README");
+    let pages = PAGES.iter().map(|name| (root().join("docs"), page(name))).chain([(root().to_path_buf(), readme.clone())]);
+    for (folder, text) in pages {
+        for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
+            assert!(target.contains("://") || folder.join(target).exists(), "{target} is not there");
+        }
+    }
+    assert!(PAGES.iter().all(|name| readme.contains(&format!("docs/{name}"))), "the README links all pages");
+}
+
+#[test]
+fn every_field_of_a_manifest_is_explained() {
+    let files = recorded::files_of(root().join("fixtures/lab-idle-3.5.1"));
+    let (_, manifest) = files.iter().find(|(path, _)| path.ends_with("/manifest.json")).expect("a manifest");
+    let manifest: serde_json::Value = serde_json::from_slice(manifest).expect("JSON");
+    let rows = manifest["rows"].as_array().expect("rows");
+    let fields =
+        [&manifest, &manifest["cost"]].into_iter().chain(rows).filter_map(|value| value.as_object()).flat_map(|o| o.keys());
+    let explained = page("bundle.md");
+    for field in fields {
+        assert!(explained.contains(&format!("`{field}`")), "docs/bundle.md does not explain {field}");
+    }
+}

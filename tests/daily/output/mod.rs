@@ -1,0 +1,11 @@
+//! Reports, their formats and languages, and the commands that they print.
+
+mod handbook;
+mod hostile_diagnosis;
+mod languages;
+mod platforms;
+mod procedures;
+mod report;
+mod reports;
+mod schema;
+mod sentences;

@@ -1,0 +1,401 @@
+//! Steps are those of the platform on which etcd runs: for the most used ones a small recording each, with the paths that they have.
+
+mod pages;
+mod places;
+
+use std::process::Command;
+
+use etcd_triage::diagnosis::Diagnosis;
+use serde_json::Value;
+
+use crate::analysis::{diagnose_file, diagnose_files};
+use crate::program;
+
+/// A member that was started with these flags, and whose log ends with this line.
+fn diagnosed(flags: &[&str], last: &str) -> Diagnosis {
+    let flags = flags.iter().map(|flag| format!(",\"{flag}\"")).collect::<String>();
+    let log = format!(
+        "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\
+         \"args\":[\"etcd\",\"--name=node-1\",\"--advertise-client-urls=https://10.0.0.1:2379\"{flags}]}}\n{last}\n"
+    );
+    diagnose_file("nodes/node-1/logs/etcd.log", log)
+}
+
+/// Faults by the line with which the log ends: a WAL that is not there, a full quota, lost data, an expired certificate.
+const NO_WAL: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/storage.go:95","msg":"failed to open WAL","error":"wal: file not found"}"#;
+const NO_SPACE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/server.go:1","msg":"alarm raised","alarm":"NOSPACE","raised-by-member-with-id":"8e9e05c52164694d"}"#;
+const NO_DATA: &str = r#"{"level":"panic","ts":"2026-11-22T16:09:11.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:101","msg":"tocommit(365) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?"}"#;
+const EXPIRED: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"rafthttp/probing_status.go:68","msg":"prober detected unhealthy status","round-tripper-name":"ROUND_TRIPPER_SNAPSHOT","remote-peer-id":"bd6e1d5c9ab5bdca","rtt":"0s","error":"x509: certificate has expired or is not yet valid: current time 2026-11-22T16:09:10Z is after 2026-11-22T15:00:00Z"}"#;
+
+/// All that a diagnosis has to paste.
+fn commands(diagnosis: &Diagnosis) -> String {
+    let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).filter_map(|step| step.command.clone());
+    let checks = diagnosis.findings.iter().flat_map(|finding| finding.confirm.clone());
+    steps.chain(checks).collect::<Vec<_>>().join("\n")
+}
+
+/// A platform, as a member's start shows it, and what is printed there.
+struct Row {
+    name: &'static str,
+    flags: &'static [&'static str],
+    /// The programs of platforms that may be named.
+    programs: &'static [&'static str],
+    /// The unit of systemd that may be named.
+    unit: &'static str,
+    /// What the steps hold after each of the faults.
+    after: [&'static [&'static str]; 4],
+}
+
+/// Programs of which each platform has its own.
+const PROGRAMS: &[&str] = &[
+    "crictl",
+    "docker",
+    "etcdctl.sh",
+    "journalctl -u",
+    "k0s",
+    "k3s",
+    "kubeadm",
+    "kubectl",
+    "oc",
+    "rke2",
+    "systemctl",
+    "talosctl",
+];
+
+const PLATFORMS: &[Row] = &[
+    Row {
+        name: "systemd",
+        flags: &["--data-dir=/srv/etcd"],
+        programs: &["systemctl", "journalctl -u"],
+        unit: "etcd",
+        after: [
+            &["systemctl cat etcd", "findmnt -T /srv/etcd"],
+            &[
+                "ETCDCTL_ENDPOINTS=https://10.0.0.1:2379 etcdctl alarm disarm",
+                "get '' --prefix",
+                "systemctl edit --full etcd; systemctl restart etcd",
+            ],
+            &["journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start etcd"],
+            &["systemctl restart etcd"],
+        ],
+    },
+    Row {
+        name: "kubeadm",
+        flags: &["--data-dir=/var/lib/etcd", "--cert-file=/etc/kubernetes/pki/etcd/server.crt"],
+        programs: &["crictl", "kubeadm", "kubectl", "systemctl"],
+        unit: "kubelet",
+        after: [
+            &["cat /etc/kubernetes/manifests/etcd.yaml", "findmnt -T /var/lib/etcd"],
+            &[
+                "etcdctl() { crictl exec $(crictl ps --name '^etcd$' -q) etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt",
+                "apiserver_storage_objects",
+                "vi /etc/kubernetes/manifests/etcd.yaml",
+            ],
+            &["crictl logs --since 2026-11-22T15:59:11Z $(crictl ps -a --name '^etcd$' --latest -q)"],
+            &["kubeadm certs renew etcd-peer", "crictl stop $(crictl ps --name '^etcd$' -q)"],
+        ],
+    },
+    Row {
+        name: "k3s",
+        flags: &["--data-dir=/var/lib/rancher/k3s/server/db/etcd"],
+        programs: &["journalctl -u", "k3s", "kubectl", "systemctl"],
+        unit: "k3s",
+        after: [
+            &["cat /var/lib/rancher/k3s/server/db/etcd/config", "findmnt -T /var/lib/rancher/k3s/server/db/etcd"],
+            &[
+                "export ETCDCTL_CACERT=/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
+                "vi /etc/rancher/k3s/config.yaml; systemctl restart k3s",
+            ],
+            &["journalctl -u k3s --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start k3s"],
+            &["k3s certificate rotate; systemctl start k3s"],
+        ],
+    },
+    Row {
+        name: "RKE2",
+        flags: &["--data-dir=/var/lib/rancher/rke2/server/db/etcd"],
+        programs: &["crictl", "kubectl", "rke2", "systemctl"],
+        unit: "rke2-server",
+        after: [
+            &["cat /var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml"],
+            &[
+                "etcdctl() { /var/lib/rancher/rke2/bin/crictl --config",
+                "systemctl restart rke2-server",
+                "vi /etc/rancher/rke2/config.yaml; systemctl restart rke2-server",
+            ],
+            &["/var/lib/rancher/rke2/bin/crictl --config /var/lib/rancher/rke2/agent/etc/crictl.yaml logs --since"],
+            &["rke2 certificate rotate", "rke2 certificate check"],
+        ],
+    },
+    Row {
+        name: "OpenShift",
+        flags: &[
+            "--data-dir=/var/lib/etcd",
+            "--cert-file=/etc/kubernetes/static-pod-certs/secrets/etcd-all-certs/etcd-serving-node-1.crt",
+        ],
+        programs: &["crictl", "kubectl", "oc", "systemctl"],
+        unit: "kubelet",
+        after: [
+            &["oc -n openshift-etcd get pod"],
+            &["env -u ETCDCTL_ENDPOINTS etcdctl", "oc patch etcd cluster --type=merge -p '{\"spec\":{\"backendQuotaGiB\":16}}'"],
+            &["oc -n openshift-etcd logs etcd-node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
+            &["oc -n openshift-etcd get secrets"],
+        ],
+    },
+    Row {
+        name: "Talos",
+        flags: &["--data-dir=/var/lib/etcd", "--cert-file=/system/secrets/etcd/server.crt"],
+        programs: &["kubectl", "talosctl"],
+        unit: "",
+        after: [
+            &["talosctl -n 10.0.0.1 get machineconfig"],
+            &[
+                "talosctl -n 10.0.0.1 etcd alarm disarm",
+                "talosctl -n 10.0.0.1 etcd defrag",
+                "talosctl -n 10.0.0.1 edit machineconfig && talosctl -n 10.0.0.1 reboot",
+            ],
+            &["talosctl -n 10.0.0.1 logs etcd"],
+            &["etcd status"],
+        ],
+    },
+    Row {
+        name: "Kubespray",
+        flags: &["--data-dir=/var/lib/etcd", "--cert-file=/etc/ssl/etcd/ssl/member-node-1.pem"],
+        programs: &["etcdctl.sh", "journalctl -u", "kubectl", "systemctl"],
+        unit: "etcd",
+        after: [
+            &["cat /etc/etcd.env", "journalctl -u etcd "],
+            &["etcdctl() { /usr/local/bin/etcdctl.sh \"$@\"; }", "vi /etc/etcd.env; systemctl restart etcd"],
+            &["journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start etcd"],
+            &["systemctl restart etcd", "/etc/ssl/etcd/ssl/member-$(hostname).pem"],
+        ],
+    },
+    Row {
+        name: "k0s",
+        flags: &["--data-dir=/var/lib/k0s/etcd"],
+        programs: &["journalctl -u", "k0s", "kubectl", "systemctl"],
+        unit: "k0scontroller",
+        after: [
+            &["cat /etc/k0s/k0s.yaml"],
+            &[
+                "export ETCDCTL_CERT=/var/lib/k0s/pki/apiserver-etcd-client.crt",
+                "vi /etc/k0s/k0s.yaml; systemctl restart k0scontroller",
+            ],
+            &["--until '2026-11-22 16:19:11 UTC' | grep component=etcd", "systemctl start k0scontroller"],
+            &["systemctl restart k0scontroller", "/var/lib/k0s/pki/etcd/peer.crt"],
+        ],
+    },
+    Row {
+        name: "Docker",
+        flags: &["--data-dir=/etcd-data"],
+        programs: &["docker"],
+        unit: "",
+        after: [
+            // On the host its data lies elsewhere.
+            &["docker inspect etcd", "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}"],
+            &["etcdctl() { docker exec etcd etcdctl \"$@\"; }"],
+            &["docker logs --since 2026-11-22T15:59:11Z --until 2026-11-22T16:19:11Z etcd", "docker start etcd"],
+            &["docker restart etcd"],
+        ],
+    },
+    Row {
+        name: "Bitnami",
+        flags: &["--data-dir=/bitnami/etcd/data"],
+        programs: &["kubectl"],
+        unit: "",
+        after: [
+            &["kubectl -n <NAMESPACE> get pod node-1 -o yaml"],
+            &["etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ", "export ETCDCTL_USER=\"root:$p\""],
+            &["kubectl -n <NAMESPACE> logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
+            &["endpoint health"],
+        ],
+    },
+];
+
+/// Words of a shell: `/usr/bin/crictl` is the program `crictl`.
+fn names(command: &str, program: &str) -> bool {
+    let is_part = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    let starts = |at: usize| !command[..at].ends_with(is_part);
+    let ends = |at: usize| command[at + program.len()..].starts_with(' ');
+    command.match_indices(program).any(|(at, _)| starts(at) && ends(at))
+}
+
+#[test]
+fn the_steps_are_those_of_the_platform() {
+    for row in PLATFORMS {
+        let name = row.name;
+        for (last, wanted) in [NO_WAL, NO_SPACE, NO_DATA, EXPIRED].into_iter().zip(row.after) {
+            let told = commands(&diagnosed(row.flags, last));
+            for part in wanted {
+                assert!(told.contains(part), "{name}: no `{part}` in\n{told}");
+            }
+            for program in PROGRAMS.iter().filter(|program| !row.programs.contains(program)) {
+                assert!(!names(&told, program), "{name} has no `{program}`:\n{told}");
+            }
+            for verb in [
+                "systemctl start ",
+                "systemctl stop ",
+                "systemctl restart ",
+                "systemctl status ",
+                "systemctl edit ",
+                "journalctl -u ",
+            ] {
+                let units = told.split(verb).skip(1).filter_map(|rest| {
+                    rest.trim_start_matches("--full ").trim_start_matches("--no-block ").split([' ', ';', '\n']).next()
+                });
+                units.for_each(|unit| assert_eq!(unit, row.unit, "{name}:\n{told}"));
+            }
+        }
+    }
+}
+
+#[test]
+fn where_a_shell_does_not_find_etcdctl_it_is_told_once_where_it_lies() {
+    let typed = |program: &str, flags: &str| {
+        let text = format!("[root@db-1 ~]# {program}{flags} alarm list\nmemberID:1901028 alarm:NOSPACE \n");
+        commands(&diagnose_files(&[("terminal.txt", &text)]))
+    };
+    let told = typed("/opt/etcd-v3.5.16/etcdctl", "");
+    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\netcdctl "), "{told}");
+    assert_eq!(told.matches("/opt/etcd").count(), 1, "{told}");
+    let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
+    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"), "{told}");
+    // A URL that is all there is to tell stands in each command, with the path or without it.
+    let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=http://10.0.0.1:2379");
+    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "), "{told}");
+    for found in ["etcdctl", "/usr/local/bin/etcdctl", "./etcdctl", "docker exec etcd /opt/etcd/etcdctl"] {
+        let told = typed(found, "");
+        assert!(!told.contains("PATH="), "{found}: {told}");
+    }
+}
+
+#[test]
+fn etcdctl_is_told_a_user_where_authentication_is_on() {
+    let health = |answer: &str| {
+        let text = format!(
+            "[root@db-1 ~]# etcdctl --endpoints=10.0.0.1:2379,10.0.0.2:2379 endpoint health\n10.0.0.1:2379 is unhealthy: {answer}\n\
+             10.0.0.2:2379 is unhealthy: failed to commit proposal: connect: connection refused\nError: unhealthy cluster\n"
+        );
+        commands(&diagnose_files(&[("terminal.txt", &text)]))
+    };
+    let told = health("failed to commit proposal: etcdserver: user name is empty");
+    assert!(told.contains("export ETCDCTL_USER=root\n"), "{told}");
+    let told = health("failed to commit proposal: context deadline exceeded");
+    assert!(told.contains("etcdctl ") && !told.contains("ETCDCTL_USER"), "{told}");
+}
+
+#[test]
+fn a_path_that_leads_nowhere_is_not_told() {
+    let text = "[root@db-1 ~]# /opt/etcd/etcdctl alarm list\n-bash: /opt/etcd/etcdctl: No such file or directory\n\
+                [root@db-1 ~]# etcdctl alarm list\nmemberID:1901028 alarm:NOSPACE \n";
+    let told = commands(&diagnose_files(&[("terminal.txt", text)]));
+    assert!(told.contains("etcdctl ") && !told.contains("PATH="), "{told}");
+}
+
+#[test]
+fn a_bundle_tells_where_the_collection_found_etcdctl() {
+    let manifest = |program: &str| {
+        format!(
+            r#"{{"format":"etcd-triage/bundle/1.0","tool":{{"name":"etcd-triage","version":"0.1.0"}},"collection":"960754e717a2ab6f","host":"db-1",
+            "started":"2026-11-26T02:20:09.105Z","finished":"2026-11-26T02:20:13.895Z","found":[],"rows":[
+            {{"path":"nodes/db-1/etcdctl/alarm-list.txt","kind":"etcdctl","argv":["{program}","--endpoints=http://10.0.0.1:2379","alarm","list"],
+            "env":{{"ETCDCTL_API":"3"}},"state":"collected","exit_code":0,"started":"2026-11-26T02:20:10.005Z","ms":135,"bytes":32}}]}}"#
+        )
+    };
+    let told = |program: &str| {
+        let files = [
+            ("etcd-triage_db-1/manifest.json", manifest(program)),
+            ("etcd-triage_db-1/nodes/db-1/etcdctl/alarm-list.txt", "memberID:1901028 alarm:NOSPACE \n".to_owned()),
+        ];
+        commands(&diagnose_files(&files.each_ref().map(|(path, text)| (*path, text.as_str()))))
+    };
+    let beside_etcd = told("/usr/local/etcd/etcdctl");
+    assert!(
+        beside_etcd.starts_with("export PATH=$PATH:/usr/local/etcd\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "),
+        "{beside_etcd}"
+    );
+    assert!(!told("etcdctl").contains("PATH="));
+}
+
+#[test]
+fn openshift_saves_a_quota_only_after_the_alarm() {
+    let flags = "--cert-file=/etc/kubernetes/static-pod-certs/secrets/etcd-all-certs/etcd-serving-node-1.crt";
+    let start = format!(
+        "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\
+         \"args\":[\"etcd\",\"--name=node-1\",\"{flags}\"]}}\n{NO_SPACE}\n"
+    );
+    let metrics = "etcd_mvcc_db_total_size_in_bytes 8.58e+09\netcd_mvcc_db_total_size_in_use_in_bytes 8.5e+09\n\
+                   etcd_server_quota_backend_bytes 8.589934592e+09\n";
+    let told = commands(&diagnose_files(&[("nodes/node-1/logs/etcd.log", &start), ("nodes/node-1/metrics.txt", metrics)]));
+    let at = |part: &str| told.find(part).unwrap_or_else(|| panic!("no `{part}` in\n{told}"));
+    assert!(at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"), "{told}");
+    assert!(!told.contains("oc edit"), "{told}");
+}
+
+/// A member that does not start for a wrong flag, and a client whose request was too large.
+const INVALID: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"expected IP in URL for binding (http://db-1:2380)"}"#;
+const TOO_LARGE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"endpoint://client-aebad351-dce1-444d-b354-cfc2f1e1973a/10.0.0.1:2379","attempt":0,"error":"rpc error: code = InvalidArgument desc = etcdserver: request is too large"}"#;
+
+#[test]
+fn a_platform_that_takes_no_flag_is_given_none() {
+    let told = |flag: &str, last| {
+        let diagnosis = diagnosed(&[flag], last);
+        let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).map(|step| step.step.clone());
+        format!("{}\n{}", steps.collect::<Vec<_>>().join("\n"), commands(&diagnosis))
+    };
+    let operator = "--cert-file=/etc/kubernetes/static-pod-certs/secrets/etcd-all-certs/etcd-serving-node-1.crt";
+    let owned = told(operator, INVALID);
+    assert!(owned.contains("forceRedeploymentReason") && !owned.contains("oc edit"), "{owned}");
+    let owned = told(operator, TOO_LARGE);
+    assert!(owned.contains("The limit is fixed") && !owned.contains("--max-request-bytes"), "{owned}");
+    let own = told("--data-dir=/var/lib/rancher/k3s/server/db/etcd", TOO_LARGE);
+    assert!(own.contains("--max-request-bytes=2097152") && own.contains("vi /etc/rancher/k3s/config.yaml"), "{own}");
+    let own = told("--data-dir=/srv/etcd", TOO_LARGE);
+    assert!(own.contains("--max-request-bytes on all members") && !own.contains("API server"), "{own}");
+}
+
+#[test]
+fn what_the_evidence_names_is_text_in_a_shell() {
+    let told = commands(&diagnosed(&["--data-dir=/srv/$(reboot)"], NO_WAL));
+    assert!(told.contains("findmnt -T '/srv/$(reboot)'"), "{told}");
+    let told = commands(&diagnosed(&["--data-dir=/srv/a'; reboot; '"], NO_WAL));
+    assert!(told.contains(r"findmnt -T '/srv/a'\''; reboot; '\'''"), "{told}");
+}
+
+/// What the reader decides, so that no evidence tells it.
+const CHOICES: &[&str] = &["OTHER_DISK", "ROLE", "USER"];
+
+/// Values that a fixture does not hold.
+const UNTOLD: &[(&str, &str)] = &[
+    ("cloudos-wal-not-found", "DATA_DIR"),
+    ("cloudos-wal-not-found-files", "DATA_DIR"),
+    ("hostile", "DATA_DIR"),
+    // Each member has another one, and the lines do not tell whom they concern.
+    ("upgrade-members-returned-3.6.14", "DATA_DIR"),
+    ("upgrade-v2-requests-3.6.14", "DATA_DIR"),
+];
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the fixtures are files, and the program is run")]
+fn no_command_leaves_open_what_the_evidence_tells() {
+    let fixtures = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
+    let mut complaints = Vec::new();
+    for fixture in std::fs::read_dir(fixtures).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()) {
+        let output = Command::new(program::program()).args(["analyze", "--format", "json"]).arg(&fixture).output().unwrap();
+        let Ok(report) = serde_json::from_slice::<Value>(&output.stdout) else { continue };
+        let name = fixture.file_name().unwrap().to_str().unwrap();
+        let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
+        let findings = list(&report["findings"]);
+        let steps = findings.iter().flat_map(|finding| list(&finding["do"])).map(|step| step["command"].clone());
+        let checks = findings.iter().flat_map(|finding| list(&finding["confirm"]));
+        let questions = list(&report["undecided"]).into_iter().map(|gap| gap["ask"].clone());
+        for command in steps.chain(checks).chain(questions).filter_map(|command| command.as_str().map(str::to_owned)) {
+            let holes = command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(hole, _)| hole);
+            let is_hole = |hole: &&str| !hole.is_empty() && hole.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+            let told = holes.filter(is_hole).filter(|hole| !CHOICES.contains(hole) && !UNTOLD.contains(&(name, hole)));
+            complaints.extend(told.map(|hole| format!("{name}: <{hole}> in `{command}`")));
+        }
+    }
+    complaints.sort();
+    complaints.dedup();
+    assert!(complaints.is_empty(), "fill them, or list what the fixture does not hold:\n{}", complaints.join("\n"));
+}

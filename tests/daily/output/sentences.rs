@@ -1,0 +1,100 @@
+//! How the program speaks: short sentences in etcd's own terms, with numbers that agree with their nouns, and no placeholder left open.
+
+#![expect(clippy::disallowed_methods, reason = "the test reads the words in the source")]
+
+use std::{fs, path::Path};
+
+use etcd_triage::{render, rules::RULES, words::EN};
+
+use crate::analysis::diagnose_files;
+
+/// Words that nobody says aloud, with what to write.
+const ODD: &[(&str, &str)] = &[
+    ("write-ahead log", "WAL"),
+    ("syncs of", "WAL fsyncs"),
+    ("was sent", "the evidence"),
+    ("does not show why", "the cause is not known"),
+    ("all right", "healthy"),
+    ("hurt", "affected"),
+    ("settles", "how to confirm"),
+    ("stands on", "is on"),
+    ("speaks for", "shows that"),
+    ("mixin", "etcd's alert rules"),
+];
+
+/// Most words of a sentence.
+const MOST: usize = 30;
+
+/// The strings of a source file, without its comments.
+fn strings(source: &str) -> Vec<String> {
+    let code: Vec<&str> = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
+    let code = code.join("\n").replace("\\\"", "'");
+    code.split('"').skip(1).step_by(2).map(|text| text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+}
+
+/// What is odd in a sentence.
+fn complaint(sentence: &str) -> Option<String> {
+    let odd = ODD.iter().find(|(word, _)| sentence.to_lowercase().contains(word));
+    if let Some((word, better)) = odd {
+        return Some(format!("{word:?} in {sentence:?}: write {better:?}"));
+    }
+    let longest = sentence.split(['.', ':', ';']).map(|part| part.split_whitespace().count()).max().unwrap_or(0);
+    (longest > MOST).then(|| format!("{longest} words in a sentence: {sentence:?}"))
+}
+
+#[test]
+fn the_fixed_words_are_short_and_in_the_terms_of_etcd() {
+    let source = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/words/en.txt")).expect("the words are there");
+    let said = source.lines().filter(|line| !line.starts_with(['#', '[']));
+    let complaints: Vec<String> = said.filter_map(complaint).collect();
+    assert!(complaints.is_empty(), "\n- {}", complaints.join("\n- "));
+}
+
+#[test]
+fn what_is_odd_is_seen() {
+    assert!(complaint("The cluster is all right.").is_some() && complaint(&"word ".repeat(31)).is_some());
+    assert_eq!(complaint("The disk of db-2 is too slow for etcd: p99 WAL fsync 620 ms."), None);
+    assert_eq!(strings("// \"no\"\nconst A: &str = \"one \\\"two\\\"\n  three\";"), ["one 'two' three"]);
+}
+
+/// `1 lines`, `(1 times`, `{name}`, `()`: what no sentence of a report may hold.
+fn hole(report: &str) -> Option<String> {
+    let words: Vec<&str> = report.split_whitespace().collect();
+    let of_one = words.iter().zip(words.iter().skip(1)).find(|(number, noun)| {
+        let noun = noun.trim_end_matches(|c: char| !c.is_alphanumeric());
+        let is_counted =
+            ["lines", "times", "members", "requests", "files", "events", "hosts", "samples", "syncs"].contains(&noun);
+        number.trim_start_matches('(') == "1" && is_counted
+    });
+    let open = words.iter().find(|word| {
+        let inside = word.split_once('{').and_then(|(before, rest)| Some((before, rest.split_once('}')?.0)));
+        inside.is_some_and(|(before, name)| {
+            !before.ends_with(['%', '$', '\'', '"'])
+                && !name.is_empty()
+                && name.bytes().all(|b| b.is_ascii_lowercase() || b == b'_')
+        })
+    });
+    of_one.map(|(number, noun)| format!("{number} {noun}")).or_else(|| open.map(|word| (*word).to_owned()))
+}
+
+#[test]
+fn numbers_agree_with_their_nouns_and_every_placeholder_is_filled() {
+    let mut complaints = Vec::new();
+    for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code, case))) {
+        let diagnosis = diagnose_files(&case.files);
+        let mut out = anstream::StripStream::new(Vec::new());
+        render::text::write(&diagnosis, &EN, 1000, &mut out).expect("memory takes all");
+        let report = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
+        // Quoted lines say what they say.
+        let own = report.split("\nEvidence").next().unwrap_or_default();
+        complaints.extend(hole(own).map(|hole| format!("src/rules/pages/{file}.md, {}: {hole:?}", case.title)));
+    }
+    assert!(complaints.is_empty(), "\n- {}", complaints.join("\n- "));
+}
+
+#[test]
+fn a_hole_is_seen() {
+    assert_eq!(hole("it came (1 times, and"), Some("(1 times,".to_owned()));
+    assert_eq!(hole("on {member} it is"), Some("{member}".to_owned()));
+    assert_eq!(hole("21 lines; awk '{print $1}'; 1 line; curl %{http_code}"), None);
+}

@@ -1,0 +1,5 @@
+//! Secrets and names are removed from collected evidence.
+
+mod pseudonyms;
+mod secrets;
+mod sharing;

@@ -1,0 +1,6 @@
+//! The documentation, the module structure and the dependencies match the code.
+
+mod architecture;
+mod dependencies;
+mod readme;
+mod rule_docs;
