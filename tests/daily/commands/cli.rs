@@ -118,7 +118,8 @@ fn a_folder_of_which_nothing_may_be_read_is_no_empty_one() {
     let folder = tempfile::tempdir().unwrap();
     let allow = |path: &Path, mode: u32| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     let (own, inputs) = (folder.path().join("program"), folder.path().join("node"));
-    fs::copy(env!("CARGO_BIN_EXE_etcd-triage"), &own).unwrap();
+    // `cp` makes the copy: a process that another test starts would inherit our open file, and exec would fail with ETXTBSY.
+    assert!(command(Path::new("cp")).arg(env!("CARGO_BIN_EXE_etcd-triage")).arg(&own).status().unwrap().success());
     fs::create_dir(&inputs).unwrap();
     let log = file(&inputs, "etcd.log", DOWN.as_bytes());
     allow(folder.path(), 0o755);

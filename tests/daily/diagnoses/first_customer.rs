@@ -131,9 +131,9 @@ fn a_healthy_report_shows_the_share_even_if_most_fsyncs_took_longer() {
     let bucket = |(le, n)| format!("etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"{le}\"}} {n}\n");
     let buckets = [("0.004", 100), ("0.008", 400), ("0.016", 1000), ("+Inf", 1000)].map(bucket).concat();
     let pasted = (1..=3).map(answer).collect::<String>() + &buckets + "etcd_disk_wal_fsync_duration_seconds_count 1000\n";
-    let input = Input::Memory([("input".to_owned(), pasted.into_bytes())].into());
+    let diagnosis = crate::analysis::diagnose_file("input", pasted);
     let mut out = Vec::new();
-    render::text::write(&analyze::analyze(&[input], &Limits::default(), &EN).unwrap(), &EN, 80, &mut out).unwrap();
+    render::text::write(&diagnosis, &EN, 80, &mut out).unwrap();
     let text = String::from_utf8(out).unwrap();
     assert!(text.contains("HEALTHY") && text.contains("40.00 % of WAL fsyncs within 8 ms (400 of 1000)"), "{text}");
 }

@@ -8,11 +8,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use etcd_triage::{
-    analyze,
-    bundle::{Input, Limits},
-    words::EN,
-};
+use etcd_triage::{analyze, words::EN};
 use serde_json::Value;
 
 use crate::analysis::read_files;
@@ -97,7 +93,7 @@ fn what_is_no_text_is_named_with_what_to_send_instead() {
         (database, "snapshot status"),
         (docx, "a document of an office program"),
     ] {
-        let evidence = analyze::read(&[Input::Memory(vec![("x".into(), bytes.clone())])], &Limits::default()).expect("memory");
+        let evidence = crate::analysis::read_files(&[("x", &bytes)]);
         let unread: Vec<&str> = evidence.unread.iter().map(|unread| unread.why.as_str()).collect();
         assert!(unread.len() == 1 && unread[0].contains(what), "{what}: {unread:?}");
         let diagnosis = analyze::judge(&evidence, &EN);

@@ -1,6 +1,6 @@
 //! Every recorded line of the catalogue is found in every wrapper in which lines of logs are sent.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use etcd_triage::{messages, rules::RULES};
 

@@ -188,7 +188,7 @@ fn a_start_that_a_removed_flag_ended_is_told_all_flags_that_have_to_go() {
         "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:00:01.929Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",{args}}}\n\
          flag provided but not defined: -enable-v2\n"
     );
-    let evidence = analyze::read(&[Input::Memory(vec![("etcd.log".to_owned(), log.into_bytes())])], &Limits::default()).unwrap();
+    let evidence = crate::analysis::read_files(&[("etcd.log", log)]);
     let diagnosis = analyze::judge(&evidence, &EN);
     let steps = serde_json::to_string(&diagnosis.findings).unwrap();
     assert!(steps.contains("remove --enable-v2"), "{steps}");
@@ -199,8 +199,7 @@ fn a_start_that_a_removed_flag_ended_is_told_all_flags_that_have_to_go() {
 fn the_replacement_of_a_flag_that_ended_a_start_keeps_its_value() {
     let steps = |start: &str| {
         let log = format!("{start}flag provided but not defined: -experimental-initial-corrupt-check\n");
-        let input = Input::Memory(vec![("etcd.log".to_owned(), log.into_bytes())]);
-        let evidence = analyze::read(&[input], &Limits::default()).unwrap();
+        let evidence = crate::analysis::read_files(&[("etcd.log", log)]);
         serde_json::to_string(&analyze::judge(&evidence, &EN).findings).unwrap()
     };
     let args = r#"["etcd","--name=m1","--experimental-initial-corrupt-check=false","--experimental-memory-mlock=false"]"#;

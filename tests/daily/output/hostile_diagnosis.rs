@@ -3,14 +3,12 @@
 use std::sync::OnceLock;
 
 use etcd_triage::{
-    analyze,
-    bundle::{Input, Limits},
+    bundle::Limits,
     diagnosis::{
         ClockRow, ClusterRow, Coverage, Diagnosis, ElectionRow, Event, Evidence, Finding, Gap, Ground, InputFacts, Link, LinkRow,
         Measurement, MemberRow, Moment, ReachRow, RoundTrip, Step, Unreadable, Verdict,
     },
     text::Untrusted,
-    words::EN,
 };
 
 const SHORT: &str = "1. \u{1b}[31m\u{9b}2J\u{202e}\u{200b}<script>alert(1)</script><b-evil onclick=\"x\">\"'&amp;</title></style></svg></pre>--> \
@@ -114,8 +112,7 @@ fn read() -> &'static Evidence {
         let (short, long) = (SHORT.replace('\n', " "), "x".repeat(Limits::default().line_bytes));
         let line = format!("2026-11-22 16:05:01.123456 W | wal: sync duration of 3.2s, expected less than 1s {short} {long}");
         let path = format!("logs/{}/etcd.log", SHORT.replace(['/', '\n'], " "));
-        let input = Input::Memory(vec![(path, line.into_bytes())]);
-        let diagnosis = analyze::analyze(&[input], &Limits::default(), &EN).expect("what is in memory can be opened");
+        let diagnosis = crate::analysis::diagnose_file(&path, line);
         let told = format!("the line is no finding: {:?}", diagnosis.coverage);
         let finding = diagnosis.findings.into_iter().next().expect(&told);
         let read = finding.evidence.into_iter().next().expect("a finding has evidence");

@@ -300,10 +300,7 @@ fn a_reader_of_each_release_understands_every_diagnosis() {
         all.extend(complaints(flag, &told));
     }
     for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code.as_str(), case))) {
-        let text: Vec<(String, Vec<u8>)> =
-            case.files.iter().map(|(path, text)| (path.clone(), text.clone().into_bytes())).collect();
-        let input = [etcd_triage::bundle::Input::Memory(text)];
-        let diagnosis = etcd_triage::analyze::analyze(&input, &Default::default(), &etcd_triage::words::EN).unwrap();
+        let diagnosis = crate::analysis::diagnose_files(&case.files);
         all.extend(complaints(file, &serde_json::to_value(&diagnosis).unwrap()));
     }
     assert!(all.is_empty(), "{}", all.join("\n"));

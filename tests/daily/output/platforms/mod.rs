@@ -325,7 +325,8 @@ fn openshift_saves_a_quota_only_after_the_alarm() {
     );
     let metrics = "etcd_mvcc_db_total_size_in_bytes 8.58e+09\netcd_mvcc_db_total_size_in_use_in_bytes 8.5e+09\n\
                    etcd_server_quota_backend_bytes 8.589934592e+09\n";
-    let told = commands(&diagnose_files(&[("nodes/node-1/logs/etcd.log", &start), ("nodes/node-1/metrics.txt", metrics)]));
+    let told =
+        commands(&diagnose_files(&[("nodes/node-1/logs/etcd.log", start.as_str()), ("nodes/node-1/metrics.txt", metrics)]));
     let at = |part: &str| told.find(part).unwrap_or_else(|| panic!("no `{part}` in\n{told}"));
     assert!(at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"), "{told}");
     assert!(!told.contains("oc edit"), "{told}");

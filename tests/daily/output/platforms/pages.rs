@@ -1,18 +1,9 @@
 //! What the evidence shows of how etcd is run decides what a page and its steps say.
 
-use etcd_triage::{
-    analyze::{self, Evidence},
-    diagnosis::Risk,
-    rules,
-    words::EN,
-};
+use etcd_triage::{analyze, diagnosis::Risk, rules, words::EN};
 
-use super::{NO_DATA, NO_SPACE, commands, read};
-use crate::analysis::read_files;
-
-fn evidence(files: &[(&str, &str)]) -> Evidence {
-    read_files(files)
-}
+use super::{NO_DATA, NO_SPACE, commands};
+use crate::analysis::{diagnose_files, read_files};
 
 /// The page of a diagnosis, for a member that was started with this flag, and whose log ends with this line.
 fn page(code: &str, flag: &str, last: &str) -> String {
@@ -21,7 +12,7 @@ fn page(code: &str, flag: &str, last: &str) -> String {
          \"args\":[\"etcd\",\"--name=node-1\",\"--advertise-client-urls=https://10.0.0.1:2379\",\"{flag}\"]}}\n{last}\n"
     );
     let rule = rules::find(code).expect("the diagnosis is there");
-    analyze::manual(rule, &evidence(&[("nodes/node-1/logs/etcd.log", &log)]), &EN)
+    analyze::manual(rule, &read_files(&[("nodes/node-1/logs/etcd.log", &log)]), &EN)
 }
 
 #[test]
@@ -42,7 +33,7 @@ fn a_page_has_the_steps_of_the_report() {
 fn a_pod_is_no_package_whatever_its_folder_is_called() {
     let log = "{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\
                \"args\":[\"etcd\",\"--name=node-1\",\"--data-dir=/var/lib/etcd/default.etcd\"]}\n";
-    let name = |path| evidence(&[(path, log)]).facts.platform.map(|known| known.value.id);
+    let name = |path| read_files(&[(path, log)]).facts.platform.map(|known| known.value.id);
     assert_eq!(name("pods/logs/kube-system/etcd-node-1/etcd.log"), Some("kubeadm"));
     assert_eq!(name("etcd.log"), Some("systemd-fedora"));
 }
@@ -59,14 +50,14 @@ fn how_etcd_is_run_is_read_from_any_line() {
         ("[INFO] Running etcd --data-dir=management-state/etcd\n", Some("rancher-container")),
         ("we moved from kubeadm to k3s\n", None),
     ] {
-        let known = evidence(&[("issue.txt", &format!("{text}\n{fault}"))]).facts.platform.map(|known| known.value.id);
+        let known = read_files(&[("issue.txt", &format!("{text}\n{fault}"))]).facts.platform.map(|known| known.value.id);
         assert_eq!(known, wanted, "{text}");
     }
 }
 
 #[test]
 fn that_a_step_is_for_systemd_is_said_where_it_is_first_used() {
-    let diagnosis = read(&[("etcd.log", "2026-11-22 16:10:12.001 C | etcdmain: error listing data dir: /srv/etcd\n")]);
+    let diagnosis = diagnose_files(&[("etcd.log", "2026-11-22 16:10:12.001 C | etcdmain: error listing data dir: /srv/etcd\n")]);
     let steps = &diagnosis.findings[0].steps;
     let said: Vec<bool> = steps.iter().map(|step| step.step.contains("for systemd")).collect();
     assert_eq!(said.iter().position(|said| *said), Some(0), "{steps:?}");
@@ -77,7 +68,7 @@ fn that_a_step_is_for_systemd_is_said_where_it_is_first_used() {
 
 #[test]
 fn a_program_that_may_not_run_is_no_matter_of_the_data() {
-    let told = commands(&read(&[("etcd.log", "Failed to start: fork/exec /opt/bin/etcd: permission denied\n")]));
+    let told = commands(&diagnose_files(&[("etcd.log", "Failed to start: fork/exec /opt/bin/etcd: permission denied\n")]));
     assert!(told.contains("namei -l /opt/bin/etcd") && !told.contains("chown"), "{told}");
 }
 
@@ -87,7 +78,7 @@ fn etcd_2_is_asked_by_its_own_commands() {
                2026-11-22 16:10:12.002 I | etcdserver: name = db-1\n\
                2026-11-22 16:10:13.001 C | etcdserver: read wal error (walpb: crc mismatch) and cannot be repaired\n";
     let rule = rules::find("data.lost").expect("the diagnosis is there");
-    let page = analyze::manual(rule, &evidence(&[("nodes/db-1/etcd.log", log)]), &EN);
+    let page = analyze::manual(rule, &read_files(&[("nodes/db-1/etcd.log", log)]), &EN);
     for part in ["etcdctl cluster-health", "etcdctl backup --data-dir", "etcdctl member add db-1 "] {
         assert!(page.contains(part), "no `{part}` in\n{page}");
     }
@@ -99,7 +90,8 @@ fn certificates_are_not_given_where_members_serve_plain_http() {
     let pod = "kube-system   etcd-node-1   1/1   Running\n";
     let list = "1d01e4, started, node-1, http://10.0.0.1:2380, SCHEME://10.0.0.1:2379, false\n";
     let alarm = "memberID:1901028 alarm:NOSPACE \n";
-    let told = |scheme| commands(&read(&[("a.txt", pod), ("b.txt", &list.replace("SCHEME", scheme)), ("c.txt", alarm)]));
+    let told =
+        |scheme| commands(&diagnose_files(&[("a.txt", pod), ("b.txt", &list.replace("SCHEME", scheme)), ("c.txt", alarm)]));
     assert!(told("https").contains("--cacert=/etc/kubernetes/pki/etcd/ca.crt"), "{}", told("https"));
     assert!(!told("http").contains("--cacert") && told("http").contains("crictl exec"), "{}", told("http"));
 }
@@ -108,7 +100,7 @@ fn certificates_are_not_given_where_members_serve_plain_http() {
 fn what_was_masked_gets_into_no_command() {
     let list = "1d01e4, started, db-1, http://10.x.45.1:2380, http://10.x.45.1:2379, false\n\
                 2f1c8a, started, db-2, http://10.x.45.2:2380, http://10.x.45.2:2379, false\n";
-    let told = commands(&read(&[("list.txt", list), ("alarms.txt", "memberID:1901028 alarm:NOSPACE \n")]));
+    let told = commands(&diagnose_files(&[("list.txt", list), ("alarms.txt", "memberID:1901028 alarm:NOSPACE \n")]));
     assert!(told.contains("etcdctl alarm disarm") && !told.contains("10.x"), "{told}");
 }
 
@@ -119,7 +111,7 @@ fn a_quota_is_raised_first_only_where_nothing_can_be_freed() {
         \"current-db-size-bytes-diff\":DIFF,\"current-db-size-bytes\":2147487744,\"current-db-size\":\"2.1 GB\",\"took\":\"28.4s\"}\n";
     let first = |diff: &str| {
         let log = format!("{NO_SPACE}\n{}", defragmented.replace("DIFF", diff));
-        let diagnosis = read(&[("nodes/node-1/logs/etcd.log", &log)]);
+        let diagnosis = diagnose_files(&[("nodes/node-1/logs/etcd.log", &log)]);
         diagnosis.findings[0].steps.iter().find(|step| step.risk != Risk::None).unwrap().step.clone()
     };
     assert!(first("4096").contains("raise the quota"), "{}", first("4096"));
