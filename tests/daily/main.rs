@@ -14,6 +14,8 @@ mod project;
 mod analysis;
 #[path = "../support/archives.rs"]
 mod archives;
+#[path = "../support/fixtures.rs"]
+mod fixtures;
 #[path = "../support/program.rs"]
 mod program;
 #[path = "../support/recorded.rs"]

@@ -246,8 +246,17 @@ impl Dice {
 
 #[test]
 fn damaged_and_mixed_lines_say_the_same_read_in_full_and_by_what_they_have_in_common() {
+    compare_random_texts(std::env::var("ETCD_TRIAGE_ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(40));
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
+fn many_damaged_and_mixed_lines_say_the_same_on_both_paths() {
+    compare_random_texts(400);
+}
+
+fn compare_random_texts(rounds: u64) {
     let seed: u64 = std::env::var("ETCD_TRIAGE_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(20_261_126);
-    let rounds: u64 = std::env::var("ETCD_TRIAGE_ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(400);
     for round in 0..rounds {
         let text = Dice(seed.wrapping_add(round.wrapping_mul(0x9e37_79b9))).text();
         let what = difference(&of_text(&text, false), &of_text(&text, true));

@@ -423,9 +423,22 @@ fn inspect_tells_the_messages_of_a_log_when_it_is_asked() {
 }
 
 #[test]
-fn verify_passes_on_the_shipped_fixtures_and_tells_a_changed_expectation() {
+#[ignore = "slow: tests/run runs it"]
+fn verify_passes_on_all_fixtures() {
     let output = command(&program::program()).args(["verify", "--strict", "fixtures"]).output().expect("the program starts");
     assert_eq!(code(&output), 0, "{}", out(&output));
+}
+
+#[test]
+fn verify_passes_on_a_sample_of_the_fixtures() {
+    for fixture in crate::fixtures::sample() {
+        let output = run(&["verify", "--strict", &fixture.display().to_string()]);
+        assert_eq!(code(&output), 0, "{}", out(&output));
+    }
+}
+
+#[test]
+fn verify_tells_a_changed_expectation() {
     let folder = tempfile::tempdir().unwrap();
     file(folder.path(), "input.txt", DOWN.as_bytes());
     assert_eq!(

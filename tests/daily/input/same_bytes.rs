@@ -75,6 +75,7 @@ fn analysed(input: &Path, format: &str, environment: &[(&str, &str)]) -> (String
 }
 
 #[test]
+#[ignore = "needs xz, zstd and bzip2: tests/run runs it"]
 fn a_folder_and_each_archive_of_it_say_the_same() {
     let at = TempDir::new().unwrap();
     let expected = analysed(&evidence(), "json", &[]);
@@ -133,6 +134,7 @@ fn shuffled(mut files: Files, number: usize) -> Files {
 }
 
 #[test]
+#[ignore = "needs xz: tests/run runs it"]
 fn a_recorded_bundle_says_the_same_in_any_order_of_its_entries_and_in_any_form() {
     let at = TempDir::new().unwrap();
     let files = recorded();
@@ -162,6 +164,7 @@ fn ticket(files: &Files) -> Files {
 }
 
 #[test]
+#[ignore = "needs xz and zstd: tests/run runs it"]
 fn archives_within_say_the_same_in_any_form_and_order_of_what_is_around_them() {
     let at = TempDir::new().unwrap();
     let files = ticket(&recorded());

@@ -218,6 +218,7 @@ fn on_terminal(site: &Site, typed: &str) -> Run {
 }
 
 #[test]
+#[ignore = "needs script: tests/run runs it"]
 fn on_a_terminal_a_file_can_be_dropped_by_its_number_and_nothing_is_shared_without_consent() {
     let site = noisy();
     let listed = on_terminal(&site, "q\n");

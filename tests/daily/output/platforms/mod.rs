@@ -376,11 +376,21 @@ const UNTOLD: &[(&str, &str)] = &[
 ];
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "the fixtures are files, and the program is run")]
+#[ignore = "slow: tests/run runs it"]
 fn no_command_leaves_open_what_the_evidence_tells() {
-    let fixtures = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
+    assert_placeholders_are_filled(crate::fixtures::all());
+}
+
+#[test]
+fn no_command_of_the_sample_leaves_open_what_the_evidence_tells() {
+    assert_placeholders_are_filled(crate::fixtures::sample());
+}
+
+#[expect(clippy::disallowed_methods, reason = "the program is run")]
+#[expect(clippy::unwrap_used, reason = "a failure here fails the test")]
+fn assert_placeholders_are_filled(fixtures: Vec<std::path::PathBuf>) {
     let mut complaints = Vec::new();
-    for fixture in std::fs::read_dir(fixtures).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()) {
+    for fixture in fixtures {
         let output = Command::new(program::program()).args(["analyze", "--format", "json"]).arg(&fixture).output().unwrap();
         let Ok(report) = serde_json::from_slice::<Value>(&output.stdout) else { continue };
         let name = fixture.file_name().unwrap().to_str().unwrap();
