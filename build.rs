@@ -1,5 +1,7 @@
 //! The build script: one module in `build/` for each job.
 
+#[path = "build/catalog.rs"]
+mod catalog;
 #[path = "build/files.rs"]
 mod files;
 #[path = "build/messages.rs"]

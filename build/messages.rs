@@ -1,4 +1,4 @@
-//! The catalogue of messages: the files `src/messages/*.txt`, and the wordings in the rows of diagnoses, become constants.
+//! The catalogue of messages: the files `src/catalog/messages/*.txt`, and the wordings in the rows of diagnoses, become constants.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use super::{
     wordings::constants,
 };
 
-const FOLDER: &str = "src/messages";
+const FOLDER: &str = "src/catalog/messages";
 
 /// Hands over the ids.
 pub(super) fn compile(rows: &Rows) -> BTreeSet<String> {

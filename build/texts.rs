@@ -1,39 +1,33 @@
-//! The texts of `src/knowledge/texts.tsv` and the weights of `likeness.tsv` become constants. The program's own code reads them, which reads the tables of a site too.
+//! The texts of `src/catalog/signs/texts.tsv` and the weights of `classifier.tsv` become constants. The program's own code reads them, which reads the tables of a site too.
 
 #![expect(dead_code, unreachable_pub, reason = "the program uses the rest of its code")]
 
-#[path = "../src/knowledge/index.rs"]
-mod index;
-#[path = "../src/knowledge/likeness.rs"]
-mod likeness;
-#[path = "../src/knowledge/sign.rs"]
-mod sign;
-#[path = "../src/knowledge/spelling.rs"]
-mod spelling;
-#[path = "../src/knowledge/table.rs"]
-mod table;
-#[path = "../src/knowledge/text.rs"]
-mod text;
+#[path = "../src/heuristics/classifier/model.rs"]
+mod model;
 
-use likeness::{Feature, Likeness};
-use sign::Kind;
-use text::{Piece, Text};
+use model::{Feature, Likeness};
 
 use super::{
+    catalog::{
+        signs::{
+            definition::{self, Kind},
+            index,
+            pattern::{self, Piece, Text},
+        },
+        table,
+    },
     files::{read, refuse, write},
     rows::Rows,
 };
 
-/// A sign's place in the table.
-type SignAt = u16;
-
-const FOLDER: &str = "src/knowledge";
+const FOLDER: &str = "src/catalog/signs";
+const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
 
 /// Hands over the names of all signs, in their order.
 pub(super) fn compile(rows: &Rows) -> Vec<String> {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());
-    let kinds = sign::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|mistake| {
+    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|mistake| {
         refuse(&format!("{FOLDER}/{mistake}"));
         Vec::new()
     });
@@ -41,9 +35,9 @@ pub(super) fn compile(rows: &Rows) -> Vec<String> {
         Ok(code) => write("texts.rs", &code),
         Err(mistake) => refuse(&mistake),
     }
-    match Likeness::read("likeness.tsv", &read("likeness.tsv")) {
+    match Likeness::read(CLASSIFIER, &super::files::read(CLASSIFIER)) {
         Ok(table) => write("likeness.rs", &likeness_of(&table)),
-        Err(mistake) => refuse(&format!("{FOLDER}/{mistake}")),
+        Err(mistake) => refuse(&mistake.to_string()),
     }
     kinds.into_iter().map(|kind| kind.name.into()).collect()
 }
@@ -61,11 +55,11 @@ fn likeness_of(Likeness { names, features, weights, causes }: &Likeness) -> Stri
 }
 
 fn constants(kinds: &[Kind], texts: &str, rows: &Rows) -> Result<String, String> {
-    let signs = sign::names(kinds);
-    let mut texts = text::read("texts.tsv", texts, &signs).map_err(|mistake| format!("{FOLDER}/{mistake}"))?;
+    let signs = definition::names(kinds);
+    let mut texts = pattern::read("texts.tsv", texts, &signs).map_err(|mistake| format!("{FOLDER}/{mistake}"))?;
     let own = rows.texts().map(|(file, line, sign, words)| {
         let place = table::Place { file, line };
-        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), text::Degree::Proves, words, place)?;
+        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), pattern::Degree::Proves, words, place)?;
         match texts.iter().find(|known| known.pieces().eq(own.pieces())).and_then(|known| kinds.get(usize::from(known.sign))) {
             Some(Kind { name, .. }) => Err(place.mistake(format!(
                 "{FOLDER}/texts.tsv has `{words}` as a text of `{name}`: name that sign, or take it out there"

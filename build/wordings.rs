@@ -1,4 +1,4 @@
-//! How the messages of the catalogue are written in `src/messages/*.txt`, and the constants that they become.
+//! How the messages of the catalogue are written in `src/catalog/messages/*.txt`, and the constants that they become.
 //!
 //! ```text
 //! [wal-repaired] symptom

@@ -1,9 +1,9 @@
 //! From facts to the row of the cluster as a whole.
 
 use crate::{
+    catalog::messages::Reason,
     diagnosis::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow},
     facts::{Facts, LostLink, MemberAt, Progress, ToldBy},
-    messages::Reason,
     parse::logbook::Mark,
     text::{Untrusted, escape},
 };

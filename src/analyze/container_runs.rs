@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     facts::MemberLog,
-    judge::Heard,
+    heuristics::Heard,
     layout::{container_of, is_previous},
     parse::extract::Extract,
 };

@@ -44,11 +44,11 @@ use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{Coverage, Diagnosis, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning},
     facts::{Facts, Gathering, Mentions},
-    judge::{Case, Decision, Heard},
-    knowledge::Knowledge,
+    heuristics::{Heard, Knowledge},
     layout::{Form, Layout, named_in, node_by_pod, node_of},
     rules::Rule,
     text::Untrusted,
+    verdict::{Case, Decision},
     words::Words,
 };
 

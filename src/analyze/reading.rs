@@ -6,8 +6,7 @@ use super::own_reports::{BEGINNING, is_report};
 use crate::{
     bundle::{Line, Lines, ManifestError, STDERR},
     facts::Mentions,
-    judge::{Heard, Listener},
-    knowledge::Knowledge,
+    heuristics::{Heard, Knowledge, Listener},
     layout::{
         FIRST_PART, Part, Piece, Transcript, has_no_header, is_collected, is_hostname, is_manifest, is_of_others, is_of_packages,
         looks_pasted, mend, tells_of_writer,

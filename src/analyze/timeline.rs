@@ -4,9 +4,9 @@ use jiff::{SignedDuration, civil::DateTime, tz::Offset};
 
 use crate::{
     bundle::Quote,
+    catalog::messages::Class,
     diagnosis::{Event, Finding},
     facts::{Facts, Happening},
-    messages::Class,
     parse::log::When,
     text::escape,
     words::Words,

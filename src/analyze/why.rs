@@ -7,7 +7,7 @@ use crate::{
     diagnosis::{
         Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Other, Outcome, Severity, State, Why, measure, tree,
     },
-    judge::{Weighed, weigh},
+    heuristics::{Weighed, weigh},
     rules::{CAUSES, Kin, Rule},
     words::Words,
 };

@@ -12,7 +12,7 @@ use crate::{
     analyze,
     bundle::{Input, Limits},
     diagnosis::{Confidence, Diagnosis, Readiness, Severity},
-    knowledge::Knowledge,
+    heuristics::Knowledge,
     render,
     text::shown,
     upgrade::{self, Release},

@@ -46,7 +46,7 @@ pub use window::Window;
 
 use crate::{
     bundle::{EndedBy, FORMAT, Input, Limits, Manifest, Row, RowState, Writer},
-    messages::Landmarks,
+    catalog::messages::Landmarks,
     redact::{Masks, Redactor},
     text::{hex, shown, without_errno},
 };

@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 
 use super::{newest_first::NewestFirst, process::Sink};
 use crate::{
-    messages::Landmarks,
+    catalog::messages::Landmarks,
     redact::{Config, Redactor},
     text::hex,
 };

@@ -26,7 +26,7 @@ use super::{
 };
 use crate::{
     bundle::{Beside, Manifest, Row, RowState, STDERR},
-    messages::Landmarks,
+    catalog::messages::Landmarks,
     redact::Redactor,
     text::without_errno,
 };

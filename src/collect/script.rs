@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     bundle::FORMAT,
-    messages::Landmarks,
+    catalog::messages::Landmarks,
     redact::{COMMANDS, SETTINGS},
 };
 

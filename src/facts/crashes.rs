@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use super::{Facts, MemberAt, MemberLog};
 use crate::{
-    messages::Class,
+    catalog::messages::Class,
     parse::{
         log::When,
         logbook::{Mark, Sighting},

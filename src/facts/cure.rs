@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use super::{Facts, HealthAnswer, MemberLog};
-use crate::{bundle::Quote, messages::Class, parse::logbook::Mark};
+use crate::{bundle::Quote, catalog::messages::Class, parse::logbook::Mark};
 
 /// A good sign that came after a fault.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use super::{Facts, MemberAt};
 use crate::{
     bundle::Quote,
-    knowledge::{Defect, Release, release},
+    catalog::{Defect, Release, release},
 };
 
 /// Lines that a defect prints.

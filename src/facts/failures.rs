@@ -3,7 +3,7 @@
 use super::{Facts, Health, HealthAnswer, MemberAt, MemberLog};
 use crate::{
     bundle::Quote,
-    messages::{Reason, reason_of},
+    catalog::messages::{Reason, reason_of},
     parse::logbook::{Mark, Sighting},
     text::Untrusted,
 };

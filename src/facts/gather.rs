@@ -33,7 +33,7 @@ use super::{
 };
 use crate::{
     bundle::{Quote, Row, RowState, STDERR},
-    messages::Class,
+    catalog::messages::Class,
     parse::{
         cmdline::EtcdFlags,
         commands,

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{Facts, Measured, MemberAt, host_of, is_local};
 use crate::{
     bundle::Quote,
-    messages::Class,
+    catalog::messages::Class,
     parse::{log::When, logbook::Mark, metrics::Metric},
     text::Untrusted,
 };

@@ -6,7 +6,7 @@ use jiff::SignedDuration;
 
 use super::{Facts, Member, MemberAt, MemberLog};
 use crate::{
-    messages::{Class, Reason},
+    catalog::messages::{Class, Reason},
     parse::logbook::{Mark, Sighting},
 };
 

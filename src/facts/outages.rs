@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use super::{Facts, MemberAt, MemberLog};
 use crate::{
-    messages::Class,
+    catalog::messages::Class,
     parse::{leaderless::Leaderless, log::When, logbook::Mark},
 };
 

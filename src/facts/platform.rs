@@ -3,7 +3,7 @@
 use super::{Facts, Known, MemberAt};
 use crate::{
     bundle::Quote,
-    knowledge::{Release, release},
+    catalog::{Release, release},
     parse::{
         cmdline::{EtcdFlags, Origin},
         logbook::Mark,

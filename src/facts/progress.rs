@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Facts, MemberAt};
 use crate::{
     bundle::Quote,
-    messages::Class,
+    catalog::messages::Class,
     parse::{
         listing::File,
         metrics::{Exposition, Metric},

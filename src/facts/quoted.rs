@@ -8,7 +8,7 @@
 use super::{Facts, Health, MemberLog};
 use crate::{
     bundle::Quote,
-    messages::Class,
+    catalog::messages::Class,
     parse::logbook::{Log, Writer},
 };
 

@@ -10,7 +10,7 @@ use jiff::SignedDuration;
 use super::{Facts, Health, HealthAnswer, Member, MemberAt, MemberLog, address_of, host_of, identity::Ref, measured::Measured};
 use crate::{
     bundle::Quote,
-    messages::Class,
+    catalog::messages::Class,
     parse::{
         log::When,
         metrics::{Exposition, Metric},

@@ -4,7 +4,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Facts, MemberAt, MemberLog};
 use crate::{
-    messages::{Class, Message},
+    catalog::messages::{Class, Message},
     parse::{
         log::When,
         logbook::{Mark, Sighting},

@@ -3,7 +3,7 @@
 use std::mem::swap;
 
 use super::logbook::{Mark, Moment};
-use crate::messages::Says;
+use crate::catalog::messages::Says;
 
 /// A member heard no leader, and asks for votes.
 const CALLED: &str = "raft-election-started";

@@ -6,7 +6,7 @@ use super::{
     etcdctl::hex_id,
     logbook::{Mark, Moment},
 };
-use crate::{messages::Says, text::Untrusted};
+use crate::{catalog::messages::Says, text::Untrusted};
 
 /// Most members that are kept. A cluster has seven at most.
 const MOST: usize = 64;

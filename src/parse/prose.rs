@@ -3,7 +3,7 @@
 use super::logbook::{Log, Mark};
 use crate::{
     bundle::Line,
-    messages::{find_quoted, is_guide},
+    catalog::messages::{find_quoted, is_guide},
 };
 
 /// Distinct messages from which on a text is a collection of them: a runbook, a list of errors, a changelog.

@@ -6,7 +6,7 @@ use super::{
     etcdctl::hex_id,
     logbook::{Mark, Moment},
 };
-use crate::{messages::Says, text::Untrusted};
+use crate::{catalog::messages::Says, text::Untrusted};
 
 /// Most terms that are kept of one log, the newest ones. A cluster that loses its leader each minute makes 60 an hour.
 const MOST_TERMS: usize = 64;

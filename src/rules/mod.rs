@@ -18,9 +18,9 @@ use jiff::Timestamp;
 
 use crate::{
     bundle::Quote,
+    catalog::SignAt,
     diagnosis::{Code, Evidence, Finding, Impact, Kinship, State, Step},
     facts::{Facts, MemberLog},
-    knowledge::SignAt,
     parse::logbook::Sighting,
     words::{Words, fill},
 };

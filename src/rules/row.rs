@@ -16,10 +16,9 @@ use super::{
     },
 };
 use crate::{
+    catalog::{SignAt, messages::Reason},
     diagnosis::{Code, Impact, Outcome, Severity},
     facts::Facts,
-    knowledge::SignAt,
-    messages::Reason,
     words::{EN, LANGUAGES, Words},
 };
 

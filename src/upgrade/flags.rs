@@ -1,7 +1,7 @@
 //! Flags of a command line that a release refuses.
 
 use crate::{
-    knowledge::{Gone, boolean},
+    catalog::{Gone, boolean},
     parse::cmdline::EtcdFlags,
     text::Untrusted,
 };

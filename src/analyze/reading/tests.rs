@@ -7,7 +7,7 @@ use std::{fs, path::PathBuf};
 use super::{FIRST_PART, Text, begun, looks_pasted, read_with};
 use crate::{
     bundle::{Input, Limits, Lines},
-    knowledge::Knowledge,
+    heuristics::Knowledge,
 };
 
 fn read(input: &Input, familiar: bool) -> Vec<(String, String)> {

@@ -285,7 +285,7 @@ fn the_words_that_stand_side_by_side_come_apart_as_they_were() {
     let (_, behind) = text.split_once("| grep . >\"$help/landmarks\"\n").unwrap();
     let (table, _) = behind.split_once("\nEND\n").unwrap();
     let apart: Vec<&str> = table.split(['~', '\n']).filter(|word| !word.is_empty()).collect();
-    assert_eq!(apart, crate::messages::Landmarks::words());
+    assert_eq!(apart, crate::catalog::messages::Landmarks::words());
     assert!(table.lines().count() < apart.len() / 2, "side by side");
 }
 

@@ -1,8 +1,7 @@
 //! Other programs in a host's journal: a port that is taken, a certificate that has expired and a flag that is unknown are theirs, though in etcd's words.
 
 use crate::{
-    knowledge::{is_of_etcd, plain},
-    messages::Class,
+    catalog::{is_of_etcd, messages::Class, plain},
     parse::logbook::{Log, Sighting, Writer, is_etcd},
 };
 

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use super::{About, Gathering, Setting};
 use crate::{
     bundle::{Quote, RowState},
+    catalog::messages::Class,
     facts::{
         Collection, Known, MemberSetup,
         identity::{Claim, Ref},
         platform::Sign,
         screens::Shown,
     },
-    messages::Class,
     parse::{
         cmdline::{EtcdFlags, Origin},
         etcdctl::{Answer, Said},

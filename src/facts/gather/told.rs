@@ -5,12 +5,12 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use super::{About, Gathering};
 use crate::{
     bundle::Quote,
+    catalog::messages::Class,
     facts::{
         Known, address_of,
         identity::{Claim, Ref},
         is_local,
     },
-    messages::Class,
     parse::{
         etcdctl::{Answer, Said, hex_id},
         extract::Extract,

@@ -4,12 +4,8 @@ use std::sync::LazyLock;
 
 use memchr::memmem::{self, Finder};
 
-use super::date;
-use super::logrus;
-use super::wrapper;
-use super::zap::Zap;
-use super::{Body, Form, Level, LogLine};
-use crate::messages::word_before_colon;
+use super::{Body, Form, Level, LogLine, date, logrus, wrapper, zap::Zap};
+use crate::catalog::messages::word_before_colon;
 
 /// Reads a line.
 pub(super) fn read(text: &str) -> Option<LogLine<'_>> {

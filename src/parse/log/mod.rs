@@ -22,7 +22,7 @@ pub use stamp::{Stamp, When};
 pub use wrapper::{find_record, find_syslog};
 pub use zap::{Value, Zap};
 
-use crate::messages::{self, Fit, Hit};
+use crate::catalog::messages::{self, Fit, Hit};
 
 /// A line of a log.
 #[derive(Clone, Debug, PartialEq)]

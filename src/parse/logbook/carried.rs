@@ -4,7 +4,7 @@ use std::{sync::LazyLock, time::Duration};
 
 use memchr::memmem::Finder;
 
-use crate::{messages::Measures, parse::duration::go_duration};
+use crate::{catalog::messages::Measures, parse::duration::go_duration};
 
 /// What counts of a message that tells nothing but itself, by the catalogue's names: what is measured, or [`Named`], and what tells sightings apart.
 pub(in crate::parse) const COUNTED: &[&str] = &[
@@ -134,7 +134,7 @@ fn number(text: &str) -> (Option<u64>, &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::messages::{self, Measured, NAMING};
+    use crate::catalog::messages::{self, Measured, NAMING};
 
     #[test]
     fn sizes_of_answers_are_read_in_both_forms() {

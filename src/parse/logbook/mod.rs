@@ -26,7 +26,7 @@ use super::{
 };
 use crate::{
     bundle::{Line, Quote},
-    messages::compare::is_equal,
+    catalog::messages::compare::is_equal,
     text::Untrusted,
 };
 

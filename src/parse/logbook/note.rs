@@ -5,7 +5,7 @@ use std::{cell::LazyCell, mem::take, sync::LazyLock};
 use super::{Amounts, Log, MOST_PEERS, MOST_UNKNOWN, Mark, Moment, Named, Read, Sighting, Start, insert_bounded};
 use crate::{
     bundle::Quote,
-    messages::{Automaton, Class, Hit, Message, Reason, Says},
+    catalog::messages::{Automaton, Class, Hit, Message, Reason, Says},
     parse::{
         cmdline::etcd_flags,
         duration::go_duration,

@@ -12,7 +12,7 @@ use super::{
     note::Tells,
 };
 use crate::{
-    messages::{Hit, Message, Reason, Says, reason_of},
+    catalog::messages::{Hit, Message, Reason, Says, reason_of},
     parse::{
         etcdctl::hex_id,
         pace::{self, Pace},

@@ -1,7 +1,7 @@
 //! A date at a known place of lines that look alike: what changed since the last line is read, the rest is compared.
 
 use crate::{
-    messages::compare::behind,
+    catalog::messages::compare::behind,
     parse::{
         digits::leading_digits,
         log::{When, read_date},

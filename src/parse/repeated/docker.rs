@@ -5,7 +5,7 @@ use super::{
     quotes::{copy_plain, plain},
     record,
 };
-use crate::messages::compare::behind;
+use crate::catalog::messages::compare::behind;
 
 pub(super) const BEGIN: &[u8] = b"{\"log\":\"";
 

@@ -13,7 +13,7 @@ use super::{
     varying_parts::VaryingParts,
 };
 use crate::{
-    messages::compare::{behind, is_equal},
+    catalog::messages::compare::{behind, is_equal},
     parse::{
         log::{Body, Form, LogLine, others_line},
         logbook::{Logbook, Writer, is_etcds},

@@ -12,7 +12,9 @@ use super::{
     shape::{Hole, Span},
     varying_parts::VaryingParts,
 };
-use crate::messages::{Hit, Measured, Measures, Message, Role, Says, ToldByMsg, Wording, Wordings, peer_among, wordings_of_zap};
+use crate::catalog::messages::{
+    Hit, Measured, Measures, Message, Role, Says, ToldByMsg, Wording, Wordings, peer_among, wordings_of_zap,
+};
 
 /// Keys by which other readers would know a line as theirs, or that are read in another way.
 const KEYS_OF_OTHERS: &[&str] = &[

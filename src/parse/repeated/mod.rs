@@ -47,7 +47,7 @@ use super::{
 };
 use crate::{
     bundle::Block,
-    messages::{Alike, Says, Scope, find_fit, may_quote, steady_fit_of_zap},
+    catalog::messages::{Alike, Says, Scope, find_fit, may_quote, steady_fit_of_zap},
     text::Untrusted,
 };
 

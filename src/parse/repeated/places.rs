@@ -5,7 +5,7 @@ use super::{
     header::Header,
     here::{Here, Place, Run},
 };
-use crate::messages::{Message, Reason, Says};
+use crate::catalog::messages::{Message, Reason, Says};
 
 /// Most sightings whose last line is remembered; beyond, lines are read in full.
 const MOST_LASTS: usize = 1024;

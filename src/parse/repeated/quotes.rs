@@ -1,7 +1,7 @@
 //! Where a string of JSON ends: eight bytes are looked at together, since most strings of a log are short, and escapes are close together in
 //! those that hold JSON themselves.
 
-use crate::messages::compare::behind;
+use crate::catalog::messages::compare::behind;
 
 /// Bytes of which each is one of these: the lowest byte that is marked is, and those above it may be marked by the borrow.
 const ONES: u64 = 0x0101_0101_0101_0101;

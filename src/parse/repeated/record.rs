@@ -9,7 +9,7 @@ use super::{
     other_digits::OtherDigits,
     quotes::quote_or_escape,
 };
-use crate::messages::compare::{behind, is_equal};
+use crate::catalog::messages::compare::{behind, is_equal};
 
 /// Records that are remembered; more kinds take each other's places.
 const PLACES: usize = 1024;

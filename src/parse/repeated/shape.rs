@@ -20,7 +20,7 @@ use super::{
     telling::{PLACES, Telling},
     words::{CHUNK, Words},
 };
-use crate::messages::{Fit, SameWording};
+use crate::catalog::messages::{Fit, SameWording};
 
 /// How many records are looked at for the shapes of one place.
 const MOST_TRIED: usize = 16;

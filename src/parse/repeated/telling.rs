@@ -1,6 +1,6 @@
 //! Which bytes of a record tell apart what it may say: the place where its shape is remembered.
 
-use crate::messages::compare::behind;
+use crate::catalog::messages::compare::behind;
 
 /// How many places there are.
 pub(super) const PLACES: usize = 256;

@@ -5,7 +5,7 @@ use super::{
     shape::{Hole, Naming, Span},
 };
 use crate::{
-    messages::{Fit, InHole, NAMING, Role, Scope},
+    catalog::messages::{Fit, InHole, NAMING, Role, Scope},
     text::is_number,
 };
 

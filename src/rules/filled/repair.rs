@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::Filling;
 use crate::{
+    catalog::release,
     facts::MemberAt,
-    knowledge::release,
     rules::{
         draft::list,
         signs::majority::{is_beyond_copies, quorum},

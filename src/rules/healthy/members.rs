@@ -2,8 +2,8 @@
 
 use super::unexplained::{Trouble, answered_since, say};
 use crate::{
+    catalog::messages::Class,
     facts::{Facts, MemberLog},
-    messages::Class,
     parse::logbook::Mark,
     words::{Values, Words, fill},
 };

@@ -16,9 +16,9 @@ use super::{
     signs::majority::{impact_without, quorum},
 };
 use crate::{
+    catalog::messages::Class,
     diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
     facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
-    messages::Class,
     parse::{
         histogram::Histogram,
         logbook::{Mark, Sighting},

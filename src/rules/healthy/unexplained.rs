@@ -14,9 +14,9 @@ use jiff::SignedDuration;
 
 use crate::{
     bundle::Quote,
+    catalog::messages::{Class, Reason},
     diagnosis::Evidence,
     facts::{Facts, Health, HealthAnswer, Known, MemberAt, MemberLog, sign_of_link},
-    messages::{Class, Reason},
     parse::{
         etcdctl::{AlarmKind, Status},
         log::When,

@@ -2,9 +2,9 @@
 
 pub(in crate::rules) use crate::{
     bundle::Quote,
+    catalog::messages::{Class, Reason},
     diagnosis::{Evidence, Severity},
     facts::{Facts, Health, HealthAnswer, Known, LostLink, Measured, MemberAt, MemberLog, Shown, Window},
-    messages::{Class, Reason},
     parse::{
         logbook::{Mark, Sighting},
         metrics::{Exposition, Metric, Sample},

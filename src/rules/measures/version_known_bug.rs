@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::SignedDuration;
 
 use super::prelude::*;
-use crate::rules::signs::defect_needs::{is_used, line_of_event, line_of_state};
 use crate::{
+    catalog::{Defect, Event, Harm as Effect, Need, Release, State as Shows, release, written},
     diagnosis::DefectRow,
     facts::DefectLine,
-    knowledge::{Defect, Event, Harm as Effect, Need, Release, State as Shows, release, written},
+    rules::signs::defect_needs::{is_used, line_of_event, line_of_state},
 };
 
 /// Most defects that a note names: nobody reads more, and the cure is one upgrade.
@@ -242,7 +242,7 @@ fn without_harm(cure: &str, all: &[Defect]) -> String {
 
 #[test]
 fn no_cure_sends_to_a_release_that_harms_the_data_by_itself() {
-    let all = &crate::knowledge::Knowledge::built_in().defects;
+    let all = &crate::catalog::defects::built_in();
     assert_eq!(without_harm("Upgrade to 3.5.1 or later.", all), "Upgrade to 3.5.14 or later.");
     assert_eq!(
         without_harm("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),

@@ -7,9 +7,9 @@ use super::{
     presence::{is_fresh, is_long_over},
 };
 use crate::{
+    catalog::messages::Reason,
     diagnosis::{Evidence, Severity},
     facts::{Facts, MemberLog, address_of, host_of, is_local},
-    messages::Reason,
     parse::logbook::Mark,
     rules::draft::{Draft, Harm, line_of, list},
     text::Untrusted,

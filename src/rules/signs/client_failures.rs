@@ -2,9 +2,9 @@
 
 use crate::{
     bundle::Quote,
+    catalog::messages::Reason,
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, MemberAt, MemberLog, address_of},
-    messages::Reason,
     parse::logbook::Sighting,
     rules::{
         draft::{Draft, Harm, line_of, told_of},

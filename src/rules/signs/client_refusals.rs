@@ -6,9 +6,9 @@ use super::{
 };
 use crate::{
     bundle::Quote,
+    catalog::messages::Reason,
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, Measured},
-    messages::Reason,
     parse::{
         logbook::Mark,
         metrics::{Metric, Sample},

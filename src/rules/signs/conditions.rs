@@ -3,8 +3,8 @@
 use super::{disk_errors::by_kernel, log_lines::is_etcds};
 use crate::{
     bundle::Quote,
+    catalog::messages::Class,
     facts::{Facts, MemberLog},
-    messages::Class,
     parse::logbook::Sighting,
     text::Untrusted,
 };

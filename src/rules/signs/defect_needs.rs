@@ -1,9 +1,9 @@
 //! What published defects need, in the evidence: what a cluster uses, and what happened to it.
 
 use crate::{
+    catalog::{Event, Need, State},
     diagnosis::Evidence,
     facts::{Facts, Measured, MemberLog},
-    knowledge::{Event, Need, State},
     parse::{etcdctl::AlarmKind, logbook::Sighting, metrics::Metric},
     rules::draft::{line_of, told_of},
 };

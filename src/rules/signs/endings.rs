@@ -2,8 +2,8 @@
 
 use super::presence::last_end;
 use crate::{
+    catalog::messages::Class,
     facts::{Facts, MemberAt, MemberLog},
-    messages::Class,
     parse::logbook::{Mark, Sighting},
     rules::draft::{Draft, line_of},
 };

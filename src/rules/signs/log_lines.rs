@@ -3,9 +3,9 @@
 use jiff::SignedDuration;
 
 use crate::{
+    catalog::messages::Class,
     diagnosis::Evidence,
     facts::{Cure, Facts, MemberLog},
-    messages::Class,
     parse::logbook::{Mark, Sighting},
     rules::{
         draft::{Draft, Harm, cure_lines, line_of, moment},

@@ -8,9 +8,9 @@ use std::{
 use jiff::SignedDuration;
 
 use crate::{
+    catalog::messages::{Class, Message, Reason},
     diagnosis::{Evidence, Link},
     facts::{Facts, Health, LostLink, MemberAt, MemberLog, address_of, host_of, is_local, sign_of_link},
-    messages::{Class, Message, Reason},
     parse::{
         log::When,
         logbook::{Mark, Sighting},

@@ -3,8 +3,8 @@
 use jiff::SignedDuration;
 
 use crate::{
+    catalog::messages::Class,
     facts::{Facts, MemberAt, MemberLog},
-    messages::Class,
     parse::{
         log::When,
         logbook::{Mark, Sighting},

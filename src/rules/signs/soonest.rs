@@ -2,8 +2,8 @@
 //! repaired first.
 
 use crate::{
+    catalog::messages::{Class, Message},
     facts::{Facts, HealthAnswer, MemberAt},
-    messages::{Class, Message},
     rules::draft::{Draft, list},
     text::Untrusted,
 };

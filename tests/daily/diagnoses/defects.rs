@@ -5,8 +5,9 @@ use std::sync::Arc;
 use etcd_triage::{
     analyze,
     bundle::Limits,
+    catalog::{Defect, Harm, Need},
     diagnosis::{Diagnosis, Severity},
-    knowledge::{Defect, Harm, Knowledge, Need},
+    heuristics::Knowledge,
     words::EN,
 };
 
@@ -26,7 +27,7 @@ struct Row {
 }
 
 fn rows() -> Vec<Row> {
-    let mut lines = include_str!("../../../src/knowledge/defects.tsv").lines().map(|line| line.split('\t').collect::<Vec<_>>());
+    let mut lines = include_str!("../../../src/catalog/defects.tsv").lines().map(|line| line.split('\t').collect::<Vec<_>>());
     let head = lines.next().expect("the table has a head");
     let list = |cell: &'static str, by: &str| cell.split(by).map(str::trim).filter(|item| !item.is_empty()).collect::<Vec<_>>();
     let rows = lines.map(|cells| {

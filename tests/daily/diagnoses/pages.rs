@@ -193,7 +193,8 @@ fn what_may_be_primary_is_never_a_note_and_what_explains_runs_in_no_circle() {
 fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_log() {
     for rule in RULES {
         for id in rule.messages {
-            let message = etcd_triage::messages::by_id(id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
+            let message =
+                etcd_triage::catalog::messages::by_id(id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
             let seen = message.wordings.iter().any(|wording| !wording.sample.is_empty());
             // What clients are told is seen in their output; the forms that were never recorded are listed here until they are.
             let not_recorded = [
@@ -240,7 +241,7 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
             ];
             assert!(
                 seen || not_recorded.contains(id),
-                "{}: no wording of {id} in src/messages/ has a sample line: add one that was really printed, behind `>`",
+                "{}: no wording of {id} in src/catalog/messages/ has a sample line: add one that was really printed, behind `>`",
                 rule.code
             );
             assert!(!seen || !not_recorded.contains(id), "{}: {id} was recorded since; take it off the list", rule.code);

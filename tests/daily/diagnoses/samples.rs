@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use etcd_triage::{messages, rules::RULES};
+use etcd_triage::{catalog::messages, rules::RULES};
 
 use crate::analysis::read_files;
 

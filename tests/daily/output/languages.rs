@@ -9,7 +9,7 @@ use etcd_triage::{
     analyze,
     bundle::{Input, Limits},
     diagnosis::{Against, Diagnosis},
-    knowledge::Knowledge,
+    heuristics::Knowledge,
     render,
     rules::{RULES, page::Page},
     words::{EN, LANGUAGES, Words},

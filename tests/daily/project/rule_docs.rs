@@ -8,7 +8,7 @@
 use std::{collections::BTreeMap, env, fs, path::PathBuf};
 
 use etcd_triage::{
-    knowledge::Knowledge,
+    heuristics::Knowledge,
     rules::{Nature, RULES, Rule},
     words::EN,
 };

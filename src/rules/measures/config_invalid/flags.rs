@@ -1,7 +1,7 @@
 //! The setting that a line refuses, and what took its place.
 
 use crate::{
-    knowledge::{Gone, boolean, first_with},
+    catalog::{Gone, boolean, first_with},
     rules::measures::prelude::*,
     words::ITEM,
 };

@@ -1,4 +1,4 @@
-//! `src/knowledge/likeness.tsv` is learned from reports whose cause is known, and goes on learning: what the present table knows stays.
+//! `src/heuristics/classifier/classifier.tsv` is learned from reports whose cause is known, and goes on learning: what the present table knows stays.
 //!
 //! `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::likeness -- --nocapture` writes it anew. A place is a folder with one folder a report, its texts in
 //! `input/` and the code of its cause as `primary` in `expected.toml` (`accept` may hold further codes that are as right); or a table like those in
@@ -21,8 +21,8 @@ use regression::{Learned, Present, Report};
 use etcd_triage::{
     analyze::read_with,
     bundle::{Input, Limits},
-    judge::Similar,
-    knowledge::{Knowledge, plain, words},
+    catalog::plain,
+    heuristics::{Knowledge, Similar, words},
     rules::RULES,
 };
 
@@ -44,7 +44,7 @@ feature\trarity\tcauses
 ";
 
 fn table() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/knowledge/likeness.tsv")
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/heuristics/classifier/classifier.tsv")
 }
 
 /// Somebody's report, and what it turned out to be.
@@ -112,7 +112,7 @@ fn vocabulary(reports: &[Told], present: &Present) -> (Vec<String>, Arc<Knowledg
     let all = of_signs.chain(known.ideas()).chain(of_words).chain(present.rows.keys().cloned());
     let names: Vec<String> = all.collect::<BTreeSet<_>>().into_iter().collect();
     let rows: String = names.iter().map(|name| format!("{name}\t0\t\n")).collect();
-    let known = known.with("likeness.tsv", &format!("{HEAD}{rows}")).expect("a table");
+    let known = known.with("classifier.tsv", &format!("{HEAD}{rows}")).expect("a table");
     (names, Arc::new(known))
 }
 
@@ -166,7 +166,7 @@ fn tried(reports: &[Report], names: &[String], present: &Present) -> (usize, usi
     for part in 0..PARTS {
         let (own, others): (Vec<_>, Vec<_>) = reports.iter().enumerate().partition(|(at, _)| at % PARTS == part);
         let learned = Learned::from(&others.into_iter().map(|(_, report)| report).collect::<Vec<_>>(), names, present);
-        let known = Knowledge::built_in().with("likeness.tsv", &written(&learned, names)).expect("a table");
+        let known = Knowledge::built_in().with("classifier.tsv", &written(&learned, names)).expect("a table");
         for (_, report) in own {
             let features = report.features.iter().filter_map(|at| known.likeness.feature(names.get(usize::from(*at))?)).collect();
             let is_right =

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use etcd_triage::knowledge::FeatureAt;
+use etcd_triage::heuristics::FeatureAt;
 
 /// How strongly all weights are held back: less fits these reports better, and unknown ones worse.
 const PULL: f64 = 1e-4;

@@ -1,6 +1,6 @@
 //! Whoever asks about something that is as it should be learns why. A fault in the same words is no question.
 
-use etcd_triage::{diagnosis::Diagnosis, knowledge::Knowledge};
+use etcd_triage::{diagnosis::Diagnosis, heuristics::Knowledge};
 
 use crate::analysis::diagnose_file;
 

@@ -1,0 +1,319 @@
+//! A published defect of etcd: which releases have it, what it needs, what it prints, what it does, and what helps.
+
+use super::table::{self, Mistake, Place, Row};
+
+/// Major, minor and patch.
+pub type Release = [u8; 3];
+
+/// What a defect harms, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Harm {
+    /// A confirmed write is gone.
+    DataLoss,
+    /// Members hold different data.
+    Inconsistency,
+    /// A member does not start.
+    Start,
+    /// A member stops.
+    Crash,
+    /// The upgrade to the next minor release fails.
+    Upgrade,
+    /// etcd refuses what it should accept.
+    Refusal,
+    /// A client gets old data, or misses an event.
+    StaleRead,
+    /// A lease ends too early, too late or never.
+    Lease,
+    /// Memory or space is used up.
+    Memory,
+    /// etcd is slow.
+    Cpu,
+    /// Somebody can do what nobody allowed.
+    Security,
+}
+
+const HARMS: &[(&str, Harm)] = &[
+    ("data-loss", Harm::DataLoss),
+    ("inconsistency", Harm::Inconsistency),
+    ("start", Harm::Start),
+    ("crash", Harm::Crash),
+    ("upgrade", Harm::Upgrade),
+    ("refusal", Harm::Refusal),
+    ("stale-read", Harm::StaleRead),
+    ("lease", Harm::Lease),
+    ("memory", Harm::Memory),
+    ("cpu", Harm::Cpu),
+    ("security", Harm::Security),
+];
+
+/// What a cluster must use, or what must have happened to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Need {
+    /// Users and passwords.
+    Auth,
+    /// Learners.
+    Learner,
+    /// Leases.
+    Lease,
+    /// Watches.
+    Watch,
+    /// TLS for clients.
+    Tls,
+    /// One member alone.
+    Single,
+    /// A flag on the command line.
+    Flag(Box<str>),
+    /// Something that no evidence shows: only its own sign tells of the defect.
+    Rare,
+    /// An event that can hit anybody: only a sign that others print too needs to see it.
+    Event(Event),
+}
+
+/// What can happen to any cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// A process ended without a word, or in the middle of its work.
+    Crash,
+    /// A regular stop.
+    Stop,
+    /// A defragmentation.
+    Defrag,
+    /// A member received a snapshot.
+    Snapshot,
+    /// A member was added.
+    Addition,
+    /// A member was removed.
+    Removal,
+}
+
+const NEEDS: &[(&str, Need)] = &[
+    ("auth", Need::Auth),
+    ("learner", Need::Learner),
+    ("lease", Need::Lease),
+    ("watch", Need::Watch),
+    ("tls", Need::Tls),
+    ("single", Need::Single),
+    ("rare", Need::Rare),
+    ("crash", Need::Event(Event::Crash)),
+    ("stop", Need::Event(Event::Stop)),
+    ("defrag", Need::Event(Event::Defrag)),
+    ("snapshot", Need::Event(Event::Snapshot)),
+    ("member-added", Need::Event(Event::Addition)),
+    ("removal", Need::Event(Event::Removal)),
+];
+
+/// What facts show without a text of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum State {
+    /// Members hold different data.
+    Differ,
+    /// The database is damaged.
+    Damage,
+    /// A member's revision went back.
+    Backwards,
+    /// Two members of one list have the same name or address.
+    Doubled,
+    /// Voting members are still listed after `--force-new-cluster`.
+    VotersLeft,
+    /// Learners are still listed after `--force-new-cluster`.
+    LearnersLeft,
+    /// A voter of one member list is a learner in a later one.
+    Demoted,
+}
+
+const STATES: &[(&str, State)] = &[
+    ("(differ)", State::Differ),
+    ("(damage)", State::Damage),
+    ("(backwards)", State::Backwards),
+    ("(doubled)", State::Doubled),
+    ("(voters-left)", State::VotersLeft),
+    ("(learners-left)", State::LearnersLeft),
+    ("(demoted)", State::Demoted),
+];
+
+/// A published defect.
+#[derive(Clone, Debug)]
+pub struct Defect {
+    /// Its name.
+    pub id: Box<str>,
+    since: Vec<Release>,
+    fixed: Vec<Release>,
+    /// What it harms.
+    pub harms: Harm,
+    /// All that it needs.
+    pub needs: Vec<Need>,
+    /// What shows it beside what it needs, without a text of its own.
+    pub state: Option<State>,
+    /// The sign with which people tell of it: `[removed-return]`.
+    pub told: Option<Box<str>>,
+    /// What it does, in a sentence or two.
+    pub harm: Box<str>,
+    /// What helps.
+    pub cure: Box<str>,
+    /// Where it was published.
+    pub source: Box<str>,
+}
+
+/// A text that a defect prints, and whether nothing else prints it.
+pub(crate) struct Said<'t> {
+    pub(crate) text: &'t str,
+    pub(crate) is_its_own: bool,
+}
+
+/// A row of a table, and where it stands.
+pub(crate) struct Read<'t> {
+    pub(crate) defect: Defect,
+    pub(crate) said: Vec<Said<'t>>,
+    pub(crate) place: Place<'t>,
+}
+
+impl Defect {
+    /// Whether a release has it: from the first of its series on, and before the first that is mended.
+    pub fn is_in(&self, release: Release) -> bool {
+        let since = self.since.iter().find(|since| is_of(**since, release));
+        since.is_some_and(|since| release >= *since) && self.fixed_in(release).is_none_or(|fixed| release < fixed)
+    }
+
+    /// The first release of the same series without it.
+    pub fn fixed_in(&self, release: Release) -> Option<Release> {
+        self.fixed.iter().copied().find(|fixed| is_of(*fixed, release))
+    }
+
+    /// Whether it is known of a series, in whatever release.
+    pub fn is_of_series(&self, release: Release) -> bool {
+        self.since.iter().any(|since| is_of(*since, release))
+    }
+
+    /// Whether a release is of a series after all that have it.
+    pub fn is_before(&self, release: Release) -> bool {
+        !self.is_of_series(release) && self.since.iter().all(|since| *since < release)
+    }
+
+    /// The first releases without it, one a series.
+    pub fn fixed(&self) -> &[Release] {
+        &self.fixed
+    }
+}
+
+fn is_of(a: Release, b: Release) -> bool {
+    a.iter().take(2).eq(b.iter().take(2))
+}
+
+/// `3.5.1`, `v3.5.1-k3s1`; a version that is cut off is none.
+pub fn release(text: &str) -> Option<Release> {
+    let mut parts = text.trim().trim_start_matches('v').splitn(3, '.');
+    let number = |part: &str| part.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u8>().ok();
+    Some([number(parts.next()?)?, number(parts.next()?)?, number(parts.next()?)?])
+}
+
+/// Whether a table is one of defects: its columns tell.
+pub(crate) fn is_table(text: &str) -> bool {
+    let columns = table::columns(text);
+    ["id", "since", "harm"].iter().all(|name| columns.contains(name))
+}
+
+/// The rows of a table with these columns.
+pub(crate) fn read<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> Result<Vec<Read<'t>>, Mistake> {
+    table::rows(file, text, columns).map(|row| defect(&row?)).collect()
+}
+
+fn defect<'t>(row: &Row<'t>) -> Result<Read<'t>, Mistake> {
+    let place = row.place;
+    let known = |name: &str| match row.get(name).trim() {
+        "" => Err(place.mistake(format!("the column `{name}` is empty"))),
+        value => Ok(value),
+    };
+    let releases = |name: &str| {
+        let words = row.get(name).split(',').map(str::trim).filter(|word| !word.is_empty());
+        let read = |word: &str| release(word).ok_or_else(|| place.mistake(format!("`{word}` is no release such as 3.5.1")));
+        words.map(read).collect::<Result<Vec<Release>, Mistake>>()
+    };
+    let (since, fixed) = (releases("since")?, releases("fixed")?);
+    if since.is_empty() {
+        return Err(place.mistake("the column `since` is empty"));
+    }
+    if let Some(wrong) = since.iter().find(|since| fixed.iter().any(|fixed| is_of(*fixed, **since) && fixed <= *since)) {
+        return Err(place.mistake(format!("it is mended in {} or before, where it begins", written(*wrong))));
+    }
+    let harms = one_of(HARMS, known("kind")?, "kind", place)?;
+    let need = |word: &str| match word.strip_prefix("flag:") {
+        Some(flag) => Ok(Need::Flag(flag.trim_start_matches('-').into())),
+        None => one_of(NEEDS, word, "need", place),
+    };
+    let needs = row.get("needs").split(',').map(str::trim).filter(|word| !word.is_empty()).map(need).collect::<Result<_, _>>()?;
+    let (mut state, mut told) = (None, None);
+    let mut said = Vec::new();
+    for (column, is_its_own) in [("signs", true), ("hints", false)] {
+        for text in row.get(column).split(";;").map(str::trim).filter(|text| !text.is_empty()) {
+            if text.starts_with('(') {
+                state = Some(one_of(STATES, text, "state", place)?);
+            } else if let Some(sign) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
+                told = Some(sign.into());
+            } else {
+                said.push(Said { text, is_its_own });
+            }
+        }
+    }
+    let (id, harm, cure) = (known("id")?.into(), known("harm")?.into(), known("cure")?.into());
+    let source = row.get("source").into();
+    let defect = Defect { id, since, fixed, harms, needs, state, told, harm, cure, source };
+    Ok(Read { defect, said, place })
+}
+
+fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>) -> Result<T, Mistake> {
+    let found = all.iter().find(|(name, _)| *name == word).map(|(_, value)| value.clone());
+    let names = || all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
+    found.ok_or_else(|| place.mistake(format!("the {what} `{word}` is none of {}", names())))
+}
+
+/// `3.5.1`.
+pub fn written(release: Release) -> String {
+    let [major, minor, patch] = release;
+    format!("{major}.{minor}.{patch}")
+}
+
+/// The defects of the program's own table.
+#[cfg(test)]
+pub(crate) fn built_in() -> Vec<Defect> {
+    let table = include_str!("defects.tsv");
+    let columns = table::columns(table);
+    let rows = read("defects.tsv", table, &columns).unwrap();
+    rows.into_iter().map(|row| row.defect).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HEAD: &str = "id\tsince\tfixed\tkind\tneeds\tsigns\thints\tharm\tcure\tsource\n";
+
+    fn one(row: &str) -> Result<Defect, String> {
+        let table = format!("{HEAD}{row}");
+        read("site.tsv", &table, &table::columns(&table))
+            .map(|mut rows| rows.remove(0).defect)
+            .map_err(|mistake| mistake.to_string())
+    }
+
+    #[test]
+    fn a_release_has_a_defect_from_its_first_to_before_its_mended_one() {
+        let defect = one("a\t3.4.20,3.5.5\t3.5.6\tstart\t\t\t\tIt fails.\tUpgrade.").unwrap();
+        let has = |text| defect.is_in(release(text).unwrap());
+        assert!(has("3.5.5") && has("3.4.45") && has("v3.4.20-k3s1"));
+        assert!(!has("3.5.6") && !has("3.5.4") && !has("3.4.19") && !has("3.6.0"));
+        assert_eq!([release("3.5"), release(""), release("new")], [None; 3]);
+    }
+
+    #[test]
+    fn a_mistake_is_told_with_its_line() {
+        for (row, what) in [
+            ("a\t3.5\t\tstart\t\t\t\tx\ty", "`3.5` is no release such as 3.5.1"),
+            ("a\t3.5.1\t3.5.1\tstart\t\t\t\tx\ty", "it is mended in 3.5.1 or before, where it begins"),
+            ("a\t3.5.1\t\tstart\tluck\t\t\tx\ty", "the need `luck` is none of auth"),
+            ("a\t3.5.1\t\tstart\t\t(moody)\t\tx\ty", "the state `(moody)` is none of (differ)"),
+            ("a\t3.5.1\t\tstart\t\t\t\t\ty", "the column `harm` is empty"),
+        ] {
+            let said = one(row).unwrap_err();
+            assert!(said.starts_with(&format!("site.tsv:2: {what}")), "{said}");
+        }
+    }
+}

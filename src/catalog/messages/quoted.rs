@@ -1,0 +1,358 @@
+//! Words by which a message is known wherever they stand: at the end of another program's error, and quoted in a sentence.
+//!
+//! A line of a log is evidence by its form. A sentence has none, so it takes words that name a fault by themselves, are long, and are
+//! etcd's or the kernel's own: nobody writes them who has not seen them. What can still go wrong is that they are quoted without being the
+//! case, as a runbook, a changelog or a question does. So a sentence counts only if it reads like a report (somebody saw it, or it is
+//! an error and nothing else), and not if it supposes, asks or advises. What is made of such a sighting is told in `facts::quoted`.
+
+use std::{borrow::Cow, ops::Range, sync::LazyLock};
+
+use super::{
+    Hit,
+    automaton::Automaton,
+    by_id,
+    claim::{reports, sentence, supposes},
+};
+
+/// Words that tell a message.
+struct Phrase {
+    text: &'static str,
+    /// Words of which one must stand in the line too, where the phrase is any program's: an error number of the kernel.
+    beside: &'static [&'static str],
+    /// The message.
+    id: &'static str,
+}
+
+const fn phrase(text: &'static str, id: &'static str) -> Phrase {
+    Phrase { text, beside: &[], id }
+}
+
+const fn errno(text: &'static str, id: &'static str) -> Phrase {
+    Phrase { text, beside: OF_ETCD, id }
+}
+
+/// What makes an error of the file system one of etcd's.
+const OF_ETCD: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
+
+const PHRASES: &[Phrase] = &[
+    phrase("database space exceeded", "quota-space-exceeded"),
+    phrase("etcdserver: no space", "quota-request-refused"),
+    phrase("alarm:NOSPACE", "quota-alarm-raised"),
+    phrase("alarm: NOSPACE", "quota-alarm-raised"),
+    phrase("alarm NOSPACE", "quota-alarm-raised"),
+    phrase("NOSPACE alarm", "quota-alarm-raised"),
+    phrase("Active Alarm(s): NOSPACE", "quota-alarm-raised"),
+    phrase("Active Alarm(s): CORRUPT", "corrupt-alarm-raised"),
+    phrase("alarm:CORRUPT", "corrupt-alarm-raised"),
+    phrase("etcdserver: corrupt cluster", "cluster-corrupt"),
+    phrase("etcdserver: request is too large", "client-request-too-large"),
+    phrase("etcdserver: too many operations in txn request", "client-too-many-operations"),
+    phrase("etcdserver: too many requests", "client-too-many-requests"),
+    // What OpenShift's operator measures: the slowest of a hundred syncs took more than a second. The misspelling is its own.
+    phrase("etcd disk metrics exceeded known tresholds", "wal-slow-fsync"),
+    phrase("wal: file not found", "wal-file-not-found"),
+    phrase("open wal error: bad file descriptor", "wal-open-failed"),
+    phrase("max entry size limit exceeded", "wal-unreadable"),
+    phrase("walpb: crc mismatch", "wal-unreadable"),
+    phrase("snap: snapshot file doesn't exist", "snap-db-not-found"),
+    phrase("unexpected empty snapshot", "snap-empty"),
+    phrase("snapshot missing hash but --skip-hash-check=false", "restore-file-damaged"),
+    phrase("is out of range [lastIndex(", "raft-tocommit-out-of-range"),
+    phrase("freepages: failed to get all reachable pages", "db-page-damaged"),
+    phrase("invalid freelist page", "db-page-damaged"),
+    phrase("assertion failed: Page expected to be", "db-page-damaged"),
+    phrase("file descriptor limit is used", "fd-80-percent"),
+    phrase("x509: certificate has expired or is not yet valid", "client-tls-failed"),
+    phrase("the certificate is not valid yet", "client-tls-failed"),
+    phrase("member has been permanently removed from the cluster", "peer-says-removed"),
+    phrase("member count is unequal", "start-member-count"),
+    phrase("unmatched member while checking PeerURLs", "start-peer-urls"),
+    phrase("has already been bootstrapped", "start-already-bootstrapped"),
+    phrase("in the initial cluster configuration", "start-name-unknown"),
+    phrase("request cluster ID mismatch", "peer-cluster-id-mismatch"),
+    phrase("cannot be downgraded", "start-downgrade"),
+    phrase("required revision has been compacted", "client-compacted"),
+    phrase("etcdserver: unhealthy cluster", "member-change-refused"),
+    phrase("etcdserver: re-configuration failed due to not enough started members", "member-change-refused"),
+    phrase("can only promote a learner member which is in sync with leader", "learner-not-ready"),
+    phrase("etcdserver: too many learner members in cluster", "learner-refused"),
+    phrase("membership: too many learner members in cluster", "start-too-many-learners"),
+    phrase("detected disallowed v2 WAL for stage", "start-v2-content"),
+    phrase("detected disallowed custom content in v2store", "start-v2-content"),
+    phrase("etcdserver: rpc not supported for learner", "learner-asked"),
+    // Patroni, and the literal end of line with which Python shows a text.
+    phrase(r"EtcdException('Bad response : 404 page not found\n'", "client-api-absent"),
+    phrase("etcdserver: permission denied", "client-permission"),
+    phrase("etcdserver: user name is empty", "client-permission"),
+    phrase("etcdserver: requested lease not found", "client-lease-not-found"),
+    phrase("mutex: Locked by another session", "client-lock-held"),
+    phrase("client: etcd cluster is unavailable or misconfigured", "client-retry-failed"),
+    errno("file already locked", "wal-locked"),
+    errno("cannot assign requested address", "start-cannot-bind"),
+    errno("bind: address already in use", "start-port-in-use"),
+    errno("too many open files", "fd-exhausted"),
+    errno("no space left on device", "disk-full"),
+    errno("structure needs cleaning", "disk-io-error-fatal"),
+    errno("input/output error", "disk-io-error-fatal"),
+    errno("read-only file system", "disk-read-only"),
+];
+
+static WORDS: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(PHRASES.iter().map(|phrase| phrase.text)));
+
+/// The container with which RKE tests whether ports are free: on a node that serves already they are taken, as they should be.
+const PORT_TEST: &str = "port-listener";
+
+/// Where words stand that few texts have: it is sooner seen whether they do.
+fn find(text: &str, words: &str) -> Option<usize> {
+    text.contains(words).then(|| text.find(words))?
+}
+
+/// The first phrase in a text, and where it stands.
+fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
+    if text.contains(PORT_TEST) {
+        return None;
+    }
+    // One that begins within an earlier one does not count.
+    let mut end = 0;
+    WORDS
+        .all(text)
+        .filter_map(|(at, found)| {
+            end = Some(found.end).filter(|_| found.start >= end)?;
+            Some((PHRASES.get(at)?, found))
+        })
+        .find(|(phrase, _)| phrase.beside.is_empty() || phrase.beside.iter().any(|word| text.to_ascii_lowercase().contains(word)))
+        .or_else(|| alarm(text))
+        .or_else(|| panic(text))
+}
+
+/// What Go prints before the reason for which a program ends, whatever that is.
+const PANIC: Phrase = errno("panic: ", "go-panic");
+
+fn panic(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
+    let at = find(text, PANIC.text).filter(|_| text.to_ascii_lowercase().contains("etcd"))?;
+    Some((&PANIC, at..at + PANIC.text.len()))
+}
+
+/// The name of the alarm for a full quota: nobody but etcd calls it so, and people write it without more.
+const ALARM: Phrase = phrase("NOSPACE", "quota-alarm-raised");
+
+/// That name as a word of its own; as a part of another one it is source code.
+fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
+    let at = find(text, ALARM.text)?;
+    let end = at + ALARM.text.len();
+    let is_of_word = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let is_apart = !text.get(..at)?.ends_with(is_of_word) && !text.get(end..)?.starts_with(is_of_word);
+    is_apart.then_some((&ALARM, at..end))
+}
+
+/// Longest error that is kept, in characters: the phrase, and what it says behind itself, as the dates of a certificate.
+const MOST_WORDS: usize = 200;
+
+fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'static>> {
+    let message = by_id(phrase.id)?;
+    let error: String = text.get(at.start..)?.chars().take(MOST_WORDS).collect();
+    Some(Hit::of(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
+}
+
+/// Whether words of a fault stand in a text, be it that they would count only beside a number that others like it may have.
+pub fn may_quote(text: &str) -> bool {
+    text.contains(PANIC.text) || text.contains(ALARM.text) || WORDS.is_in(text)
+}
+
+/// Finds etcd's words at the end of another program's error: `Failed to update status for pod "a": etcdserver: …`. For lines that have
+/// a logger's header; of other lines see [`find_quoted`].
+pub fn find_embedded(text: &str) -> Option<Hit<'static>> {
+    let (phrase, at) = first(text)?;
+    is_error(text, &at).then(|| hit(phrase, text, &at)).flatten()
+}
+
+/// Finds a message that prose quotes; `before` is what leads to it: the sentence or the line that ends with a colon.
+pub fn find_quoted(text: &str, before: &str) -> Option<Hit<'static>> {
+    let (phrase, at) = first(text).filter(|_| !CODE.iter().any(|sign| text.contains(sign)))?;
+    let (sentence, at) = sentence(text, at);
+    let around = [sentence.get(..at.start)?, sentence.get(at.end..)?].join(" ");
+    let bare = sentence.trim_start_matches(MARKS);
+    let is_report = is_bare(bare) && is_error(bare, &shifted(&at, sentence)) || reports(&around);
+    let is_asked = sentence.trim_end().ends_with(['?', '？']);
+    (is_report && !is_asked && !supposes(&around) && !supposes(before)).then(|| hit(phrase, sentence, &at)).flatten()
+}
+
+/// What only source code and rules of alerts hold.
+const CODE: &[&str] = &[
+    "status.",
+    "errors.New",
+    "fmt.",
+    ":=",
+    "assert",
+    "func ",
+    "summary:",
+    "description:",
+    "expr:",
+    "annotations",
+    "message: \"",
+];
+
+/// Signs of markup before a line.
+const MARKS: [char; 8] = ['#', '>', '*', '-', '_', '`', '"', ' '];
+
+/// Whether a line begins like an error that a program printed, and not like somebody's sentence about one.
+fn is_bare(text: &str) -> bool {
+    // `EtcdPermissionDeniedError: 7 PERMISSION_DENIED: …`, `grpc.RpcError: …`: the kind of an error, as languages print it; and a condition
+    // of OpenShift's operators, `FSyncControllerDegraded: …`.
+    if text.split(": ").any(|part| ["Error", "Exception", "Degraded"].iter().any(|kind| part.ends_with(kind))) {
+        return true;
+    }
+    // Talos writes what it does into the kernel's log: `user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed …`.
+    if text.contains("]: [talos] ") {
+        return true;
+    }
+    let text = text.to_ascii_lowercase();
+    BARE.iter().any(|start| text.starts_with(start))
+        || PHRASES.iter().any(|phrase| text.starts_with(&phrase.text.to_ascii_lowercase()))
+}
+
+/// What errors of programs begin with.
+const BARE: &[&str] = &[
+    "error",
+    "rpc error",
+    "failed",
+    "fatal",
+    "panic",
+    "unable to",
+    "cannot ",
+    "could not ",
+    "etcdserver: ",
+    "etcd: ",
+    "etcd wal: ",
+    "etcd failed to ",
+    "nospace",
+    "wal: ",
+    "snap: ",
+    "mvcc: ",
+    "raft",
+    "open ",
+    "write ",
+    "read ",
+    "create ",
+    "recovering ",
+    "internal error",
+    "unexpected error",
+    // What Go says of a request that failed: `Get "https://10.0.0.1:2379/health": …`.
+    "get http",
+    "get \"http",
+    "post http",
+    "post \"http",
+    "tocommit(",
+];
+
+fn shifted(at: &Range<usize>, text: &str) -> Range<usize> {
+    let marks = text.len() - text.trim_start_matches(MARKS).len();
+    at.start.saturating_sub(marks)..at.end.saturating_sub(marks)
+}
+
+/// Whether a text is an error that ends with the phrase: a chain of reasons stands before it, and nothing but signs behind it.
+fn is_error(text: &str, at: &Range<usize>) -> bool {
+    let (before, after) = (text.get(..at.start).unwrap_or_default(), text.get(at.end..).unwrap_or_default());
+    // `etcdserver: mvcc: ` is a part of it; so are the numbers of a limit behind it.
+    let before = before.trim_end_matches(|c: char| c.is_ascii_lowercase());
+    let is_chain =
+        before.is_empty() || [": ", "= ", "(", "=\"", ":\"", ": \"", "] ", "=", "=, "].iter().any(|end| before.ends_with(end));
+    let tail = after.split([',', '(', ')', '[', ']', ':', ';', '，', '；', '。']).next().unwrap_or_default();
+    is_chain && !tail.bytes().any(|b| b.is_ascii_alphabetic())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::catalog::messages::is_guide;
+
+    fn quoted(text: &str) -> Option<&'static str> {
+        find_quoted(text, "").map(|hit| hit.message.id)
+    }
+
+    #[test]
+    fn every_phrase_tells_a_message_of_the_catalogue() {
+        for phrase in PHRASES {
+            assert!(by_id(phrase.id).is_some(), "{}: {}", phrase.text, phrase.id);
+            assert!(phrase.text.len() >= 12, "{} says too little", phrase.text);
+        }
+    }
+
+    #[test]
+    fn a_report_and_a_bare_error_are_sightings() {
+        for (text, id) in [
+            ("rpc error: code = Unknown desc = etcdserver: request is too large", "client-request-too-large"),
+            ("Error: UPGRADE FAILED: create: failed to create: etcdserver: request is too large", "client-request-too-large"),
+            ("### etcdserver: mvcc: database space exceeded", "quota-space-exceeded"),
+            ("Since this morning we get `etcdserver: mvcc: database space exceeded` for every write.", "quota-space-exceeded"),
+            ("etcd won't start any more: \"open wal error: wal: file not found\"", "wal-file-not-found"),
+            ("Our etcd leaks (perhaps?) and stops serving: accept tcp [::]:2379: too many open files", "fd-exhausted"),
+            (
+                "(node:81) UnhandledPromiseRejectionWarning: EtcdPermissionDeniedError: 7 PERMISSION_DENIED: etcdserver: permission denied",
+                "client-permission",
+            ),
+            (
+                "10.0.0.1: user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed {\"error\": \"error creating etcd session: etcdserver: mvcc: database space exceeded\"}",
+                "quota-space-exceeded",
+            ),
+            ("One node crashed with `failed to write the WAL (no space left on device)`", "disk-full"),
+            ("今天早上开始写入报错 etcdserver: mvcc: database space exceeded", "quota-space-exceeded"),
+            ("巡检发现 db-2 的 etcd 无法启动，日志显示 wal: file not found", "wal-file-not-found"),
+            ("告警 alarm: NOSPACE", "quota-alarm-raised"),
+            ("Since yesterday all writes fail, the log has NOSPACE all over.", "quota-alarm-raised"),
+            ("etcd failed to commit proposal: Active Alarm(s): NOSPACE； whole cluster crash", "quota-alarm-raised"),
+            ("We encountered \"open wal error: bad file descriptor\" on a new volume.", "wal-open-failed"),
+            ("Our db-2 became unhealthy: 80% of the file descriptor limit is used [used = 9, limit = 10].", "fd-80-percent"),
+        ] {
+            assert_eq!(quoted(text), Some(id), "{text}");
+        }
+    }
+
+    #[test]
+    fn guides_questions_and_code_are_none() {
+        for text in [
+            "If you see `etcdserver: mvcc: database space exceeded`, compact and defragment.",
+            "What does `wal: file not found` mean?",
+            "I am writing about etcd. My favourite is `wal: file not found`.",
+            "After a restart, why do I get `etcdserver: mvcc: database space exceeded`? The quota is 2 GB.",
+            "We want to be sure we catch `etcdserver: mvcc: database space exceeded`, is there a metric for that?",
+            "      description: \"We cannot write: etcdserver: mvcc: database space exceeded\"",
+            "My favourite error: wal: file not found",
+            "What does it mean that I get `wal: file not found` in an old log?",
+            "etcd answers `etcdserver: request is too large` to requests over --max-request-bytes.",
+            "- Fix [`wal: file not found` after a purge](https://github.com/etcd-io/etcd/pull/1).",
+            "ErrNoSpace = status.Error(codes.ResourceExhausted, \"etcdserver: mvcc: database space exceeded\")",
+            "journalctl -u etcd | grep 'wal: file not found'",
+            "We never had `etcdserver: mvcc: database space exceeded`.",
+            "pb.AlarmType_NOSPACE",
+            "docker pull: no space left on device",
+            "Error: cannot start rke-etcd-port-listener: listen tcp 0.0.0.0:2380: bind: address already in use",
+            "如果出现 etcdserver: mvcc: database space exceeded，请先压缩再整理碎片",
+            "报错 wal: file not found 是什么意思",
+            "出现 wal: file not found 表示缺少日志段",
+            "巡检未发现 etcdserver: mvcc: database space exceeded",
+            "为什么会出现 wal: file not found？",
+            "We use alarms so that `etcdserver: mvcc: database space exceeded` is returned before the disk is full.",
+        ] {
+            assert_eq!(quoted(text), None, "{text}");
+        }
+        assert!(
+            find_quoted("Error: etcdserver: mvcc: database space exceeded", "When the quota is reached, clients see:").is_none()
+        );
+        assert!(is_guide("# etcd runbook") && is_guide("Troubleshooting") && !is_guide("We have a problem with etcd"));
+    }
+
+    #[test]
+    fn an_error_of_another_program_ends_with_etcds_words() {
+        let id = |text| find_embedded(text).map(|hit| hit.message.id);
+        assert_eq!(
+            id("Failed to update status for pod \"a\": etcdserver: mvcc: database space exceeded"),
+            Some("quota-space-exceeded")
+        );
+        assert_eq!(
+            id("Failed to reconcile with temporary etcd: wal: max entry size limit exceeded, recBytes: 8, fileSize(9)"),
+            Some("wal-unreadable")
+        );
+        assert_eq!(id("the words wal: file not found are looked for"), None);
+    }
+}

@@ -1,0 +1,180 @@
+//! Finds the texts of the table in a line: by one rare word of each, so that most lines cost a look at their words.
+
+use std::sync::OnceLock;
+
+use super::pattern::Text;
+
+/// A text's place in the table.
+pub type TextAt = u16;
+
+/// No text follows.
+const END: TextAt = TextAt::MAX;
+const SLOTS: usize = 1 << 14;
+/// Texts that the end of the evidence breaks off are known by so many bytes.
+const BEGINNING: usize = 12;
+/// Shorter ones that go on elsewhere tell nothing.
+pub(crate) const TELLING: usize = 20;
+
+/// All texts: those that are constants, and behind them those that were read.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Texts<'t>(pub(crate) &'t [Text], pub(crate) &'t [Text]);
+
+impl<'t> Texts<'t> {
+    pub(crate) fn get(self, at: TextAt) -> Option<&'t Text> {
+        self.0.get(usize::from(at)).or_else(|| self.1.get(usize::from(at) - self.0.len()))
+    }
+
+    fn iter(self) -> impl Iterator<Item = &'t Text> {
+        self.0.iter().chain(self.1)
+    }
+}
+
+/// Texts by the words by which they are found.
+#[derive(Clone, Debug)]
+pub(crate) struct Index {
+    /// The first text of each slot.
+    slots: Vec<TextAt>,
+    /// What follows each text in its slot.
+    links: Vec<Link>,
+    /// Texts that are not found by a word.
+    ascii: Vec<TextAt>,
+    wide: Vec<TextAt>,
+    /// Texts by how their longest piece begins, sorted when a line is broken off.
+    beginnings: OnceLock<Vec<TextAt>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Link {
+    /// The next text of the same slot.
+    next: TextAt,
+    /// Where the word stands in the longest piece, if it is one of that.
+    within: Option<u16>,
+}
+
+/// The word by which a text is found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FoundBy {
+    pub(crate) slot: u16,
+    /// Where it stands in the longest piece, if it is one of that.
+    pub(crate) within: Option<u16>,
+}
+
+/// Where the longest piece of a text may stand in a line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Near {
+    /// There, or before another place that is named.
+    At(usize),
+    /// Anywhere.
+    Anywhere,
+}
+
+/// Has each text be found by the word that fewest of them have.
+pub(crate) fn choose_words(texts: &mut [Text]) {
+    let mut often = vec![0_i32; SLOTS];
+    for word in texts.iter().flat_map(Text::pieces).flat_map(words) {
+        if let Some(count) = often.get_mut(word.slot) {
+            *count += 1;
+        }
+    }
+    let rarity = |word: &Word| often.get(word.slot).copied().unwrap_or(0) - 2 * i32::try_from(word.length).unwrap_or(0);
+    for text in texts.iter_mut().filter(|text| text.key().is_ascii()) {
+        let all = text.pieces().flat_map(|piece| words(piece).map(move |word| (piece, word)));
+        let rarest = all.filter(|(_, word)| word.is_letters).min_by_key(|(_, word)| rarity(word));
+        text.found_by = rarest.and_then(|(piece, word)| {
+            let within = u16::try_from(word.from).ok().filter(|_| std::ptr::eq(piece, text.key()));
+            Some(FoundBy { slot: word.slot.try_into().ok()?, within })
+        });
+    }
+}
+
+impl Index {
+    pub(crate) fn of(texts: Texts<'_>) -> Self {
+        let link = Link { next: END, within: None };
+        let (slots, links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
+        let mut index = Self { slots, links, ascii: Vec::new(), wide: Vec::new(), beginnings: OnceLock::new() };
+        for (at, text) in (0_u16..).zip(texts.iter()) {
+            let place = text.found_by.and_then(|by| {
+                let (first, link) = (index.slots.get_mut(usize::from(by.slot))?, index.links.get_mut(usize::from(at))?);
+                Some((by.within, first, link))
+            });
+            match place {
+                Some((within, first, link)) => {
+                    *link = Link { next: *first, within };
+                    *first = at;
+                }
+                None if text.key().is_ascii() => index.ascii.push(at),
+                None => index.wide.push(at),
+            }
+        }
+        index
+    }
+
+    /// Texts that may stand in a line that is spelt plainly. Each is named once or more.
+    pub(crate) fn near(&self, line: &str, mut each: impl FnMut(TextAt, Near)) {
+        for word in words(line) {
+            let mut at = self.slots.get(word.slot).copied().unwrap_or(END);
+            while let Some(link) = self.links.get(usize::from(at)) {
+                match link.within.map(|within| word.from.checked_sub(within.into())) {
+                    Some(Some(begin)) => each(at, Near::At(begin)),
+                    Some(None) => {}
+                    None => each(at, Near::Anywhere),
+                }
+                at = link.next;
+            }
+        }
+        self.ascii.iter().for_each(|at| each(*at, Near::Anywhere));
+        if !line.is_ascii() {
+            self.wide.iter().for_each(|at| each(*at, Near::Anywhere));
+        }
+    }
+
+    /// Texts whose longest piece begins with what a line ends with.
+    pub(crate) fn broken_off<'t>(&self, line: &str, texts: Texts<'t>) -> Vec<(TextAt, &'t Text)> {
+        const LONGEST: usize = 100;
+        let text = |at: TextAt| texts.get(at);
+        let from = line.len().saturating_sub(LONGEST);
+        let ends = (from..line.len().saturating_sub(BEGINNING)).filter_map(|at| line.get(at..));
+        let beginnings = self.beginnings.get_or_init(|| beginnings(texts));
+        for end in ends {
+            let first = beginnings.partition_point(|at| text(*at).is_some_and(|text| text.key() < end));
+            let begins = beginnings.iter().skip(first).filter_map(|at| Some((*at, text(*at)?)));
+            let found: Vec<_> = begins.take_while(|(_, text)| text.key().starts_with(end)).collect();
+            if !found.is_empty() {
+                return found.into_iter().filter(|(_, text)| text.key() != end).collect();
+            }
+        }
+        Vec::new()
+    }
+}
+
+/// Texts that a part of tells enough, by how their longest piece begins.
+fn beginnings(texts: Texts<'_>) -> Vec<TextAt> {
+    let is_telling = |text: &Text| text.size >= TELLING && text.key().len() > BEGINNING && !text.has_limit();
+    let mut all: Vec<(&str, TextAt)> =
+        texts.iter().zip(0..).filter(|(text, _)| is_telling(text)).map(|(text, at)| (text.key(), at)).collect();
+    all.sort();
+    all.into_iter().map(|(_, at)| at).collect()
+}
+
+/// A run of letters and digits.
+#[derive(Clone, Copy, Debug)]
+struct Word {
+    from: usize,
+    length: usize,
+    /// By FNV-1a: what it finds is compared, so two words in one slot cost a moment.
+    slot: usize,
+    is_letters: bool,
+}
+
+fn words(text: &str) -> impl Iterator<Item = Word> {
+    let mut bytes = text.bytes().enumerate();
+    std::iter::from_fn(move || {
+        let (from, first) = bytes.find(|(_, byte)| byte.is_ascii_alphanumeric())?;
+        let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        let (mut hash, mut length, mut is_letters) = (step(0x811c_9dc5, first), 1, first.is_ascii_alphabetic());
+        while let Some((_, byte)) = bytes.next().filter(|(_, byte)| byte.is_ascii_alphanumeric()) {
+            (hash, length, is_letters) = (step(hash, byte), length + 1, is_letters && byte.is_ascii_alphabetic());
+        }
+        Some(Word { from, length, slot: (hash ^ hash >> 15) as usize % SLOTS, is_letters })
+    })
+}

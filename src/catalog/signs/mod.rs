@@ -1,0 +1,9 @@
+//! Signs: observations that a text shows wherever it stands in a line, and the search for these texts.
+
+pub(crate) mod definition;
+pub(crate) mod index;
+pub(crate) mod normalize;
+pub(crate) mod pattern;
+
+/// The index of a sign in the table of signs.
+pub type SignAt = u16;

@@ -1,0 +1,276 @@
+//! A text that programs print: fixed pieces in their order, and between two of them anything, or a figure within a limit.
+
+use std::{borrow::Cow, collections::BTreeMap};
+
+use super::{
+    index::{FoundBy, Near, choose_words},
+    normalize::plain,
+};
+use crate::catalog::{
+    SignAt,
+    table::{self, Mistake, Place},
+};
+
+/// What a text can show by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Degree {
+    /// Whoever prints it has what the sign says.
+    Proves,
+    /// It fits, and others print it too.
+    Suggests,
+    /// A symptom, which every trouble brings along.
+    Points,
+    /// It may be ignored, or speaks of nothing.
+    Harmless,
+}
+
+impl Degree {
+    pub(crate) fn read(word: &str, place: Place<'_>) -> Result<Self, Mistake> {
+        Ok(match word {
+            "proves" => Self::Proves,
+            "suggests" => Self::Suggests,
+            "points" => Self::Points,
+            "harmless" => Self::Harmless,
+            _ => return Err(place.mistake(format!("the degree is `{word}`, not proves, suggests, points or harmless"))),
+        })
+    }
+}
+
+/// A figure that has to stand behind a piece.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Limit {
+    pub(crate) is_above: bool,
+    pub(crate) bound: f64,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Piece {
+    pub(crate) text: Cow<'static, str>,
+    pub(crate) limit: Option<Limit>,
+}
+
+/// A text of a table. Those of the program's own are constants.
+#[derive(Clone, Debug)]
+pub struct Text {
+    /// What it shows.
+    pub sign: SignAt,
+    /// How far it shows it.
+    pub degree: Degree,
+    pub(crate) pieces: Cow<'static, [Piece]>,
+    /// Which of them is the longest.
+    pub(crate) longest: usize,
+    /// Bytes of all pieces.
+    pub size: usize,
+    /// Whether it is the same for all lines that differ in digits alone.
+    pub is_fixed: bool,
+    pub(crate) has_limit: bool,
+    /// The word by which it is found, if one surely stands by itself: figures do not, nor does Chinese.
+    pub(crate) found_by: Option<FoundBy>,
+}
+
+/// A piece of so many bytes is enough: lines get torn.
+const ENOUGH: usize = 24;
+
+/// Letters of a text that may show anything alone.
+const SHORTEST: usize = 5;
+
+/// Reads a table of texts.
+pub(crate) fn read(file: &str, table: &str, signs: &BTreeMap<&str, SignAt>) -> Result<Vec<Text>, Mistake> {
+    let columns = table::columns(table);
+    let mut texts = Vec::new();
+    for row in table::rows(file, table, &columns) {
+        let row = row?;
+        let sign = row.get("sign");
+        let sign = *signs.get(sign).ok_or_else(|| row.place.mistake(format!("no sign is called `{sign}`")))?;
+        let degree = Degree::read(row.get("degree"), row.place)?;
+        texts.push(Text::read(sign, degree, row.get("text"), row.place)?);
+    }
+    choose_words(&mut texts);
+    Ok(texts)
+}
+
+impl Text {
+    /// Reads one; its word is not chosen yet.
+    pub(crate) fn read(sign: SignAt, degree: Degree, template: &str, place: Place<'_>) -> Result<Self, Mistake> {
+        let mut pieces = Vec::new();
+        let mut rest = template;
+        while let Some((fixed, gap, behind)) = gap(rest) {
+            let limit = match gap.as_bytes().first() {
+                None => None,
+                Some(sign) => {
+                    let words = gap.get(1..).unwrap_or_default();
+                    let bound = if words.is_empty() { Some(-1.0) } else { figure(words) };
+                    let bound = bound.ok_or_else(|| place.mistake(format!("`{{{gap}}}` has no figure that can be read")))?;
+                    Some(Limit { is_above: *sign == b'>', bound })
+                }
+            };
+            pieces.push(Piece { text: plain(fixed).into(), limit });
+            rest = behind;
+        }
+        pieces.push(Piece { text: plain(rest).into(), limit: None });
+        let longest = (0..pieces.len()).max_by_key(|at| (pieces.get(*at).map(|piece| piece.text.len()), usize::MAX - at));
+        let size = pieces.iter().map(|piece| piece.text.len()).sum();
+        let has_limit = pieces.iter().any(|piece| piece.limit.is_some());
+        let is_fixed = !has_limit && !pieces.iter().any(|piece| has_figure(&piece.text));
+        let (pieces, longest) = (pieces.into(), longest.unwrap_or(0));
+        let text = Self { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by: None };
+        if size < SHORTEST && text.key().is_ascii() {
+            return Err(place.mistake("the text is too short to show anything"));
+        }
+        Ok(text)
+    }
+
+    /// Its longest piece.
+    pub fn key(&self) -> &str {
+        self.pieces.get(self.longest).map_or("", |piece| &piece.text)
+    }
+
+    /// Whether a figure in it decides.
+    pub fn has_limit(&self) -> bool {
+        self.has_limit
+    }
+
+    /// Its pieces.
+    pub(crate) fn pieces(&self) -> impl Iterator<Item = &str> {
+        self.pieces.iter().map(|piece| &*piece.text)
+    }
+
+    /// Whether it stands in a line that is spelt plainly, and its longest piece there.
+    pub(crate) fn is_in(&self, line: &str, near: Near) -> bool {
+        let key = self.key();
+        let has_key = match near {
+            Near::At(begin) => line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes())),
+            Near::Anywhere => line.contains(key),
+        };
+        if !has_key {
+            return false;
+        }
+        if !self.has_limit && key.len() >= ENOUGH.max(self.size * 7 / 10) {
+            return true;
+        }
+        let mut rest = line;
+        self.pieces.iter().all(|piece| {
+            let Some(behind) = behind(rest, &piece.text) else { return false };
+            rest = behind;
+            let holds = |limit: Limit| {
+                figure(rest.trim_start())
+                    .is_some_and(|value| if limit.is_above { value > limit.bound } else { value < limit.bound })
+            };
+            piece.limit.is_none_or(holds)
+        })
+    }
+
+    /// Whether it could stand in a line that differs from this one in digits alone.
+    pub(crate) fn could_be_in(&self, line: &str) -> bool {
+        self.key().split(|c: char| c.is_ascii_digit()).all(|part| line.contains(part))
+    }
+}
+
+/// The first gap of a template: what stands before it, what it says, what stands behind.
+fn gap(template: &str) -> Option<(&str, &str, &str)> {
+    let mut from = 0;
+    loop {
+        let open = template.get(from..)?.find('{')? + from;
+        let (inside, behind) = template.get(open + 1..)?.split_once('}')?;
+        if inside.is_empty() || inside.starts_with(['<', '>']) && !inside.contains('{') {
+            return Some((template.get(..open)?, inside, behind));
+        }
+        from = open + 1;
+    }
+}
+
+/// What stands behind a piece. A number in it is a whole one: the port 34042 is no `404`.
+fn behind<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
+    /// Fewer digits at the end can be how a year begins.
+    const WHOLE: usize = 3;
+    let is_digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
+    let begins = is_digit(piece.as_bytes().first());
+    let ends = piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= WHOLE;
+    let is_whole = |(at, _): &(usize, &str)| {
+        let before = at.checked_sub(1).and_then(|at| line.as_bytes().get(at));
+        !(begins && is_digit(before) || ends && is_digit(line.as_bytes().get(at + piece.len())))
+    };
+    line.match_indices(piece).find(is_whole).and_then(|(at, _)| line.get(at + piece.len()..))
+}
+
+/// Whether a figure stands in a piece that is no part of a name, as that of `v3` is.
+fn has_figure(piece: &str) -> bool {
+    let bytes = piece.as_bytes();
+    (0..bytes.len()).any(|at| {
+        let is_digit = bytes.get(at).is_some_and(u8::is_ascii_digit);
+        is_digit && !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(u8::is_ascii_alphanumeric)
+    })
+}
+
+/// The number or time that a text begins with; a time in seconds.
+pub(crate) fn figure(text: &str) -> Option<f64> {
+    const UNITS: [(&str, f64); 8] =
+        [("ns", 1e-9), ("µs", 1e-6), ("μs", 1e-6), ("us", 1e-6), ("ms", 1e-3), ("s", 1.0), ("m", 60.0), ("h", 3600.0)];
+    let mut total = None;
+    let mut rest = text;
+    // `1m2.5s` has two parts.
+    for _ in 0..2 {
+        let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
+        let Ok(number) = rest.get(..end)?.trim_end_matches('.').parse::<f64>() else { break };
+        let behind = rest.get(end..)?;
+        let is_unit = |words: &&str| {
+            let rest = UNITS.iter().find_map(|(unit, _)| words.strip_prefix(unit));
+            rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '/'))
+        };
+        // `5865472 ns`
+        let behind = behind.strip_prefix(' ').filter(is_unit).unwrap_or(behind);
+        let unit = UNITS.iter().find(|(unit, _)| behind.starts_with(unit));
+        total = Some(total.unwrap_or(0.0) + number * unit.map_or(1.0, |(_, seconds)| *seconds));
+        match unit {
+            Some(("m", _)) => rest = behind.get(1..)?,
+            _ => break,
+        }
+    }
+    total
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(template: &str) -> Text {
+        Text::read(0, Degree::Proves, template, Place { file: "texts", line: 2 }).unwrap()
+    }
+
+    #[test]
+    fn a_number_is_a_whole_one() {
+        let refused = text("404{}/v3/");
+        assert!(refused.is_in("404 not found: /v3/kv/range", Near::Anywhere));
+        for port in ["accept tcp 127.0.0.1:34042: server/v3/embed", "accept tcp 127.0.0.1:40412: server/v3/embed"] {
+            assert!(!refused.is_in(port, Near::Anywhere), "{port}");
+        }
+        assert!(text("certificate is after 20").is_in("certificate is after 2026-11-22", Near::Anywhere));
+    }
+
+    #[test]
+    fn pieces_stand_in_their_order_and_figures_within_their_limits() {
+        let slow = text("took too long ({>1s}) to execute");
+        assert!(
+            slow.is_in("request took too long (1.5s) to execute", Near::Anywhere)
+                && slow.is_in("took too long (1m3s) to execute", Near::Anywhere)
+        );
+        assert!(
+            !slow.is_in("took too long (150ms) to execute", Near::Anywhere)
+                && !slow.is_in("to execute took too long (2s)", Near::Anywhere)
+        );
+        let json = text("{\"health\":\"true\"} of {}");
+        assert!(json.is_in("{\"health\":\"true\"} of a", Near::Anywhere));
+        let two = text("one {} two");
+        assert!(two.is_in("one x two", Near::Anywhere) && !two.is_in("two x one", Near::Anywhere));
+        assert!(!text("port 2379").is_fixed && text("etcd3 of v2").is_fixed && !slow.is_fixed);
+    }
+
+    #[test]
+    fn a_time_has_one_or_two_parts() {
+        assert_eq!(
+            [figure("5865472 ns"), figure("4 members"), figure("7 ms, so")],
+            [Some(5_865_472.0 * 1e-9), Some(4.0), Some(0.007)]
+        );
+        assert_eq!([figure("1m30s"), figure("250ms)"), figure("4 left"), figure("x")], [Some(90.0), Some(0.25), Some(4.0), None]);
+    }
+}

@@ -1,0 +1,126 @@
+//! Tables as files: rows with named columns, and sections with `key = value`; a mistake is told with file and line.
+
+use std::fmt;
+
+/// What is wrong in a table, and where.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mistake {
+    /// The file.
+    pub file: String,
+    /// The line, from 1.
+    pub line: usize,
+    /// What is wrong there.
+    pub what: String,
+}
+
+impl fmt::Display for Mistake {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}: {}", self.file, self.line, self.what)
+    }
+}
+
+impl std::error::Error for Mistake {}
+
+/// A place in a table.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Place<'t> {
+    pub(crate) file: &'t str,
+    pub(crate) line: usize,
+}
+
+impl Place<'_> {
+    pub(crate) fn mistake(self, what: impl Into<String>) -> Mistake {
+        Mistake { file: self.file.to_owned(), line: self.line, what: what.into() }
+    }
+}
+
+/// A row of a table whose first line names the columns, with tabs between them.
+pub(crate) struct Row<'t> {
+    pub(crate) place: Place<'t>,
+    columns: &'t [&'t str],
+    cells: Vec<&'t str>,
+}
+
+impl<'t> Row<'t> {
+    /// A cell; empty where the table has no such column.
+    pub(crate) fn get(&self, column: &str) -> &'t str {
+        let at = self.columns.iter().position(|name| *name == column);
+        at.and_then(|at| self.cells.get(at)).copied().unwrap_or_default()
+    }
+}
+
+/// The names of the columns.
+pub(crate) fn columns(text: &str) -> Vec<&str> {
+    let head = text.lines().find(|line| is_row(line)).unwrap_or_default();
+    head.split('\t').map(str::trim).collect()
+}
+
+/// Whether a line is no blank one, and no remark.
+pub(crate) fn is_row(line: &str) -> bool {
+    !line.trim().is_empty() && !line.starts_with('#')
+}
+
+/// The rows below the first line. Blank lines and such with `#` in front are none.
+pub(crate) fn rows<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> impl Iterator<Item = Result<Row<'t>, Mistake>> {
+    let lines = (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).skip(1);
+    lines.map(move |(line, text)| {
+        let (place, cells) = (Place { file, line }, text.split('\t').collect::<Vec<_>>());
+        if cells.len() > columns.len() {
+            return Err(place.mistake(format!("{} cells, and there are {} columns", cells.len(), columns.len())));
+        }
+        Ok(Row { place, columns, cells })
+    })
+}
+
+/// A value of a section.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Value<'t> {
+    Text(&'t str),
+    Number(f64),
+    Flag(bool),
+    List(Vec<&'t str>),
+}
+
+impl<'t> Value<'t> {
+    fn read(text: &'t str) -> Option<Self> {
+        if let Some(inside) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
+            let items = inside.split(", ").map(str::trim).filter(|item| !item.is_empty());
+            return items.map(quoted).collect::<Option<_>>().map(Self::List);
+        }
+        match text {
+            "true" => Some(Self::Flag(true)),
+            "false" => Some(Self::Flag(false)),
+            _ => quoted(text).map(Self::Text).or_else(|| text.parse().ok().map(Self::Number)),
+        }
+    }
+}
+
+fn quoted(text: &str) -> Option<&str> {
+    text.strip_prefix('"')?.strip_suffix('"').filter(|inside| !inside.contains('"'))
+}
+
+/// An entry of a table in sections: a part of TOML that has each value on one line.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry<'t> {
+    pub(crate) place: Place<'t>,
+    pub(crate) section: &'t str,
+    /// Empty for the section's own line.
+    pub(crate) key: &'t str,
+    pub(crate) value: Value<'t>,
+}
+
+/// All entries. A section comes first, without a key.
+pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = Result<Entry<'t>, Mistake>> {
+    let mut section = "";
+    (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).map(move |(line, text)| {
+        let place = Place { file, line };
+        let text = text.split_once("  #").map_or(text, |(text, _)| text).trim();
+        if let Some(name) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
+            section = quoted(name).unwrap_or(name);
+            return Ok(Entry { place, section, key: "", value: Value::Flag(true) });
+        }
+        let known = text.split_once(" = ").and_then(|(key, value)| Some((key.trim(), Value::read(value.trim())?)));
+        let (key, value) = known.ok_or_else(|| place.mistake("neither `[section]` nor `key = value` on one line"))?;
+        Ok(Entry { place, section, key, value })
+    })
+}

@@ -1,0 +1,4 @@
+//! Guesses the cause from the words and signs of a report, by logistic regression.
+
+pub(super) mod features;
+pub(crate) mod model;

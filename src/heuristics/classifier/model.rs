@@ -1,0 +1,232 @@
+//! What earlier reports teach: how much each sign, idea and word of a report speaks for each cause.
+//!
+//! `classifier.tsv` has the weights of a logistic regression over public reports whose cause is known. `tests/daily/diagnoses/likeness/` learns them, and tells how often
+//! they are right on reports that they were not learned from.
+
+use std::{
+    borrow::Cow,
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use crate::catalog::table::{self, Mistake};
+
+/// Whether a table is one of these: its first line names the columns.
+pub(crate) fn is_table(text: &str) -> bool {
+    table::columns(text).first() == Some(&"feature")
+}
+
+/// The place in the table of a word, `<an idea>` of people's speech, `[a sign]` or `[a sign over]`.
+pub type FeatureAt = u16;
+
+/// The place of a cause in the table.
+type CauseAt = u8;
+
+/// Letters of a word that says something.
+const SHORTEST: usize = 3;
+
+/// Fewest known features that are like anything.
+const FEWEST: usize = 3;
+
+/// The row of what holds for any report.
+const ANY: &str = "*";
+
+/// How much each feature speaks for each cause; all numbers are hundredths. The build makes the program's own table a constant.
+#[derive(Clone, Debug, Default)]
+pub struct Likeness {
+    /// The names of the features in their order, one behind the other.
+    pub(crate) names: Cow<'static, str>,
+    pub(crate) features: Cow<'static, [Feature]>,
+    /// What the features speak for, in the same order.
+    pub(crate) weights: Cow<'static, [(CauseAt, i16)]>,
+    /// The causes, and how common each is.
+    pub(crate) causes: Cow<'static, [(Cow<'static, str>, i16)]>,
+}
+
+/// A feature: where its name and its weights end, which begin where those of the one before it end.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Feature {
+    pub(crate) name_end: u32,
+    pub(crate) weights_end: u32,
+    /// How rare it is: a rare one says more.
+    pub(crate) rarity: i16,
+}
+
+impl Likeness {
+    /// Reads a table: a feature, how rare it is, and `CODE=WEIGHT` for each cause that it speaks for or against. Of several rows of one feature the last
+    /// counts.
+    pub(crate) fn read(file: &str, text: &str) -> Result<Self, Mistake> {
+        let columns = table::columns(text);
+        let (mut causes, mut rows) = (Vec::<(Cow<'static, str>, i16)>::new(), BTreeMap::new());
+        for row in table::rows(file, text, &columns) {
+            let row = row?;
+            let number = |cell: &str| cell.parse::<i16>().map_err(|_| row.place.mistake(format!("`{cell}` is no whole number")));
+            let is_any = row.get("feature") == ANY;
+            let mut weights = Vec::new();
+            for cell in row.get("causes").split(' ').filter(|cell| !cell.is_empty()) {
+                let (code, weight) =
+                    cell.split_once('=').ok_or_else(|| row.place.mistake(format!("`{cell}` is not CODE=WEIGHT")))?;
+                let weight = number(weight)?;
+                let known = causes.iter().position(|(known, _)| known == code);
+                let at = known.unwrap_or(causes.len());
+                let cause = CauseAt::try_from(at).map_err(|_| row.place.mistake("there are too many causes"))?;
+                if known.is_none() {
+                    causes.push((code.to_owned().into(), 0));
+                }
+                match causes.get_mut(at).filter(|_| is_any) {
+                    Some((_, common)) => *common = weight,
+                    None => weights.push((cause, weight)),
+                }
+            }
+            if !is_any {
+                rows.insert(row.get("feature"), (number(row.get("rarity"))?, weights));
+            }
+            if rows.len() > usize::from(FeatureAt::MAX) {
+                return Err(row.place.mistake("there are too many features"));
+            }
+        }
+        let (mut names, mut features, mut all) = (String::new(), Vec::new(), Vec::new());
+        let end = |length: usize| u32::try_from(length).unwrap_or(u32::MAX);
+        for (name, (rarity, weights)) in rows {
+            names.push_str(name);
+            all.extend(weights);
+            features.push(Feature { name_end: end(names.len()), weights_end: end(all.len()), rarity });
+        }
+        Ok(Self { names: names.into(), features: features.into(), weights: all.into(), causes: causes.into() })
+    }
+
+    /// A feature, and where its name and its weights begin.
+    fn row(&self, at: usize) -> Option<(&Feature, usize, usize)> {
+        let before = at.checked_sub(1).and_then(|before| self.features.get(before));
+        let begin = |end: fn(&Feature) -> u32| before.map_or(0, |before| end(before) as usize);
+        Some((self.features.get(at)?, begin(|feature| feature.name_end), begin(|feature| feature.weights_end)))
+    }
+
+    fn name(&self, at: usize) -> &str {
+        let name = self.row(at).and_then(|(feature, begin, _)| self.names.get(begin..feature.name_end as usize));
+        name.unwrap_or_default()
+    }
+
+    /// How much a feature speaks for causes, and how rare it is.
+    fn weights(&self, feature: FeatureAt) -> (&[(CauseAt, i16)], f64) {
+        let row = self.row(feature.into());
+        let known = row.and_then(|(feature, _, begin)| {
+            Some((self.weights.get(begin..feature.weights_end as usize)?, hundredths(feature.rarity)))
+        });
+        known.unwrap_or_default()
+    }
+
+    /// A feature by its name.
+    pub fn feature(&self, name: &str) -> Option<FeatureAt> {
+        let (mut from, mut to) = (0, self.features.len());
+        while from < to {
+            let middle = from.midpoint(to);
+            match self.name(middle).cmp(name) {
+                Ordering::Less => from = middle + 1,
+                Ordering::Equal => return middle.try_into().ok(),
+                Ordering::Greater => to = middle,
+            }
+        }
+        None
+    }
+
+    /// How loudly a feature speaks, for whatever cause.
+    pub fn loudness(&self, feature: FeatureAt) -> f64 {
+        let (weights, _) = self.weights(feature);
+        weights.iter().map(|(_, weight)| hundredths(*weight).abs()).fold(0.0, f64::max)
+    }
+
+    /// How much a feature speaks for a cause.
+    pub fn weight(&self, feature: FeatureAt, code: &str) -> f64 {
+        let (weights, _) = self.weights(feature);
+        let is_it = |at: CauseAt| self.causes.get(usize::from(at)).is_some_and(|(known, _)| known == code);
+        weights.iter().filter(|(at, _)| is_it(*at)).map(|(_, weight)| hundredths(*weight)).sum()
+    }
+
+    /// How likely each cause is for a report with these features, the likeliest first; none where there are too few.
+    pub fn chances(&self, seen: &BTreeSet<FeatureAt>) -> Vec<(&str, f64)> {
+        if seen.len() < FEWEST {
+            return Vec::new();
+        }
+        let rows: Vec<_> = seen.iter().map(|feature| self.weights(*feature)).collect();
+        // A long report has more features, and is no surer for that.
+        let length = rows.iter().map(|(_, rarity)| rarity * rarity).sum::<f64>().sqrt().max(f64::MIN_POSITIVE);
+        let mut all: Vec<(&str, f64)> = self.causes.iter().map(|(code, common)| (&**code, hundredths(*common))).collect();
+        for (cause, weight) in rows.iter().flat_map(|(weights, _)| *weights) {
+            all.get_mut(usize::from(*cause)).into_iter().for_each(|(_, sum)| *sum += hundredths(*weight) / length);
+        }
+        let most = all.iter().map(|(_, sum)| *sum).fold(f64::MIN, f64::max);
+        all.iter_mut().for_each(|(_, sum)| *sum = power(*sum - most));
+        let whole: f64 = all.iter().map(|(_, power)| power).sum();
+        all.iter_mut().for_each(|(_, chance)| *chance /= whole);
+        all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(b.0)));
+        all
+    }
+}
+
+fn hundredths(number: i16) -> f64 {
+    f64::from(number) / 100.0
+}
+
+/// e to the power of a number that is not above 0. `f64::exp` may differ in its last digit from machine to machine, and multiplying does not.
+fn power(exponent: f64) -> f64 {
+    const HALVINGS: i32 = 12;
+    let mut out = (1.0 + exponent / f64::from(1 << HALVINGS)).max(0.0);
+    for _ in 0..HALVINGS {
+        out *= out;
+    }
+    out
+}
+
+/// Endings of English words that change nothing here, the longer first.
+const ENDINGS: [&str; 13] = ["ization", "ations", "ation", "ingly", "ings", "ing", "edly", "ies", "ied", "ed", "es", "s", "ly"];
+
+/// A word without its ending: "expires" and "expired" say the same.
+fn stem(word: &str) -> &str {
+    let mut stems = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending));
+    stems.find(|stem| stem.len() >= SHORTEST).unwrap_or(word)
+}
+
+/// The words of a line, as their stems: letters without digits and signs between them. Of a script without blanks each two characters are one.
+pub fn words(line: &str) -> impl Iterator<Item = &str> {
+    let is_border = |c: char| !c.is_alphabetic();
+    line.split(is_border).flat_map(|run| {
+        let is_dense = run.chars().next().is_some_and(is_dense);
+        let pairs = run.char_indices().zip(run.char_indices().skip(1)).filter(move |_| is_dense);
+        let pair = |((start, _), (second, c)): ((usize, char), (usize, char))| run.get(start..second + c.len_utf8());
+        let whole = Some(run).filter(|run| !is_dense && run.chars().count() >= SHORTEST);
+        pairs.filter_map(pair).chain(whole.map(stem))
+    })
+}
+
+/// Whether a script writes words without blanks: Chinese, Japanese, Korean.
+fn is_dense(c: char) -> bool {
+    matches!(c, '\u{3040}'..='\u{30ff}' | '\u{4e00}'..='\u{9fff}' | '\u{ac00}'..='\u{d7af}')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_is_split_into_words_without_digits_and_into_pairs_where_nothing_is_between_them() {
+        let of = |line: &'static str| words(line).collect::<Vec<_>>();
+        assert_eq!(of("member-3 is a learner, v3.5.1"), ["member", "learner"]);
+        assert_eq!(of("it expires, it expired: a used key"), ["expir", "expir", "used", "key"]);
+        assert_eq!(of("etcd 磁盘已满"), ["etcd", "磁盘", "盘已", "已满"]);
+    }
+
+    #[test]
+    fn features_speak_for_the_cause_whose_reports_have_them_and_few_features_for_none() {
+        let words = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta"];
+        let rows = words.map(|word| format!("{word}\t100\tdisk.full=90 tls.expired=-10\n")).concat();
+        let head = "feature\trarity\tcauses\n*\t0\tdisk.full=0 tls.expired=50\n";
+        let table = Likeness::read("t", &format!("{head}{rows}")).expect("a table");
+        let seen: BTreeSet<FeatureAt> = words.iter().filter_map(|word| table.feature(word)).collect();
+        let first = table.chances(&seen).first().map(|(code, chance)| ((*code).to_owned(), (chance * 100.0).round()));
+        // e^(8 × 0.9 / √8) beside e^(0.5 - 8 × 0.1 / √8).
+        assert_eq!(first, Some(("disk.full".to_owned(), 91.0)));
+        assert_eq!(table.chances(&BTreeSet::from([1, 2])), []);
+        assert_eq!(Likeness::read("t", "feature\trarity\tcauses\nalpha\t1\tdisk.full\n").expect_err("a mistake").line, 2);
+    }
+}

@@ -1,0 +1,149 @@
+//! Signs that no single line shows: rows of `endpoint status` side by side, two members with one address, the syncs of a member.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{
+    address::is_loopback,
+    bundle::Quote,
+    facts::{Facts, Known, Member, Window},
+    parse::{etcdctl::Status, metrics::Metric, screens::CpuShares},
+    text::Untrusted,
+};
+
+/// Entries that wait to be applied where a member does not keep up.
+const BACKLOG: u64 = 500;
+/// Entries by which members that keep up never differ.
+const FAR_BEHIND: u64 = 10_000;
+/// Below this a file's size says nothing.
+const SMALL: u64 = 50_000_000;
+/// Nearly all syncs of a good disk take no longer than the last bucket below the 10 ms of etcd's guide.
+const WISH: f64 = 0.008;
+
+/// Share of the processor's time, in percent, that the hypervisor gives to others, from which on a machine is short of it whatever runs there.
+const STOLEN: f64 = 30.0;
+
+/// Processors that have no time left, in percent: nothing idle, and hardly anything that waits for a disk.
+const NO_IDLE: f64 = 5.0;
+const LITTLE_WAITING: f64 = 10.0;
+
+/// Share of the memory, in percent, below which programs get hardly any more.
+const NO_MEMORY: f64 = 3.0;
+
+/// Names of signs, each with a line that shows it.
+pub(crate) fn measured(facts: &Facts) -> Vec<(&'static str, Option<Quote>)> {
+    // Of an endpoint that was asked twice the last answer counts.
+    let mut texts: BTreeMap<&str, BTreeMap<&Untrusted, &Known<Status>>> = BTreeMap::new();
+    for (_, status) in &facts.statuses {
+        texts.entry(status.quote.citation().path()).or_default().insert(&status.value.endpoint, status);
+    }
+    let mut out: Vec<_> = texts
+        .values()
+        .filter_map(|rows| Some((side_by_side(rows)?, rows.values().next().map(|row| row.quote.clone()))))
+        .collect();
+    out.extend(facts.measured.iter().filter_map(|measured| {
+        let histogram = measured.histogram(Metric::WalFsync, Window::SinceStart)?;
+        histogram.within(WISH).filter(|(n, of)| *of >= 100 && n * 100 >= of * 98)?;
+        Some(("disk-sync-fine", measured.last()?.bucket_quote(Metric::WalFsync, WISH)))
+    }));
+    let stolen = facts.cpu_shares().filter(|(_, shares)| shares.steal >= STOLEN).last();
+    out.extend(stolen.map(|(shown, _)| ("cpu-short", Some(shown.quote.clone()))));
+    let is_used_up = |shares: &CpuShares| !shares.since_boot && shares.idle <= NO_IDLE && shares.iowait <= LITTLE_WAITING;
+    let busy = facts.cpu_shares().filter(|(_, shares)| is_used_up(shares)).last();
+    out.extend(busy.map(|(shown, _)| ("cpu-used-up", Some(shown.quote.clone()))));
+    let short = facts.memory_left().filter(|(_, left)| left.is_some_and(|left| left < NO_MEMORY)).last();
+    out.extend(short.map(|(shown, _)| ("memory-used-up", Some(shown.quote.clone()))));
+    let twice = facts.members.iter().enumerate().find(|(at, member)| {
+        let is_same = |other: &Member| {
+            other.id.is_some() && other.id != member.id && other.peers.iter().any(|url| member.peers.contains(url))
+        };
+        member.id.is_some() && member.expected && facts.members.iter().skip(at + 1).any(|other| other.expected && is_same(other))
+    });
+    out.extend(twice.map(|_| ("member-twice", facts.membership.clone())));
+    out.extend(facts.large_entries().map(|(_, quote)| ("entries-large", Some(quote.clone()))));
+    out.extend(many_alone(facts).map(|quote| ("members-differ", Some(quote))));
+    out.extend(facts.lists_of_strangers().map(|(_, other)| ("members-differ", Some(other.quote.clone()))));
+    out.extend(slow_logins(facts).map(|quote| ("login-heavy", Some(quote))));
+    let slow = [(Metric::WalFsync, "disk-sync-slow"), (Metric::BackendCommit, "disk-commit-slow")];
+    out.extend(slow.into_iter().filter_map(|(metric, sign)| Some((sign, Some(tail(facts, metric)?)))));
+    out
+}
+
+/// A line by which most of many logins took several times as long as the check of one password, which is 50 to 100 ms: they wait for each other.
+fn slow_logins(facts: &Facts) -> Option<Quote> {
+    const LOGIN: (&str, &str) = ("grpc_method", "Authenticate");
+    const MANY: u64 = 100;
+    const SECONDS: f64 = 0.5;
+    facts.measured.iter().filter_map(|measured| measured.last()).find_map(|sample| {
+        let logins = sample.histogram(Metric::GrpcHandling, &[LOGIN]).filter(|logins| logins.count() >= MANY)?;
+        let median = logins.quantile_bounds(0.5).filter(|median| median.gt >= SECONDS)?;
+        sample.labelled_bucket(Metric::GrpcHandling, median.gt, LOGIN)
+    })
+}
+
+/// A cluster's only member that answers at several hosts: those are as many clusters, made from one configuration, and so with one id.
+fn many_alone(facts: &Facts) -> Option<Quote> {
+    const ANSWERED: &str = "is healthy: got healthy result from ";
+    let host = |quote: &Quote| {
+        let (_, url) = quote.excerpt().raw().split_once(ANSWERED)?;
+        let host = url.split_once("://")?.1.rsplit_once(':')?.0.to_owned();
+        (!is_loopback(&host)).then_some(host)
+    };
+    let hosts: BTreeSet<String> = facts.health.iter().filter_map(|answer| host(&answer.quote)).collect();
+    let last = facts.health.iter().rfind(|answer| host(&answer.quote).is_some())?;
+    (facts.expected().count() == 1 && hosts.len() > 1).then(|| last.quote.clone())
+}
+
+/// The word of their own hosts that members run, where it holds for all of these addresses.
+pub(crate) fn runs_all_the_same<'a>(facts: &Facts, mut silent: impl Iterator<Item = &'a str>) -> Option<Quote> {
+    let first = facts.runs_at(silent.next()?)?;
+    silent.all(|address| facts.runs_at(address).is_some()).then(|| first.clone())
+}
+
+/// A line of a histogram whose slowest observations are no weather. It may be all that was sent of it.
+fn tail(facts: &Facts, metric: Metric) -> Option<Quote> {
+    const SECONDS: f64 = 1.0;
+    const MANY: u64 = 20;
+    const LONG_MEAN: f64 = 0.05;
+    // The first ones after a start tell of the start.
+    const FEWEST: u64 = 100;
+    facts.measured.iter().find_map(|measured| {
+        let histogram = measured.histogram(metric, Window::SinceStart)?;
+        let beyond =
+            histogram.buckets().iter().rev().find(|bucket| bucket.le >= SECONDS && histogram.count() - bucket.count >= MANY);
+        let is_slow = beyond.is_some() || histogram.count() >= FEWEST && histogram.mean().is_some_and(|mean| mean >= LONG_MEAN);
+        let shown = beyond.or(histogram.buckets().last()).filter(|_| is_slow)?;
+        measured.last()?.bucket_quote(metric, shown.le)
+    })
+}
+
+/// What the rows of one table show together.
+fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<&'static str> {
+    let rows: Vec<&Status> =
+        rows.values().map(|row| &row.value).filter(|row| row.index.is_some() && row.is_leader.is_some()).collect();
+    let index = || rows.iter().filter_map(|row| row.index);
+    let sizes = || rows.iter().filter_map(|row| Some(row.db_size?.bytes));
+    let leaders: Vec<&&Status> = rows.iter().filter(|row| row.is_leader == Some(true)).collect();
+    // Raft gives each term one leader: one of an older term in the same cluster has not heard yet that there is another, as it stands still or is cut off.
+    let is_deposed = || {
+        let differ = |a: &Status, b: &Status| a.cluster_id.is_some() && a.cluster_id == b.cluster_id && a.term != b.term;
+        leaders.iter().zip(leaders.iter().skip(1)).all(|(a, b)| differ(a, b))
+    };
+    let (first, last) = (index().min()?, index().max()?);
+    let waits =
+        |row: &&&Status| row.index.zip(row.applied).is_some_and(|(index, applied)| index.saturating_sub(applied) > BACKLOG);
+    let terms = || rows.iter().map(|row| row.term);
+    if rows.iter().any(|row| waits(&row)) {
+        Some("applies-behind")
+    } else if rows.len() > 1 && leaders.is_empty() {
+        Some("no-leader")
+    } else if leaders.len() > 1 {
+        Some(if is_deposed() { "member-behind" } else { "members-differ" })
+    } else if rows.len() > 1 && last - first > FAR_BEHIND {
+        Some("member-behind")
+    } else if sizes().max()? > (2 * sizes().min()?).max(SMALL) {
+        Some("file-hollow")
+    } else {
+        let is_one = rows.len() > 1 && terms().min() == terms().max() && rows.iter().all(|row| row.errors.is_empty());
+        is_one.then_some("all-agree")
+    }
+}

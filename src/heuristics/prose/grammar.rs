@@ -1,0 +1,436 @@
+//! What people say in their own words: ideas that stand together in one sentence, and in which manner.
+
+use std::collections::BTreeMap;
+
+use super::phrases::{Found, Phrases};
+use crate::catalog::{
+    SignAt,
+    signs::pattern::Degree,
+    table::{Entry, Mistake, Value, entries},
+};
+
+/// How something is said. The order is that of the table's names below.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u16)]
+pub enum Manner {
+    /// It is not so.
+    Denied,
+    /// A question.
+    Asks,
+    /// It may be so, or is to be looked at.
+    Supposed,
+    /// It is not so yet.
+    Planned,
+    /// It would be so.
+    Would,
+    /// Behind what was looked at, and is not the cause.
+    RuledOut,
+    /// A manual says so.
+    Manual,
+    /// Another program has it.
+    Elsewhere,
+    /// A remedy that was none.
+    InVain,
+    /// An error, or its words.
+    Complains,
+    /// Lines that are too many, and nothing else.
+    Noisy,
+    /// Words that people need for a sentence, and programs' tables do without.
+    Person,
+}
+
+const MANNERS: [&str; 12] = [
+    "denied",
+    "asks",
+    "supposed",
+    "planned",
+    "would",
+    "ruled-out",
+    "manual",
+    "elsewhere",
+    "in-vain",
+    "complains",
+    "noisy",
+    "person",
+];
+
+/// Most ideas, and manners among them; each may be denied.
+const MOST_IDEAS: usize = 640;
+
+/// A set of ideas, said and denied.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Ideas([u64; 2 * MOST_IDEAS / 64]);
+
+impl Ideas {
+    fn add(&mut self, idea: u16, is_denied: bool) {
+        let at = usize::from(idea) + if is_denied { MOST_IDEAS } else { 0 };
+        if let Some(bits) = self.0.get_mut(at / 64) {
+            *bits |= 1 << (at % 64);
+        }
+    }
+
+    fn and(mut self, other: &Self) -> Self {
+        self.0.iter_mut().zip(other.0).for_each(|(own, other)| *own |= other);
+        self
+    }
+
+    /// How many both have.
+    fn shared(&self, other: &Self) -> u32 {
+        self.0.iter().zip(other.0).map(|(own, other)| (own & other).count_ones()).sum()
+    }
+
+    fn holds(&self, other: &Self) -> bool {
+        self.0.iter().zip(other.0).all(|(own, other)| own & other == other)
+    }
+}
+
+/// Ideas that show a sign where they stand together.
+#[derive(Clone, Copy, Debug)]
+struct Way {
+    together: Ideas,
+    /// And none of these.
+    without: Ideas,
+    sign: SignAt,
+    degree: Degree,
+}
+
+impl Way {
+    fn is_in(&self, ideas: &Ideas) -> bool {
+        ideas.holds(&self.together) && ideas.shared(&self.without) == 0
+    }
+}
+
+/// What sentences show.
+#[derive(Clone, Debug)]
+pub struct Speech {
+    phrases: Phrases,
+    /// The names of ideas, by their places.
+    pub(crate) ideas: Vec<Box<str>>,
+    /// The first idea that is a state: it may be denied.
+    states: std::ops::Range<u16>,
+    worry: u16,
+    told: Vec<Way>,
+    /// The same of questions.
+    asked: Vec<Way>,
+}
+
+/// Reads the table.
+pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str, SignAt>) -> Result<Speech, Mistake> {
+    let all = entries(file, text).collect::<Result<Vec<_>, _>>()?;
+    let mut names: BTreeMap<&str, u16> = (0..).zip(MANNERS).map(|(at, name)| (name, at)).collect();
+    let mut phrases = Vec::new();
+    let mut states = 0..0;
+    for section in ["manners", "things", "subjects", "states"] {
+        states.start = u16::try_from(names.len()).unwrap_or(u16::MAX);
+        for entry in all.iter().filter(|entry| entry.section == section && !entry.key.is_empty()) {
+            let Value::Text(words) = entry.value else { return Err(entry.place.mistake("no words in quotation marks")) };
+            let next = u16::try_from(names.len()).unwrap_or(u16::MAX);
+            let idea = match section {
+                "manners" => *names.get(entry.key).ok_or_else(|| entry.place.mistake("no such manner"))?,
+                _ if names.insert(entry.key, next).is_some() => return Err(entry.place.mistake("a second idea of that name")),
+                _ => next,
+            };
+            phrases.extend(words.split('|').map(|phrase| (phrase, idea)));
+        }
+    }
+    states.end = u16::try_from(names.len()).unwrap_or(u16::MAX);
+    let shown = |section: &str| {
+        let entries = all.iter().filter(|entry| entry.section == section && !entry.key.is_empty());
+        entries.map(|entry| ways(entry, &names, signs)).collect::<Result<Vec<_>, _>>().map(|ways| ways.concat())
+    };
+    let (told, asked) = (shown("told")?, shown("asked")?);
+    let worry = names.get("worry").copied().unwrap_or(u16::MAX);
+    let mut ideas = vec![Box::<str>::default(); names.len()];
+    for (name, at) in &names {
+        ideas.get_mut(usize::from(*at)).into_iter().for_each(|idea| *idea = (*name).into());
+    }
+    Ok(Speech { phrases: Phrases::of(phrases.into_iter()), ideas, states, worry, told, asked })
+}
+
+/// The sets of ideas that show a sign.
+fn ways(entry: &Entry<'_>, names: &BTreeMap<&str, u16>, signs: &BTreeMap<&str, SignAt>) -> Result<Vec<Way>, Mistake> {
+    let sign = *signs.get(entry.key).ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
+    let Value::List(ways) = &entry.value else { return Err(entry.place.mistake("no list of ideas")) };
+    let way = |together: &&str| {
+        let (ideas, degree) = match together.strip_suffix(" ?") {
+            Some(ideas) => (ideas, Degree::Points),
+            None => (*together, Degree::Suggests),
+        };
+        let mut way = Way { together: Ideas::default(), without: Ideas::default(), sign, degree };
+        for name in ideas.split(' ') {
+            let (name, set) = name.strip_prefix('!').map_or((name, &mut way.together), |name| (name, &mut way.without));
+            let (idea, is_denied) = name.strip_prefix('-').map_or((name, false), |idea| (idea, true));
+            set.add(*names.get(idea).ok_or_else(|| entry.place.mistake(format!("no idea is called `{idea}`")))?, is_denied);
+        }
+        Ok(way)
+    };
+    ways.iter().map(way).collect()
+}
+
+/// A sentence with what stands in it.
+pub struct Sentence<'s> {
+    /// Its words, spelt plainly.
+    pub words: &'s str,
+    found: Vec<Found>,
+}
+
+impl Sentence<'_> {
+    fn said(&self, manner: Manner) -> impl Iterator<Item = &Found> {
+        self.found.iter().filter(move |found| found.what == manner as u16)
+    }
+
+    /// Whether something is said in this manner at all.
+    pub fn has(&self, manner: Manner) -> bool {
+        self.said(manner).next().is_some()
+    }
+
+    /// Whether it complains of something. The name of a file, as `error.log`, does not.
+    pub fn complains(&self) -> bool {
+        self.said(Manner::Complains).any(|found| !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log")))
+    }
+
+    /// Whether it has so many of people's small words that somebody tells what happened: an error has one or two, and a manual tells of nothing.
+    pub fn tells(&self) -> bool {
+        const FEWEST: usize = 4;
+        // One character is a word there.
+        let wide = self.words.chars().filter(|c| !c.is_ascii() && c.is_alphabetic()).count();
+        // No program asks in Chinese what to do.
+        let fewest_wide = if self.words.trim_end().ends_with('?') { FEWEST } else { 4 * FEWEST };
+        (self.said(Manner::Person).count() >= FEWEST || wide >= fewest_wide) && !self.has(Manner::Manual)
+    }
+
+    /// Whether something is said in this manner before a place.
+    pub fn has_before(&self, manner: Manner, at: usize) -> bool {
+        let is_as_if = |found: &Found| self.words.get(..found.from).is_some_and(|before| before.ends_with("as "));
+        let is_left =
+            |found: &Found| manner == Manner::Supposed && found.from == 0 && self.result().is_some_and(|from| from <= at);
+        self.said(manner).any(|found| found.to <= at && !is_as_if(found) && !is_left(found))
+    }
+
+    /// Where somebody begins to tell what came of a thing that he did: "if I get the key again, I receive another value".
+    fn result(&self) -> Option<usize> {
+        const OPEN: [&str; 12] = [
+            " would ",
+            " will ",
+            " could ",
+            " can ",
+            " might ",
+            " may ",
+            " should ",
+            " must ",
+            " need ",
+            " have to ",
+            "'d ",
+            "'ll ",
+        ];
+        let is_own = |words: &str| words.starts_with("i ") || words.starts_with("we ");
+        let (did, came) = self.words.strip_prefix("if ")?.split_once(", ")?;
+        let is_seen = !came.trim_end().ends_with('?') && !OPEN.iter().any(|word| came.contains(word));
+        (is_own(did) && is_own(came) && is_seen).then(|| self.words.len() - came.len())
+    }
+
+    /// Whether what begins at a place is denied by words that stand at most so many characters before it.
+    pub fn denies(&self, at: usize, within: usize) -> bool {
+        /// "The start fails with a time-out": behind these stands what happened.
+        const REASONS: [&str; 4] = [" with ", " because ", " due to ", " as "];
+        let is_near = |found: &Found| {
+            let between = self.words.get(found.to..at);
+            let fails = self.words.get(found.from..found.to).is_some_and(|word| word.starts_with("fail"));
+            between.is_some_and(|words| {
+                let is_reason = fails && REASONS.iter().any(|reason| words.starts_with(reason));
+                words.chars().count() <= within && !words.contains([',', ':']) && !is_reason
+            })
+        };
+        self.said(Manner::Denied).any(is_near)
+    }
+
+    /// Whether what ends at a place is said right behind it not to be the cause.
+    pub fn rules_out(&self, end: usize) -> bool {
+        const NEAR: usize = 12;
+        let near = |found: &Found| {
+            self.words.get(end..found.from).is_some_and(|words| words.len() <= NEAR && !words.contains([',', ':']))
+        };
+        self.said(Manner::RuledOut).any(near)
+    }
+
+    /// Whether its end denies all that it lists: "…, and none of these shows up".
+    pub fn denies_all(&self) -> bool {
+        const ENDS: &[&str] =
+            &["都没有", "都没有出现", "都没出现", "也没有出现", "都没看到", "none of these", "none of them", "neither of them"];
+        let is_joint = |c: char| !c.is_alphanumeric();
+        let words = self.words.trim_end_matches(is_joint);
+        ENDS.iter().any(|end| words.ends_with(end))
+    }
+
+    /// Whether it is a question of yes or no.
+    pub fn asks(&self) -> bool {
+        let is_first = |found: &Found| !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric);
+        let is_wide = |found: &Found| self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii());
+        let is_polar = self.words.contains('吗');
+        is_polar || self.words.trim_end().ends_with('?') && self.said(Manner::Asks).any(|found| is_first(found) || is_wide(found))
+    }
+
+    /// Whether it asks whom or what a line is about: "who is refused there?".
+    pub fn asks_who(&self) -> bool {
+        const FIRST: [&str; 6] = ["who ", "whom ", "whose ", "which ", "what is ", "what gets "];
+        let asks = self.words.trim_end().ends_with('?') && FIRST.iter().any(|first| self.words.starts_with(first));
+        asks && !self.has(Manner::Denied)
+    }
+
+    /// Whether it asks if something is so: "does etcd lose our data?", and not "is there a way to repair it?".
+    fn doubts(&self) -> bool {
+        const FIRST: [&str; 9] = ["is ", "are ", "was ", "does ", "do i ", "do we ", "did ", "has ", "so is "];
+        const HELP: [&str; 10] =
+            [" way", " possible", " anyone", " anybody", " someone", " somebody", " idea", " help", " there any", " know"];
+        let words = self.words.trim_start_matches(|c: char| !c.is_ascii_alphanumeric());
+        self.words.trim_end().ends_with('?')
+            && FIRST.iter().any(|first| words.starts_with(first))
+            && !HELP.iter().any(|word| words.contains(word))
+    }
+
+    /// Where the question begins; behind the end where it is none. "The clocks differ, 有关系吗?" states first and then asks.
+    fn asked_from(&self) -> usize {
+        let is_last = |asks: usize| self.words.get(..asks).and_then(|before| before.rfind(',')).unwrap_or(0);
+        match self.words.find('吗') {
+            Some(asks) => is_last(asks),
+            None if self.asks() => 0,
+            None => self.asks_last().unwrap_or(usize::MAX),
+        }
+    }
+
+    /// Where its last part begins, if that asks whether something is so: "who is refused, and are the certificates wrong?".
+    fn asks_last(&self) -> Option<usize> {
+        const FIRST: [&str; 8] = ["is ", "are ", "was ", "were ", "does ", "did ", "has ", "can "];
+        let at = self.words.trim_end().strip_suffix('?')?.rfind(", ")?;
+        let last = self.words.get(at + 2..)?;
+        let last = ["and ", "or ", "so "].iter().find_map(|joint| last.strip_prefix(joint)).unwrap_or(last);
+        FIRST.iter().any(|first| last.starts_with(first)).then_some(at)
+    }
+
+    /// Whether it tells what a manual says, or what another program has.
+    pub fn is_of_others(&self) -> bool {
+        let is_of_etcd = || ["etcd", "kube", "k3s", "rke"].iter().any(|name| self.words.contains(name));
+        // "I restored it as the documentation says, and …" tells what somebody did.
+        let is_followed = |found: &Found| {
+            let before = self.words.get(..found.from).and_then(|before| before.strip_suffix("as the ")).unwrap_or_default();
+            before.trim_end().ends_with(|c: char| c.is_alphanumeric() || c == '`')
+        };
+        self.said(Manner::Manual).any(|found| !is_followed(found)) || self.has(Manner::Elsewhere) && !is_of_etcd()
+    }
+}
+
+impl Speech {
+    /// To which nobody says anything.
+    pub(crate) fn silent() -> Self {
+        Self {
+            phrases: Phrases::of(std::iter::empty()),
+            ideas: Vec::new(),
+            states: 0..0,
+            worry: u16::MAX,
+            told: Vec::new(),
+            asked: Vec::new(),
+        }
+    }
+
+    /// The places of the ideas that words hold, whatever is said of them.
+    pub(crate) fn ideas_in(&self, words: &str) -> impl Iterator<Item = usize> {
+        self.phrases.find(words).into_iter().map(|found| usize::from(found.what))
+    }
+
+    /// Looks a sentence through.
+    pub fn sentence<'s>(&self, words: &'s str) -> Sentence<'s> {
+        Sentence { words, found: self.phrases.find(words) }
+    }
+
+    /// The questions that lines ask, which may be commands and names too: their ideas may stand in several of them, and are asked, supposed or stated.
+    /// Each with the place of the line that has most of it.
+    pub fn questions<'s>(&self, lines: impl Iterator<Item = &'s str>) -> Vec<(SignAt, usize)> {
+        const NEAR: usize = 16;
+        /// Lines within which all that makes a question stands.
+        const TOGETHER: usize = 40;
+        let ideas = |line: &str| {
+            let (sentence, mut ideas) = (self.sentence(line), Ideas::default());
+            let own = sentence.found.iter().filter(|found| usize::from(found.what) >= MANNERS.len());
+            own.for_each(|found| ideas.add(found.what, self.states.contains(&found.what) && sentence.denies(found.from, NEAR)));
+            ideas
+        };
+        let lines: Vec<Ideas> = lines.map(ideas).collect();
+        let of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.and(line));
+        // What stands far apart in a long report belongs to no one question.
+        let parts: Vec<Ideas> = lines.windows(TOGETHER.min(lines.len()).max(1)).map(of).collect();
+        let all = of(&lines);
+        let most = |way: &Way| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.together)));
+        let is_asked = |way: &&Way| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
+        self.asked.iter().filter(is_asked).filter_map(|way| Some((way.sign, most(way)?))).collect()
+    }
+
+    /// What a sentence states: not asked, not supposed, not told from a manual.
+    pub fn signs(&self, sentence: &Sentence<'_>) -> Vec<(SignAt, Degree)> {
+        const NEAR: usize = 16;
+        if sentence.is_of_others() || sentence.has(Manner::InVain) {
+            return Vec::new();
+        }
+        let asked_from = sentence.asked_from();
+        let mut ideas = Ideas::default();
+        for found in sentence.found.iter().filter(|found| usize::from(found.what) >= MANNERS.len()) {
+            let is_fact = !sentence.has_before(Manner::Supposed, found.from) && !sentence.has_before(Manner::Planned, found.from);
+            if is_fact && (found.from < asked_from || found.what == self.worry) {
+                ideas.add(found.what, self.states.contains(&found.what) && sentence.denies(found.from, NEAR));
+            }
+        }
+        if sentence.doubts() {
+            ideas.add(self.worry, false);
+        }
+        self.told.iter().filter(|way| way.is_in(&ideas)).map(|way| (way.sign, way.degree)).collect()
+    }
+}
+
+/// The sentences of a passage.
+pub fn sentences(passage: &str) -> impl Iterator<Item = &str> {
+    let mut rest = passage;
+    std::iter::from_fn(move || {
+        if rest.is_empty() {
+            return None;
+        }
+        let end = rest.char_indices().find(|(at, c)| {
+            let behind = || rest.get(at + 1..).is_none_or(|behind| behind.is_empty() || behind.starts_with(' '));
+            matches!(c, '。') || matches!(c, '.' | '!' | '?' | ';') && behind()
+        });
+        let cut = end.map_or(rest.len(), |(at, c)| at + c.len_utf8());
+        let (sentence, behind) = rest.split_at(cut);
+        rest = behind.trim_start();
+        Some(sentence)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::heuristics::prose::phrases::can_stand;
+
+    #[test]
+    fn the_end_of_a_list_can_deny_all_of_it() {
+        let denies = |words: &str| Speech::silent().sentence(words).denies_all();
+        assert!(denies("we looked for crc mismatch and no space left, and found none of these."));
+        assert!(denies("日志里 crc mismatch, no space left 都没有。"));
+        assert!(!denies("none of these members starts: crc mismatch"));
+        assert!(!denies("三个节点都没有启动, crc mismatch"));
+    }
+
+    #[test]
+    fn no_idea_has_a_phrase_twice_or_one_that_no_text_can_have() {
+        let twice = |words: &str| {
+            let mut seen = BTreeSet::new();
+            words.split('|').find(|phrase| !seen.insert(*phrase)).map(str::to_owned)
+        };
+        assert_eq!(twice("clock|time|clock").as_deref(), Some("clock"));
+        for entry in entries("phrases.toml", include_str!("phrases.toml")).flatten() {
+            if let Value::Text(words) = entry.value {
+                assert_eq!(twice(words), None, "{}", entry.key);
+                assert_eq!(words.split('|').find(|phrase| !can_stand(phrase)), None, "phrases.toml:{}", entry.place.line);
+            }
+        }
+    }
+}

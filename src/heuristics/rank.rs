@@ -1,0 +1,221 @@
+//! From signs to causes: what is proved first, why before that, then what most signs point to.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use super::{
+    scan::moment::Moment,
+    signs::{Signs, Standing},
+};
+use crate::{
+    catalog::{Degree, SignAt},
+    heuristics::Knowledge,
+    rules::{CAUSES, Rule, Trait},
+};
+
+/// Signs that excuse what is mild.
+const CALM: [&str; 4] = ["all-healthy", "says-it-works", "asks-if-harmless", "says-it-is-over"];
+/// Signs that make up a member that serves.
+const SERVES: [&str; 2] = ["member-serves", "leader-there"];
+/// Signs of a cluster that works.
+const SOUND: [&str; 3] = ["all-healthy", "all-agree", "says-it-works"];
+/// Signs that speak of nothing wrong.
+const PLAIN: [&str; 4] = ["status-answers", "routine", "asks-if-harmless", "disk-sync-fine"];
+
+/// Most leads that help.
+pub(crate) const MOST_LEADS: usize = 3;
+
+/// What the signs come to.
+#[derive(Debug)]
+pub(crate) enum Opinion {
+    /// The likeliest cause, how far it is shown, and further ones that are likely too.
+    Named { cause: &'static Rule, degree: Degree, leads: Vec<&'static Rule> },
+    /// A symptom that several causes have.
+    Open { leads: Vec<&'static Rule> },
+    /// Something was wrong, and is over.
+    Over,
+    /// Nothing is wrong in what was sent: something shows it, or merely nothing but information is there.
+    Sound { is_shown: bool },
+    /// Nothing speaks of trouble, and nothing of health.
+    Silent,
+}
+
+struct Ranking<'s, 'k> {
+    signs: &'s Signs<'k>,
+    bad: BTreeSet<SignAt>,
+}
+
+/// Somebody tells that writes fail: nothing else that he says makes that harmless.
+pub(crate) const OUTAGE: &str = "outage-told";
+
+/// The signs of trouble that go on; none where all of them are mild and others excuse them. That a member serves excuses no requests that failed since, and before
+/// it was stopped.
+fn trouble(signs: &Signs<'_>, knowledge: &Knowledge) -> BTreeSet<SignAt> {
+    let has = |name: &str| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at));
+    let is_bad = |(at, standing): (&SignAt, &Standing<'_>)| (standing.is_bad && !standing.is_over).then_some(*at);
+    let mut bad: BTreeSet<SignAt> = signs.iter().filter_map(is_bad).collect();
+    // Whoever says that requests are slow, and that all is well otherwise, has a complaint.
+    let is_calm_otherwise = !serves(signs, knowledge) && CALM.iter().all(|name| *name == "says-it-works" || !has(name));
+    let late = knowledge.sign("etcd-answers-late").filter(|_| is_calm_otherwise);
+    let is_light = |s: &Standing<'_>| s.sign.degree == Degree::Points || s.sign.count < s.kind.mild;
+    let outage = knowledge.sign(OUTAGE);
+    let is_grave = |at: &SignAt| outage == Some(*at) || late == Some(*at) && signs.get(at).is_some_and(|s| s.sign.is_told);
+    let is_mild = |at: &SignAt| signs.get(at).is_some_and(|s| is_light(s) && !is_grave(at));
+    let last = |name: &str| Some(signs.get(&knowledge.sign(name)?)?.sign.last);
+    let served = SERVES.iter().filter_map(|name| last(name)).max();
+    let stopped = last("told-to-stop").filter(|stopped| Some(*stopped) > served);
+    let is_since = |at: &SignAt| {
+        let is_dated = |s: &&Standing<'_>| s.kind.is_felt && !s.sign.is_told && s.sign.last.0 != Moment::NOW;
+        let felt = signs.get(at).filter(is_dated).map(|s| s.sign.last);
+        // Some programs tell whole seconds.
+        let is_of_end = felt.zip(stopped).is_some_and(|(felt, stopped)| stopped.0.seconds_since(felt.0) == 0);
+        felt > served && !is_of_end
+    };
+    let is_calm = CALM.iter().any(|name| has(name)) || serves(signs, knowledge) && !bad.iter().any(is_since);
+    if is_calm && bad.iter().all(is_mild) {
+        bad.clear();
+    }
+    bad
+}
+
+/// Whether a member serves and knows a leader.
+fn serves(signs: &Signs<'_>, knowledge: &Knowledge) -> bool {
+    SERVES.iter().all(|name| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at)))
+}
+
+/// The signs of trouble, and the causes that account for any of them, the likelier first, each with those signs.
+pub(crate) fn weigh(signs: &Signs<'_>, knowledge: &Knowledge) -> (usize, Vec<(&'static Rule, BTreeSet<SignAt>)>) {
+    let ranking = Ranking { signs, bad: trouble(signs, knowledge) };
+    let explained = CAUSES.iter().copied().map(|cause| (cause, ranking.explains(cause)));
+    let mut causes: Vec<_> = explained.filter(|(_, signs)| !signs.is_empty()).collect();
+    causes.sort_by_cached_key(|(cause, _)| ranking.rank(cause));
+    (ranking.bad.len(), causes)
+}
+
+/// Judges signs.
+pub(crate) fn judge(signs: &Signs<'_>, knowledge: &Knowledge) -> Opinion {
+    let has = |name: &str| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at));
+    let (serves, bad) = (serves(signs, knowledge), trouble(signs, knowledge));
+    if bad.is_empty() {
+        let is_past = |s: &Standing<'_>| s.is_bad && s.is_over && !s.kind.is_forgiven && s.sign.degree < Degree::Points;
+        // Of a question that has an answer the complaint is known.
+        let is_read = !has("unread") || signs.values().any(|standing| standing.kind.is_question);
+        let has_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && is_read;
+        let is_plain = PLAIN.iter().any(|name| has(name)) && !has("unread");
+        return if signs.values().any(is_past) || has("says-it-is-over") {
+            Opinion::Over
+        } else if serves || has_excused || is_plain || SOUND.iter().any(|name| has(name)) {
+            let has_weather = signs.values().any(|standing| !standing.kind.is_good && !standing.is_bad);
+            // Who asks whether a line is bad that merely informs gets an answer.
+            let is_asked = has("routine") && has("asks-if-harmless") && !has("unread") && !has_weather;
+            // "With three nodes all works": whoever says no more than that has another sentence that tells why he writes.
+            let is_said = has("says-it-works") && has("asks-if-harmless");
+            // Who says so beside a line that is known to be harmless asks about that line.
+            let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && !has("unread-print");
+            let is_said = is_said || has("says-it-works") && is_excused;
+            let is_sound = is_said || SOUND.iter().any(|name| *name != "says-it-works" && has(name));
+            let is_shown = serves || is_asked || has_excused && !has_weather || is_sound;
+            Opinion::Sound { is_shown }
+        } else {
+            Opinion::Silent
+        };
+    }
+    Ranking { signs, bad }.judge(knowledge)
+}
+
+impl Ranking<'_, '_> {
+    fn judge(&self, knowledge: &Knowledge) -> Opinion {
+        let is_candidate = |cause: &&Rule| {
+            let is_against = cause.signs.against.iter().any(|at| self.signs.contains_key(at));
+            let is_suggested =
+                cause.signs.suggested_by.iter().any(|at| self.bad.contains(at)) || self.proof(cause) < Degree::Points;
+            cause.signs.proved_by.iter().any(|at| self.bad.contains(at))
+                || !is_against && (is_suggested || self.is_pointed_to(cause))
+        };
+        let mut candidates: Vec<&Rule> = CAUSES.iter().copied().filter(is_candidate).collect();
+        candidates.sort_by_cached_key(|cause| self.rank(cause));
+        // What the likeliest does not account for goes to the next one.
+        let mut named: Vec<&Rule> = Vec::new();
+        let mut left = self.bad.clone();
+        for cause in &candidates {
+            let explains = self.explains(cause);
+            if !explains.is_disjoint(&left) && (named.is_empty() || self.proof(cause) < Degree::Points) {
+                named.push(cause);
+                left.retain(|at| !explains.contains(at));
+            }
+        }
+        let is_named = |cause: &Rule| named.iter().any(|named| named.code == cause.code);
+        let mut leads: Vec<&Rule> = candidates.iter().copied().filter(|cause| !is_named(cause)).collect();
+        // A cause that could merely be behind another cause is a guess.
+        let is_new = |cause: &&Rule| {
+            !candidates.iter().any(|other| other.code == cause.code) && cause.signs.directly.iter().any(|at| left.contains(at))
+        };
+        let mut others: Vec<&Rule> = CAUSES.iter().copied().filter(is_new).collect();
+        let directly = |cause: &Rule| cause.signs.directly.iter().filter(|at| left.contains(at)).count();
+        others.sort_by_key(|cause| Reverse((directly(cause), self.explains(cause).intersection(&left).count())));
+        leads.extend(others);
+        match named.first() {
+            Some(cause) if self.proof(cause) < Degree::Points && !self.is_lived_with(cause, knowledge) => {
+                let degree = self.proof(cause);
+                if degree == Degree::Proves && left.is_empty() {
+                    // Only rivals with a sign of their own, for which the cause does not account.
+                    let explained = self.explains(cause);
+                    let is_rival = |rival: &&Rule| {
+                        let own = rival.signs.own().filter(|at| self.bad.contains(at));
+                        !is_named(rival) && self.proof(rival) < Degree::Points && !own.clone().all(|at| explained.contains(at))
+                    };
+                    leads = candidates.into_iter().filter(is_rival).collect();
+                }
+                leads.truncate(MOST_LEADS);
+                Opinion::Named { cause, degree, leads }
+            }
+            _ => {
+                let mut leads: Vec<&Rule> = named.into_iter().chain(leads).collect();
+                leads.truncate(MOST_LEADS);
+                Opinion::Open { leads }
+            }
+        }
+    }
+
+    fn points_to<'a>(&'a self, cause: &'a Rule) -> impl Iterator<Item = (SignAt, usize)> + 'a {
+        self.bad.iter().filter_map(|at| {
+            let order = self.signs.get(at)?.kind.points_to.iter().position(|code| **code == *cause.code.as_str())?;
+            Some((*at, order))
+        })
+    }
+
+    /// Mere slowness of a cluster that has a leader and serves: a lead, and no name.
+    fn is_lived_with(&self, cause: &Rule, knowledge: &Knowledge) -> bool {
+        let has = |name: &str| knowledge.sign(name).is_some_and(|at| self.signs.contains_key(&at));
+        cause.signs.slows && self.proof(cause) > Degree::Proves && has("member-serves") && has("leader-there")
+    }
+
+    fn is_pointed_to(&self, cause: &Rule) -> bool {
+        self.points_to(cause).next().is_some()
+    }
+
+    /// The signs that a cause accounts for.
+    fn explains(&self, cause: &Rule) -> BTreeSet<SignAt> {
+        let follow = cause.signs.accounts_for.iter().filter(|at| self.bad.contains(at)).copied();
+        follow.chain(self.points_to(cause).map(|(at, _)| at)).collect()
+    }
+
+    /// Proved, suggested, or merely one of those that a symptom points to.
+    fn proof(&self, cause: &Rule) -> Degree {
+        let degree = |at: &SignAt| self.signs.get(at).filter(|_| self.bad.contains(at)).map(|standing| standing.sign.degree);
+        let is_given = cause.signs.given.iter().any(|at| self.signs.contains_key(at)) && !self.explains(cause).is_empty();
+        let proved = cause.signs.proved_by.iter().filter_map(degree).min();
+        let suggested = cause.signs.suggested_by.iter().filter_map(degree).min().map(|degree| degree.max(Degree::Suggests));
+        let likely = if is_given { Degree::Suggests } else { Degree::Points };
+        [proved, suggested, Some(likely)].into_iter().flatten().min().unwrap_or(likely)
+    }
+
+    /// Likelier causes first: proved (why before that, a fault before mere slowness), more signs of its own, more accounted for. Equals stay in the order of the rows.
+    fn rank(&self, cause: &Rule) -> impl Ord + use<> {
+        let proof = self.proof(cause);
+        let is_shown = proof < Degree::Points;
+        let own = cause.signs.own().filter(|at| self.bad.contains(at)).count();
+        let order: usize = self.points_to(cause).map(|(_, order)| order).sum();
+        let weak = (is_shown && cause.is(Trait::State), proof == Degree::Proves && cause.signs.slows);
+        (proof, weak, Reverse(own), Reverse(self.explains(cause).len()), order)
+    }
+}

@@ -1,0 +1,179 @@
+//! Lines that say what an earlier one says: most of a long log is looked at once.
+
+use std::{collections::BTreeMap, rc::Rc};
+
+use super::scanner::Said;
+
+/// Most lines that are remembered.
+const MOST_SHAPES: usize = 4096;
+
+/// What is known of a line before it is read.
+pub(crate) enum Known {
+    /// Nothing.
+    Not,
+    /// It differs from an earlier one in figures, and these do not matter.
+    Alike(Rc<Said>),
+    /// It is an earlier one over again, at another time.
+    Again(Rc<Said>),
+}
+
+/// A line without its figures, and what all that differ in those alone say; nothing where a figure decides.
+type Alike = (Box<[u8]>, Option<Rc<Said>>);
+
+/// What lines say, by a number for what they look like.
+#[derive(Debug, Default)]
+pub(crate) struct Shapes {
+    alike: BTreeMap<u64, Alike>,
+    /// Those, without their times alone.
+    again: BTreeMap<u64, (Box<[u8]>, Rc<Said>)>,
+    shape: Vec<u8>,
+}
+
+impl Shapes {
+    /// What is known of a line, and a number that is the same for lines that differ in figures alone.
+    pub(crate) fn find(&mut self, line: &str) -> (u64, Known) {
+        but_for_figures(line, &mut self.shape);
+        let number = number_of(&self.shape);
+        let known = match self.alike.get(&number).filter(|(shape, _)| **shape == *self.shape) {
+            None => Known::Not,
+            Some((_, Some(said))) => Known::Alike(Rc::clone(said)),
+            Some((_, None)) => {
+                but_for_times(line, &mut self.shape);
+                let known = self.again.get(&number_of(&self.shape)).filter(|(shape, _)| **shape == *self.shape);
+                known.map_or(Known::Not, |(_, said)| Known::Again(Rc::clone(said)))
+            }
+        };
+        (number, known)
+    }
+
+    /// Remembers what a line says, and whether one with other figures could say something else.
+    pub(crate) fn keep(&mut self, line: &str, said: Said, varies: bool) -> Rc<Said> {
+        let said = Rc::new(said);
+        but_for_figures(line, &mut self.shape);
+        if self.alike.len() >= MOST_SHAPES {
+            self.alike.clear();
+        }
+        let of_alike = (!varies).then(|| Rc::clone(&said));
+        self.alike.insert(number_of(&self.shape), (self.shape.as_slice().into(), of_alike));
+        if varies {
+            but_for_times(line, &mut self.shape);
+            if self.again.len() >= MOST_SHAPES {
+                self.again.clear();
+            }
+            self.again.insert(number_of(&self.shape), (self.shape.as_slice().into(), Rc::clone(&said)));
+        }
+        said
+    }
+}
+
+/// Puts a line without its digits into `shape`. One right behind a letter belongs to a name: `k3s`, `v2`, `x509`.
+fn but_for_figures(line: &str, shape: &mut Vec<u8>) {
+    shape.clear();
+    shape.resize(line.len() + size_of::<u64>(), 0);
+    let (mut length, mut before) = (0, b' ');
+    let (words, rest) = line.as_bytes().as_chunks();
+    let words = words.iter().map(|word| (word.as_slice(), has_digit(*word)));
+    for (word, has_digit) in words.chain([(rest, true)]) {
+        let Some(room) = shape.get_mut(length..).and_then(<[u8]>::first_chunk_mut::<8>) else { break };
+        if let Some(word) = word.first_chunk::<8>().filter(|_| !has_digit) {
+            let [.., last] = *word;
+            (*room, length, before) = (*word, length + word.len(), last);
+            continue;
+        }
+        let mut kept = 0;
+        for byte in word {
+            // A digit is written, too, and the next byte takes its place: that costs less than to ask.
+            if let Some(place) = room.get_mut(kept % 8) {
+                *place = *byte;
+            }
+            kept += usize::from(!byte.is_ascii_digit() | before.is_ascii_alphabetic());
+            before = *byte;
+        }
+        length += kept;
+    }
+    shape.truncate(length);
+}
+
+/// Whether a digit is among eight bytes.
+fn has_digit(word: [u8; 8]) -> bool {
+    const ONES: u64 = 0x0101_0101_0101_0101;
+    let above_zero = u64::from_le_bytes(word) ^ (ONES * u64::from(b'0'));
+    above_zero.wrapping_sub(ONES * 10) & !above_zero & (ONES * 0x80) != 0
+}
+
+/// Puts a line without its times into `shape`: `2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`, `E0828 09:36:01`, `2026/08/28 09:36:01`, and without the number of its process
+/// behind such a one: `etcd[812]:`.
+fn but_for_times(line: &str, shape: &mut Vec<u8>) {
+    let is_of_time = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b':' | b'.' | b'-' | b'/' | b'+' | b'T' | b'Z' | b',');
+    let line = line.as_bytes();
+    shape.clear();
+    // Up to here the line is in the shape. Both a time and the number of a process have a colon.
+    let mut done = 0;
+    for colon in memchr::memchr_iter(b':', line) {
+        let (Some(before), Some(behind)) = (line.get(done..colon), line.get(colon..)) else { continue };
+        if let Some(open) =
+            before.strip_suffix(b"]").and_then(|before| without_end(before, u8::is_ascii_digit).strip_suffix(b"["))
+        {
+            shape.extend(open.iter().chain(b"[]"));
+            done = colon;
+        } else if colon.checked_sub(2).and_then(|from| line.get(from..from + 8)).is_some_and(is_time) {
+            let figures = before.get(without_end(before, is_of_time).len()..).unwrap_or_default();
+            let first = figures.iter().position(u8::is_ascii_digit).unwrap_or(figures.len());
+            let before = before.get(..before.len() - figures.len() + first).unwrap_or_default();
+            // The day, where a blank stands behind it.
+            let is_of_day = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b'-' | b'/');
+            let undated = before.strip_suffix(b" ").map(|dated| (dated, without_end(dated, is_of_day)));
+            let undated = undated.filter(|(dated, undated)| matches!(dated.len() - undated.len(), 1..=4 | 10));
+            shape.extend_from_slice(undated.map_or(before, |(_, undated)| undated));
+            done = colon + behind.iter().take_while(|byte| is_of_time(byte)).count();
+        }
+    }
+    shape.extend_from_slice(line.get(done..).unwrap_or_default());
+}
+
+/// A text without the bytes of some kind at its end.
+fn without_end(text: &[u8], is_of_end: impl Fn(&u8) -> bool) -> &[u8] {
+    text.get(..text.iter().rposition(|byte| !is_of_end(byte)).map_or(0, |at| at + 1)).unwrap_or_default()
+}
+
+/// Whether it is a time of day: `09:36:01`.
+fn is_time(text: &[u8]) -> bool {
+    matches!(text, [b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9'])
+}
+
+/// A number that hardly two shapes have in common.
+fn number_of(shape: &[u8]) -> u64 {
+    const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
+    let (words, rest) = shape.as_chunks();
+    let sum = words.iter().fold(0, |sum: u64, word| (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29));
+    rest.iter().fold(sum, |sum, byte| (sum ^ u64::from(*byte)).wrapping_mul(GOLDEN).rotate_left(29))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn shape(line: &str, of: fn(&str, &mut Vec<u8>)) -> String {
+        let mut shape = Vec::new();
+        of(line, &mut shape);
+        String::from_utf8(shape).unwrap()
+    }
+
+    #[test]
+    fn figures_are_left_out_and_names_stay() {
+        let line = "Aug 28 09:36:01 k3s-1 etcd[812]: took 1.5s at 8e9e, x509";
+        assert_eq!(shape(line, but_for_figures), "Aug  :: k3s- etcd[]: took .s at e9e, x5");
+    }
+
+    #[test]
+    fn times_are_left_out_in_all_their_forms_and_other_figures_stay() {
+        for (line, left) in [
+            ("Aug 28 09:36:01 db-1 etcd[812]: port 2379", "Aug  db-1 etcd[]: port 2379"),
+            ("{\"ts\":\"2026-08-28T09:36:01.5Z\",\"took\":\"1.5s\"}", "{\"ts\":\"\",\"took\":\"1.5s\"}"),
+            ("E0828 09:36:01.2   22 x.go:7] 10.0.0.1:2379", "E   22 x.go:7] 10.0.0.1:2379"),
+            ("2026/08/28 09:36:01 etcd: [5]", " etcd: [5]"),
+        ] {
+            assert_eq!(shape(line, but_for_times), left, "{line}");
+        }
+    }
+}

@@ -1,0 +1,528 @@
+//! Hears what the lines of one text say: which signs, how often, when, and about whom.
+
+use std::{
+    collections::BTreeMap,
+    ops::{Range, RangeInclusive},
+};
+
+use super::{
+    certificate_dates::Dated,
+    differing_answers::Answers,
+    key_counts::Counted,
+    key_gone::Typed,
+    latency::Latencies,
+    line_cache::{Known, Shapes},
+    moment::{Moment, Timeline},
+    observed::{Heard, MOST_ADDRESSES, Place, Sign},
+    programs::Programs,
+    writer::{
+        addresses, ends_as_etcd, is_complaint, is_count, is_informing, is_led_astray, is_metric, is_no_statement, is_of_another,
+        is_own_vote, is_programs, is_set_to_no, is_spoken, is_table, names_one, release_of, releases,
+    },
+};
+use crate::{
+    bundle::{Block, Line, Source},
+    catalog::{Degree, Kind, SignAt, Text, TextAt, is_of_etcd, plain},
+    heuristics::{
+        Knowledge, Manner,
+        classifier::features::Draft,
+        prose::paragraphs::{Prose, told},
+        sentences,
+    },
+};
+
+/// After so many lines of one sign further ones name nobody new.
+const MANY_LINES: u64 = 64;
+/// Most bytes of lines that look like earlier ones: in so many what people send is whole.
+const MOST_BYTES: usize = 1 << 18;
+/// Most different lines that somebody chooses to send.
+const MOST_CHOSEN: usize = 100;
+/// Most lines that somebody picks around a start of etcd that went well.
+const MOST_PICKED: u64 = 60;
+/// So far behind a line with a time others are of that time.
+const SAME_TIME: u64 = 200;
+
+/// Whether a line ends within a quotation: somebody copied what the screen had of it.
+fn is_torn(line: &str) -> bool {
+    memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
+}
+
+/// What a line says: signs with their degrees, and the texts that show them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Said {
+    signs: Vec<(SignAt, Degree, Option<TextAt>)>,
+    /// Texts that a program's line has, though longer ones tell what it is.
+    within: Vec<TextAt>,
+    is_programs: bool,
+    is_metric: bool,
+    /// It does not name etcd.
+    is_others: bool,
+}
+
+/// Signs that lines show which no text of the table is in.
+#[derive(Clone, Copy, Debug)]
+struct Own {
+    /// A complaint that no text knows.
+    unread: Option<SignAt>,
+    /// The same where no person said it.
+    printed: Option<SignAt>,
+    /// A program merely informs.
+    routine: Option<SignAt>,
+    all_healthy: Option<SignAt>,
+    /// A name that leads to the wrong host.
+    led_astray: Option<SignAt>,
+    /// A candidate's own vote, and another's.
+    votes: [Option<SignAt>; 2],
+}
+
+/// Listens to one text.
+pub struct Listener<'k> {
+    knowledge: &'k Knowledge,
+    own: Own,
+    heard: Heard,
+    /// What lines say that were read.
+    known: Shapes,
+    prose: Prose,
+    answers: Answers,
+    typed: Typed,
+    counted: Counted,
+    dated: Dated,
+    latencies: Latencies,
+    timeline: Timeline,
+    time: Option<Place>,
+    /// Where a program's line had a text last.
+    printed: BTreeMap<TextAt, Place>,
+    programs: Programs,
+    /// The last line that says something, its number, and whether it was understood.
+    last: (String, u64, bool),
+    /// Bytes of lines that were taken without a full reading.
+    bytes: usize,
+    /// Up to this line all were heard.
+    whole: u64,
+    /// For how many lines of its kind the present one stands.
+    stands_for: u64,
+    /// What may be a report.
+    draft: Draft,
+}
+
+impl<'k> Listener<'k> {
+    /// To the first line.
+    pub fn new(knowledge: &'k Knowledge) -> Self {
+        let own = Own {
+            unread: knowledge.sign("unread"),
+            printed: knowledge.sign("unread-print"),
+            routine: knowledge.sign("routine"),
+            all_healthy: knowledge.sign("all-healthy"),
+            led_astray: knowledge.sign("name-misleads"),
+            votes: ["own-vote", "others-vote"].map(|name| knowledge.sign(name)),
+        };
+        Self {
+            knowledge,
+            own,
+            heard: Heard::default(),
+            known: Shapes::default(),
+            prose: Prose::default(),
+            answers: Answers::default(),
+            typed: Typed::default(),
+            counted: Counted::default(),
+            dated: Dated::default(),
+            latencies: Latencies::default(),
+            timeline: Timeline::default(),
+            time: None,
+            printed: BTreeMap::new(),
+            programs: Programs::default(),
+            last: (String::new(), 0, false),
+            bytes: 0,
+            whole: 0,
+            stands_for: 1,
+            draft: Draft::default(),
+        }
+    }
+
+    /// So many lines of a block that were taken without a full reading: of a long text only those of its beginning, and those that are to be heard aloud.
+    pub fn run(&mut self, block: &Block<'_>, lines: u64, aloud: &[(u64, Range<usize>)]) {
+        let mut heard = block.at;
+        for (number, text) in (block.number + 1..=block.number + lines).zip(block.whole_lines()) {
+            if self.bytes > MOST_BYTES {
+                break;
+            }
+            (self.bytes, self.whole, heard) = (self.bytes + text.len(), number, heard + text.len() + 1);
+            self.line(block.source.line(number, text));
+        }
+        for (number, place) in aloud {
+            if let Some(text) = block.text.get(place.clone()).filter(|_| place.start >= heard) {
+                self.line(block.source.line(*number, text));
+            }
+        }
+    }
+
+    /// The last one of so many lines of a kind, behind the end of the text.
+    pub fn last_of_kind(&mut self, line: Line<'_>, count: u64) {
+        if line.number() > self.whole {
+            let end = (line.number() < self.last.1).then(|| self.last.clone());
+            self.stands_for = count;
+            self.line(line);
+            self.stands_for = 1;
+            self.last = end.unwrap_or_else(|| std::mem::take(&mut self.last));
+        }
+    }
+
+    /// A line as it stands in the text. The number that comes back is the same for lines that differ in figures alone.
+    pub fn line(&mut self, line: Line<'_>) -> u64 {
+        let raw = line.text();
+        if raw.trim().is_empty() {
+            self.prose.edge();
+            return 0;
+        }
+        // That this program is installed says nothing of etcd.
+        let names_etcd = || names_one(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
+        self.heard.is_about_etcd = self.heard.is_about_etcd || names_etcd();
+        let (alike, known) = self.known.find(raw);
+        let said = match known {
+            Known::Alike(said) => said,
+            Known::Again(said) => {
+                if !said.is_metric {
+                    self.draft.keep(line, || plain(raw), said.is_programs);
+                }
+                said
+            }
+            Known::Not => {
+                let words = plain(raw);
+                let (said, varies) = self.learn(&words);
+                for [major, minor, _] in
+                    words.match_indices("etcd").filter_map(|(at, name)| release_of(words.get(at + name.len()..)?))
+                {
+                    self.heard.minors.entry([major, minor]).or_insert_with(|| line.quote());
+                }
+                if !said.is_metric {
+                    self.draft.keep(line, || words, said.is_programs);
+                }
+                self.known.keep(raw, said, varies)
+            }
+        };
+        self.take(line, &said);
+        alike
+    }
+
+    fn take(&mut self, line: Line<'_>, said: &Said) {
+        let raw = line.text();
+        let time = self.timeline.read(line);
+        self.programs.line(line, time);
+        self.time = time.map(|time| (time, line.number())).or(self.time);
+        if let Some(time) = time {
+            self.printed.extend(said.within.iter().map(|at| (*at, (time, line.number()))));
+        }
+        for (kind, degree, text) in &said.signs {
+            self.note(line, (*kind, *degree, *text), said.is_others);
+        }
+        if !said.is_programs && !said.is_metric {
+            self.unframed(line, said);
+        } else if said.is_metric && raw.contains("histogram_quantile") {
+            // What it asked for stands below.
+            self.latencies.line(line, &plain(raw), self.knowledge.speech());
+        }
+        let is_understood = said.signs.iter().any(|(kind, ..)| ![self.own.unread, self.own.printed].contains(&Some(*kind)));
+        self.last.0.clear();
+        self.last.0.push_str(raw);
+        (self.last.1, self.last.2) = (line.number(), is_understood || said.is_metric);
+    }
+
+    /// The latest time of a sign that stands before a line in a long log: the line with the time of this one was passed unheard.
+    fn not_before(&self, line: Line<'_>) -> Option<Moment> {
+        let is_passed = self.bytes > MOST_BYTES && line.number() > self.whole;
+        let places = is_passed.then(|| self.heard.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
+        places.filter(|(time, number)| *time != Moment::NOW && *number < line.number()).map(|(time, _)| time).max()
+    }
+
+    fn note(&mut self, line: Line<'_>, (kind, degree, text): (SignAt, Degree, Option<TextAt>), is_others: bool) {
+        let near = self.time.filter(|(_, number)| line.number().wrapping_sub(*number) < SAME_TIME).map(|(time, _)| time);
+        let earliest = near.is_none().then(|| self.not_before(line)).flatten();
+        let time = near.or(earliest).unwrap_or(Moment::NOW);
+        let place = (time, line.number());
+        let more = self.stands_for.saturating_sub(self.heard.signs.get(&kind).map_or(0, |known| known.count)).max(1);
+        let mut pause = 0;
+        if self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
+            self.programs.complains(kind, Some(line).filter(|_| earliest.is_none()));
+            pause = self.heard.signs.get(&kind).map_or(0, |known| time.seconds_since(known.last.0) / more);
+        }
+        if let Some(known) = self.heard.signs.get_mut(&kind).filter(|known| text.is_none_or(|text| known.texts.contains(&text))) {
+            // Of a line with two texts for one sign each counts once.
+            known.count += if known.last.1 == line.number() { 0 } else { more };
+            known.degree = known.degree.min(degree);
+            known.is_others &= is_others;
+            known.pause = known.pause.max(pause);
+            (known.first, known.last) = (known.first.min(place), known.last.max(place));
+            if known.about.len() < MOST_ADDRESSES && known.count < MANY_LINES {
+                known.about.extend(addresses(&plain(line.text())).map(Box::from));
+            }
+            return;
+        }
+        let about = addresses(&plain(line.text())).map(Box::from).collect();
+        let texts = text.into_iter().collect();
+        let is_first = self.heard.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
+        let (count, quotes) = (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
+        let (first, last) = (place, place);
+        let sign = Sign { degree, count, about, quotes, is_told: false, is_others, texts, first, last, pause, silence: 0 };
+        self.heard.note(kind, sign);
+    }
+
+    /// What a line says, and whether one that differs from it in digits alone could say something else.
+    fn learn(&mut self, line: &str) -> (Said, bool) {
+        if is_metric(line) || is_count(line) {
+            return (Said { is_metric: true, ..Said::default() }, false);
+        }
+        self.heard.releases.extend(releases(line));
+        let is_programs = is_programs(line);
+        let (found, mut varies) = self.knowledge.find(line);
+        let is_said = |at: &TextAt| {
+            let text = self.knowledge.text(*at).filter(|text| !is_set_to_no(line, text.key()));
+            text.is_some_and(|text| {
+                is_programs && Some(text.sign) != self.own.all_healthy || self.is_stated(text.key(), text.degree, line)
+            })
+        };
+        let mut found: Vec<TextAt> = found.into_iter().filter(|at| !is_no_statement(line) && is_said(at)).collect();
+        if is_torn(line) {
+            found.extend(self.knowledge.broken_off(line));
+        }
+        let is_any = !found.is_empty();
+        let within = if is_programs { found.clone() } else { Vec::new() };
+        let is_anybodys = |at: &TextAt| {
+            self.knowledge.text(*at).and_then(|text| self.knowledge.kind(text.sign)).is_some_and(|kind| kind.is_anybodys)
+        };
+        let of_etcd = is_of_etcd(line) || ends_as_etcd(line) && !is_of_another(line);
+        varies |= !of_etcd && found.iter().any(is_anybodys);
+        // What a program merely informs of is no trouble, though its words are those of one.
+        let is_others = !of_etcd && (is_of_another(line) || is_programs && is_informing(line) && !is_complaint(line));
+        let found = self.understood(found.into_iter().filter(|at| !(is_others && is_anybodys(at))).collect());
+        let degree = |at: &TextAt, degree: Degree| {
+            if is_programs && !of_etcd && is_anybodys(at) { degree.max(Degree::Suggests) } else { degree }
+        };
+        let text = |at: TextAt| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
+        let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
+        signs.extend(self.own.led_astray.filter(|_| is_led_astray(line)).map(|sign| (sign, Degree::Proves, None)));
+        // A sentence is taken apart only where somebody speaks: that takes long.
+        let somebody_complains = || {
+            let sentence = self.knowledge.speech().sentence(line);
+            sentence.complains() && !sentence.asks() && !sentence.asks_who() && !sentence.has(Manner::Noisy)
+        };
+        let complains = || if is_programs { is_complaint(line) && of_etcd } else { somebody_complains() };
+        if !is_any && complains() {
+            signs.extend(self.own.unread.map(|sign| (sign, Degree::Harmless, None)));
+            let is_printed = is_programs || is_complaint(line) || !is_spoken(line);
+            signs.extend(self.own.printed.filter(|_| is_printed).map(|sign| (sign, Degree::Harmless, None)));
+        }
+        // The error in a wrapper that is known, or in none, by an unknown program: its words still count.
+        let is_unexplained =
+            signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Degree::Points);
+        if is_programs && !signs.is_empty() && is_unexplained && is_complaint(line) {
+            let speech = self.knowledge.speech();
+            let told = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
+            signs.extend(told.map(|(sign, degree)| (sign, degree, None)));
+        }
+        if signs.is_empty() && !is_any && is_programs && is_informing(line) {
+            signs.extend(self.own.routine.map(|sign| (sign, Degree::Harmless, None)));
+        }
+        if let Some(is_own) = is_own_vote(line) {
+            let [own, others] = self.own.votes;
+            signs.extend(if is_own { own } else { others }.map(|sign| (sign, Degree::Harmless, None)));
+            varies = true;
+        }
+        (Said { signs, within, is_programs, is_metric: false, is_others: !of_etcd }, varies)
+    }
+
+    /// A longer text before the shorter one in it, and a longer harmless text before the shorter complaint.
+    fn understood(&self, found: Vec<TextAt>) -> Vec<TextAt> {
+        let text = |at: &TextAt| self.knowledge.text(*at);
+        let texts: Vec<_> = found.iter().filter_map(text).collect();
+        let excused = texts.iter().filter(|text| self.knowledge.kind(text.sign).is_some_and(|kind| !kind.why.is_empty()));
+        let excused = excused.map(|text| text.size).max().unwrap_or(0);
+        let is_whole = |text: &Text| self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_whole);
+        if texts.iter().any(|text| is_whole(text)) {
+            return found.into_iter().filter(|at| text(at).is_some_and(is_whole)).collect();
+        }
+        let is_within = |key: &str, sign: SignAt| {
+            texts.iter().any(|other| {
+                other.key() != key
+                    && other.key().contains(key)
+                    && other.sign != sign
+                    && self.knowledge.defect_of(other.sign).is_none()
+            })
+        };
+        // "repaired WAL", with the error that it had: the line tells of the end of what it names.
+        let is_ended = |sign: SignAt| {
+            self.knowledge.kind(sign).is_some_and(|kind| texts.iter().any(|other| kind.over_by.contains(&other.sign)))
+        };
+        let stays = |at: &TextAt| {
+            text(at).is_some_and(|text| {
+                if self.knowledge.defect_of(text.sign).is_some() {
+                    return true;
+                }
+                let is_proof = text.degree == Degree::Proves && crate::rules::is_proof(text.sign);
+                let is_good = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_good);
+                !is_within(text.key(), text.sign) && !is_ended(text.sign) && (text.size >= excused || is_proof || is_good)
+            })
+        };
+        found.iter().copied().filter(stays).collect()
+    }
+
+    /// Whether a sentence says it as a fact: not denied, not asked, not supposed, not told from a manual.
+    fn is_stated(&self, key: &str, degree: Degree, line: &str) -> bool {
+        const NEAR: usize = 24;
+        let mut is_there = false;
+        for words in sentences(line) {
+            let Some(first) = words.find(key) else { continue };
+            is_there = true;
+            let sentence = self.knowledge.speech().sentence(words);
+            let places = words.match_indices(key).map(|(at, _)| at).chain([first]);
+            let is_hoped = |at: usize| degree == Degree::Harmless && sentence.has_before(Manner::Supposed, at);
+            let is_fact = |at: usize| !sentence.denies(at, NEAR) && !sentence.rules_out(at + key.len()) && !is_hoped(at);
+            if !sentence.asks()
+                && !sentence.denies_all()
+                && !sentence.is_of_others()
+                && !sentence.has(Manner::Would)
+                && places.into_iter().any(is_fact)
+            {
+                return true;
+            }
+        }
+        // It goes over the end of a sentence, or its digits are another line's.
+        !is_there
+    }
+
+    /// A line that no program's header stands before: a table, an error, a sentence, or the rest of a line that was torn.
+    fn unframed(&mut self, line: Line<'_>, said: &Said) {
+        const LONG: usize = 60;
+        if self.last.0.len() >= LONG && self.last.1 + 1 == line.number() && self.prose.is_open() {
+            for at in self.torn(&self.last.0, line.text(), LONG) {
+                if let Some(text) = self.knowledge.text(at) {
+                    self.note(line, (text.sign, text.degree, Some(at)), false);
+                }
+            }
+        }
+        let words = plain(line.text());
+        if self.prose.is_open() {
+            self.answers.line(line, &words);
+            self.typed.line(line, &words);
+            self.counted.line(line, &words);
+            self.dated.line(line, &words);
+            self.latencies.command(&words);
+        }
+        let is_quoted = said
+            .signs
+            .iter()
+            .any(|(.., text)| text.and_then(|at| self.knowledge.text(at)).is_some_and(|text| text.size * 2 > words.len()));
+        // Of a harmless line that is known the words are, too; a sentence around it says more.
+        let is_excuse = |at: TextAt| {
+            let text = self.knowledge.text(at);
+            text.is_some_and(|text| {
+                let kind = self.knowledge.kind(text.sign).filter(|kind| !kind.why.is_empty());
+                // One that accounts for a complaint accounts for the words of it, too.
+                kind.is_some_and(|kind| !kind.takes.is_empty() || text.size * 3 > words.len())
+            })
+        };
+        let is_excused = said.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
+        if is_quoted || is_excused || is_table(line.text()) || !is_spoken(&words) {
+            self.prose.edge();
+            if self.prose.is_open() {
+                self.prose.row(&words);
+                self.latencies.line(line, &words, self.knowledge.speech());
+            }
+        } else {
+            self.prose.line(line, &words);
+        }
+    }
+
+    /// Texts that a terminal or a mail broke in two.
+    fn torn(&self, before: &str, behind: &str, length: usize) -> Vec<TextAt> {
+        const TELLING: usize = 20;
+        let (before, behind) = (plain(before), plain(behind));
+        let start = before.char_indices().rev().nth(length - 1).map_or(0, |(at, _)| at);
+        let tail = before.get(start..).unwrap_or_default();
+        let head: String = behind.chars().take(length).collect();
+        let mut found = Vec::new();
+        for seam in [format!("{tail}{head}"), format!("{tail} {head}")] {
+            let is_torn = |at: &TextAt| {
+                self.knowledge.text(*at).is_some_and(|text| {
+                    let is_anybodys = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_anybodys);
+                    let is_whole = head.contains(text.key()) || tail.contains(text.key());
+                    text.size >= TELLING && !text.has_limit() && !is_anybodys && !is_whole
+                })
+            };
+            found.extend(self.knowledge.find(&seam).0.into_iter().filter(is_torn));
+        }
+        found.sort_unstable();
+        found.dedup();
+        found
+    }
+
+    /// Whether etcd itself tells that it serves.
+    fn serves(&self) -> bool {
+        self.knowledge.sign("member-serves").is_some_and(|at| self.heard.signs.contains_key(&at))
+    }
+
+    /// In a whole log others' troubles stand too, with whatever they wanted to reach or to start. Where etcd itself tells that it serves, what they say
+    /// counts only if it is the trouble of all programs there.
+    fn leave_out_others(&mut self, is_whole: bool) {
+        let (knowledge, serves) = (self.knowledge, is_whole && self.serves());
+        let is_elsewhere = |kind: &Kind, degree: Degree| {
+            !kind.is_hosts && !kind.is_good && (kind.is_anybodys || serves || degree == Degree::Points)
+        };
+        let is_left_out = |at: &SignAt, sign: &Sign| {
+            sign.is_others && !sign.is_told && knowledge.kind(*at).is_some_and(|kind| is_elsewhere(kind, sign.degree))
+        };
+        self.heard.signs.retain(|at, sign| !is_left_out(at, sign));
+    }
+
+    /// Who says that the log is full of "connection refused" tells no more than its lines, and they may be of the past.
+    fn date_quotations(&mut self) {
+        for sign in self.heard.signs.values_mut().filter(|sign| sign.last.0 == Moment::NOW && !sign.texts.is_empty()) {
+            let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<Place>>>();
+            sign.last = printed.and_then(|places| places.into_iter().max()).unwrap_or(sign.last);
+        }
+    }
+
+    /// What the text said. `is_compared` says whether earlier reports can have a say in it, for which all its words are looked through once more. Of the
+    /// lines that were `measured` nobody said a word: the name of what is counted is there though it never happened.
+    pub fn finish(mut self, source: &Source, is_compared: bool, measured: &[RangeInclusive<u64>]) -> Heard {
+        self.draft.leave_out(measured);
+        self.prose.leave_out(measured);
+        let last = std::mem::take(&mut self.last);
+        let last_number = last.1;
+        if !last.2 {
+            let line = source.line(last.1, &last.0);
+            for at in self.knowledge.broken_off(&plain(&last.0)) {
+                if let Some(text) = self.knowledge.text(at) {
+                    self.note(line, (text.sign, text.degree, Some(at)), false);
+                }
+            }
+        }
+        self.date_quotations();
+        for (kind, quote) in self.draft.questions(self.knowledge) {
+            let is_trouble = self.knowledge.kind(kind).is_some_and(|kind| !kind.is_good);
+            self.heard.recognised.insert(kind);
+            self.heard.note(kind, told(if is_trouble { Degree::Suggests } else { Degree::Harmless }, Some(quote)));
+        }
+        // Of a few lines somebody chose each.
+        let is_whole = self.draft.lines() > MOST_CHOSEN;
+        if is_whole || self.serves() && last_number > MOST_PICKED {
+            self.leave_out_others(is_whole);
+        }
+        if is_compared {
+            self.heard.common = std::mem::take(&mut self.draft).compared(self.knowledge);
+        }
+        std::mem::take(&mut self.prose).tell(
+            is_whole.then_some(last_number),
+            self.knowledge,
+            &mut self.latencies,
+            &mut self.heard,
+        );
+        self.latencies.tell(self.knowledge, &mut self.heard);
+        self.answers.tell(self.knowledge, &mut self.heard);
+        self.typed.tell(self.knowledge, &mut self.heard);
+        self.counted.tell(self.knowledge, &mut self.heard);
+        self.dated.tell(self.knowledge, &mut self.heard);
+        self.programs.tell(&mut self.heard);
+        self.heard.leave_out(measured);
+        self.heard
+    }
+}

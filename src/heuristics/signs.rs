@@ -1,0 +1,201 @@
+//! All signs together: what lines say, what was measured, and what these make up.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    measured::{measured, runs_all_the_same},
+    prose::paragraphs::told,
+    scan::{
+        defects,
+        observed::{Heard, LAST, Sign},
+    },
+};
+use crate::{
+    address::is_loopback,
+    bundle::Quote,
+    catalog::{Degree, Kind, SignAt},
+    facts::Facts,
+    heuristics::Knowledge,
+    rules::{healthy::are_gusts, late_login},
+};
+
+/// A sign with what became of it.
+#[derive(Clone, Debug)]
+pub(crate) struct Standing<'k> {
+    pub(crate) kind: &'k Kind,
+    pub(crate) sign: Sign,
+    /// It speaks of something wrong.
+    pub(crate) is_bad: bool,
+    /// A later good sign ended it.
+    pub(crate) is_over: bool,
+}
+
+pub(crate) type Signs<'k> = BTreeMap<SignAt, Standing<'k>>;
+
+/// Signs of a member that does not answer.
+const SILENCE: [&str; 4] = ["refused", "dial-timeout", "requests-time-out", "member-unwell"];
+
+/// All signs of the evidence.
+pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) -> Signs<'k> {
+    let mut heard = heard.clone();
+    for (name, quote) in measured(facts) {
+        if let Some(kind) = knowledge.sign(name) {
+            heard.note(kind, Sign { is_told: false, degree: Degree::Proves, ..told(Degree::Proves, quote) });
+        }
+    }
+    let silent = SILENCE.iter().filter_map(|name| heard.signs.get(&knowledge.sign(name)?)).flat_map(|sign| &sign.about);
+    let runs = runs_all_the_same(facts, silent.map(|address| &**address));
+    if let Some((kind, quote)) = knowledge.sign("runs-all-the-same").zip(runs) {
+        heard.note(kind, told(Degree::Proves, Some(quote)));
+    }
+    let mut addresses = heard.signs.values().flat_map(|sign| &sign.about).peekable();
+    let is_at_home = addresses.peek().is_some() && addresses.all(|host| is_loopback(host));
+    // Addresses with other ports than etcd's usual ones, and those of IPv6, are not noted.
+    let is_unnamed =
+        |name: &&str| knowledge.sign(name).and_then(|at| heard.signs.get(&at)).is_some_and(|sign| sign.about.is_empty());
+    let is_at_home = is_at_home && !["dial-timeout", "no-route"].iter().any(is_unnamed);
+    if let Some(kind) = knowledge.sign("own-host-alone").filter(|_| is_at_home) {
+        heard.note(kind, told(Degree::Harmless, None));
+    }
+    let (members, gone) = heard.members;
+    if gone > 0 {
+        let known = facts.voters().and_then(|voters| u8::try_from(voters).ok()).filter(|voters| *voters > 1);
+        let expected = if members > 1 { members } else { known.unwrap_or(3) };
+        let name = if 2 * gone >= expected { "majority-gone" } else { "member-unwell" };
+        if let Some(kind) = knowledge.sign(name) {
+            heard.note(kind, told(Degree::Suggests, heard.said_gone.clone()));
+        }
+        // One of three is as many as may be missing, and people miscount: of five that are left out the majority is safe.
+        let is_safe = members > 1 && 2 * gone + 1 < members;
+        if let Some(kind) = knowledge.sign("minority-gone").filter(|_| is_safe) {
+            heard.note(kind, told(Degree::Harmless, heard.said_gone.clone()));
+        }
+        if let Some(kind) = knowledge.sign("switched-off").filter(|_| heard.is_stopped) {
+            heard.note(kind, told(Degree::Harmless, heard.said_gone.clone()));
+        }
+    }
+    if let Some((kind, quote)) = knowledge.sign("minor-skipped").zip(minor_skipped(&heard)) {
+        heard.note(kind, told(Degree::Suggests, Some(quote)));
+    }
+    if are_gusts(facts) && facts.has_logs() {
+        heard.signs.retain(|at, _| knowledge.kind(*at).is_none_or(|kind| &*kind.name != "apply-slow"));
+    }
+    if let Some((late, is_its)) = late_login(facts) {
+        let refused = knowledge.sign("login-refused");
+        heard.signs.retain(|at, sign| Some(*at) != refused || !sign.quotes.iter().all(&is_its));
+        if let Some(kind) = knowledge.sign("applies-behind") {
+            heard.note(kind, Sign { is_told: false, ..told(Degree::Proves, Some(late.clone())) });
+        }
+    }
+    // The records are asked for with TLS and without it, and a cluster has one kind.
+    if facts.sightings("start-srv-found").next().is_some() {
+        let unknown = knowledge.sign("name-unknown");
+        heard.signs.retain(|at, sign| Some(*at) != unknown || !is_of_other_records(sign));
+    }
+    defects::unplaced(&mut heard, knowledge);
+    let mut signs: Signs<'k> = BTreeMap::new();
+    for (at, sign) in &heard.signs {
+        let Some(kind) = knowledge.kind(*at) else { continue };
+        let is_bad = !kind.is_good && sign.count >= kind.least;
+        let is_ended = kind.over_by.iter().any(|end| heard.signs.get(end).is_some_and(|end| ends(end, sign)));
+        let is_over = is_ended || fell_silent(kind, sign);
+        signs.insert(*at, Standing { kind, sign: sign.clone(), is_bad, is_over });
+    }
+    add_silent(&mut signs, knowledge);
+    add_made_up(&mut signs, knowledge);
+    answer(&mut signs, knowledge);
+    let taken: BTreeSet<SignAt> =
+        signs.values().filter(|standing| !standing.is_over).flat_map(|standing| standing.kind.takes.iter().copied()).collect();
+    signs.retain(|at, _| !taken.contains(at));
+    signs
+}
+
+/// Whether nothing was looked up in vain but the records with which a new cluster is found.
+fn is_of_other_records(sign: &Sign) -> bool {
+    let is_of_records = |quote: &Quote| quote.excerpt().raw().contains("SRV records for _etcd-server");
+    usize::try_from(sign.count).is_ok_and(|count| count <= sign.quotes.len()) && sign.quotes.iter().all(is_of_records)
+}
+
+/// The line that names the newer of two releases, and these alone, between which no upgrade goes: etcd goes up one minor release at a time.
+fn minor_skipped(heard: &Heard) -> Option<Quote> {
+    let ([old, from], _) = heard.minors.first_key_value()?;
+    let ([new, to], quote) = heard.minors.last_key_value().filter(|_| heard.minors.len() == 2)?;
+    let is_skipped = if old == new { to - from > 1 } else { *from < 3 || *to > 0 };
+    is_skipped.then(|| quote.clone())
+}
+
+/// Whether a later good sign ends another one: what has no time ends only what has none either, and a sign about some hosts only what is about them.
+fn ends(end: &Sign, sign: &Sign) -> bool {
+    let is_comparable = end.last != LAST || sign.last.0 == LAST.0;
+    let is_about = end.about.is_empty() || end.about.len() >= 3 || sign.about.is_subset(&end.about);
+    end.last > sign.last && is_comparable && is_about
+}
+
+/// Whether nobody says it any more, though who said so again and again has written on for much longer than its lines were apart.
+pub(crate) fn fell_silent(kind: &Kind, sign: &Sign) -> bool {
+    const MUCH: u64 = 3;
+    kind.repeats > 0 && sign.count > 1 && !sign.is_told && sign.silence > kind.repeats.max(sign.pause * MUCH)
+}
+
+/// Signs of a complaint that no text of the table is in, and of harm that somebody tells: with them a question has more behind it than a misunderstanding.
+pub(crate) const MORE: [&str; 2] = ["unread-print", "harm-told"];
+
+/// Leaves questions unanswered where anything is wrong but what they misunderstand.
+fn answer(signs: &mut Signs<'_>, knowledge: &Knowledge) {
+    let asked = signs.values().filter(|standing| standing.kind.is_question);
+    let understood: BTreeSet<SignAt> = asked.flat_map(|standing| standing.kind.takes.iter().copied()).collect();
+    let is_more = |(at, standing): (&SignAt, &Standing<'_>)| {
+        let is_wrong =
+            standing.is_bad && !standing.is_over && (standing.sign.is_told || standing.sign.count >= standing.kind.mild);
+        is_wrong && !understood.contains(at)
+            || MORE.iter().any(|name| knowledge.sign(name) == Some(*at) && !understood.contains(at))
+    };
+    if signs.iter().any(is_more) {
+        signs.retain(|_, standing| !standing.kind.is_question);
+    }
+}
+
+/// An address that does not answer, where others are healthy.
+fn add_silent<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
+    let of = |name: &str| knowledge.sign(name).and_then(|at| signs.get(&at));
+    let healthy = of("all-healthy").map(|standing| standing.sign.about.clone()).unwrap_or_default();
+    let silent = SILENCE.iter().filter_map(|name| of(name)).filter(|standing| !standing.is_over);
+    let silent: Vec<&Sign> = silent.map(|standing| &standing.sign).filter(|sign| !sign.about.is_subset(&healthy)).collect();
+    let about: BTreeSet<Box<str>> =
+        silent.iter().flat_map(|sign| &sign.about).filter(|host| !healthy.contains(*host)).cloned().collect();
+    let quote = silent.first().and_then(|sign| sign.quotes.first().cloned());
+    let Some(at) = knowledge.sign("one-silent").filter(|_| !healthy.is_empty() && !about.is_empty()) else { return };
+    let Some(kind) = knowledge.kind(at) else { return };
+    let sign = Sign { about, is_told: false, degree: Degree::Proves, ..told(Degree::Proves, quote) };
+    signs.insert(at, Standing { kind, sign, is_bad: true, is_over: false });
+}
+
+/// Signs that are made of others.
+fn add_made_up<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
+    for (at, kind) in (0..).zip(&knowledge.kinds) {
+        let parts: Vec<&Sign> =
+            kind.all_of.iter().filter_map(|part| signs.get(part)).filter(|part| !part.is_over).map(|part| &part.sign).collect();
+        let is_long = |part: &&Sign| part.last.0.seconds_since(part.first.0) > kind.within;
+        if kind.all_of.is_empty()
+            || parts.len() < kind.all_of.len()
+            || kind.none_of.iter().any(|other| signs.contains_key(other))
+            || kind.within > 0 && parts.iter().any(is_long)
+        {
+            continue;
+        }
+        let sign = Sign {
+            degree: parts.iter().map(|part| part.degree).max().unwrap_or(Degree::Points).min(Degree::Suggests),
+            count: 99,
+            about: parts.iter().flat_map(|part| part.about.iter().cloned()).collect(),
+            quotes: parts.iter().filter_map(|part| part.quotes.first().cloned()).collect(),
+            is_told: parts.iter().all(|part| part.is_told),
+            is_others: false,
+            texts: BTreeSet::new(),
+            first: parts.iter().map(|part| part.first).min().unwrap_or(LAST),
+            last: parts.iter().map(|part| part.last).max().unwrap_or(LAST),
+            pause: 0,
+            silence: 0,
+        };
+        signs.insert(at, Standing { kind, sign, is_bad: !kind.is_good, is_over: false });
+    }
+}
