@@ -8,7 +8,7 @@ use super::form::{Course, FILE, MEANING, Nature, PAGES, Row, Rows};
 pub(super) struct Known<'k> {
     pub(super) messages: &'k BTreeSet<String>,
     pub(super) signs: &'k [String],
-    /// The files in `src/rules/measures`.
+    /// The files in `src/rules/checks`.
     pub(super) measures: &'k [String],
 }
 
@@ -69,8 +69,8 @@ fn keys(row: &Row, known: &Known<'_>) -> impl Iterator<Item = String> {
         (runs_on && row.beside, "`beside` does not go with `runs-on`"),
         (row.listing.is_none() && row.lines.iter().any(|line| line.listed), "`listed` needs a `listing`"),
         (row.refusal.is_some() && (row.measures.is_some() || !row.lines.is_empty()), "`refusal` goes with `messages` alone"),
-        (row.measures.is_some() && !has_file, "`measures` needs its file in src/rules/measures/"),
-        (row.measures.is_none() && has_file, "it has code in src/rules/measures/: say in `measures` what a row cannot"),
+        (row.measures.is_some() && !has_file, "`measures` needs its file in src/rules/checks/"),
+        (row.measures.is_none() && has_file, "it has code in src/rules/checks/: say in `measures` what a row cannot"),
         (row.measures.is_none() && !row.measures_in.is_empty(), "`measures_in` goes with `measures`"),
         (row.sentences.iter().any(|s| s.text.is_some() == s.sign.is_some()), "each of its `sentences` has a `text` or a `sign`"),
     ];

@@ -1,4 +1,4 @@
-//! The constants that rows become, in the types of `src/rules/row.rs` and `src/rules/signs/`.
+//! The constants that rows become, in the types of `src/rules/row.rs` and `src/rules/queries/`.
 
 use std::{collections::BTreeSet, path::Path};
 
@@ -26,7 +26,7 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
     let harm = harm(row, "Untold");
     let by = match &row.refusal {
         Some(of) => format!("Refusal({})", refusal(of, &messages)),
-        None if row.measures.is_some() => format!("Code(measures::{}::decide)", row.module()),
+        None if row.measures.is_some() => format!("Code(checks::{}::decide)", row.module()),
         None if row.has_lines() => format!("Lines(lines::{})", row.module().to_uppercase()),
         // Only signs show it.
         None => "Code(|_| Ruling::Unknown(None))".to_owned(),

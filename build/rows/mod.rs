@@ -22,7 +22,7 @@ pub(super) fn find() -> Rows {
 
 /// `messages` and `signs` are the names that rows can use, the signs in their order.
 pub(super) fn compile(rows: &Rows, messages: &BTreeSet<String>, signs: &[String]) {
-    let known = check::Known { messages, signs, measures: &names("src/rules/measures") };
+    let known = check::Known { messages, signs, measures: &names("src/rules/checks") };
     check::mistakes(rows, &known).iter().for_each(|mistake| refuse(mistake));
     write("rows.rs", &constants::rules(rows, signs, &place(PAGES)));
     write("lines.rs", &constants::lines(rows));

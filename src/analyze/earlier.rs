@@ -8,7 +8,7 @@ use crate::{
         Facts, Gathering,
         times::{Text, Time, is_below, times_of},
     },
-    rules::{Kin, RULES, healthy, told_before},
+    rules::{Kin, RULES, health, told_before},
     words::Words,
 };
 
@@ -39,7 +39,7 @@ pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) 
             Outcome::Fail(findings) => findings,
             _ => Vec::new(),
         });
-        let ranked = rank(told.collect(), &healthy::assess(facts, &[], words), &Kin);
+        let ranked = rank(told.collect(), &health::assess(facts, &[], words), &Kin);
         for finding in ranked.findings.into_iter().filter(Finding::is_cause) {
             let is_same = |other: &Finding| {
                 let share = other.members.is_empty()

@@ -1,6 +1,5 @@
 //! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the evidence.
 
-mod belonging;
 mod cluster;
 mod commands;
 mod container_runs;
@@ -20,6 +19,7 @@ mod parts;
 mod procedure;
 mod quoted_lines;
 mod reading;
+mod same_cluster;
 mod sources;
 mod timeline;
 mod why;

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    Text,
-    belonging::{Belonging, clusters},
-    host_reports, manifest_check, own_reports,
+    Text, host_reports, manifest_check, own_reports,
+    same_cluster::{Belonging, clusters},
 };
 use crate::{
     bundle::{Contents, Digest, Entry, Input, OpenError, Unread, Within},

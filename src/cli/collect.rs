@@ -19,9 +19,9 @@ use super::{
     Exit,
     analyze::FailOn,
     closing,
-    elsewhere::{self, Elsewhere},
     output::Output,
     place::{self, NoPlace},
+    remote::{self, Elsewhere},
     sharing,
 };
 use crate::{
@@ -154,7 +154,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     })?;
     let is_left_out = arguments.elsewhere.leaves_out(&site, &options, &job.nodes);
     let plan = if is_left_out { Plan::of_others() } else { Plan::new(&site, &options) };
-    let plan = elsewhere::with_pods(plan, &arguments.elsewhere, (&site, &options, &job), arguments.dry_run, &stop);
+    let plan = remote::with_pods(plan, &arguments.elsewhere, (&site, &options, &job), arguments.dry_run, &stop);
     if arguments.dry_run {
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
         return Ok(Exit::Ok);
@@ -240,7 +240,7 @@ fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result
         output.complain(words.collect.script_shares_all);
     }
     let options = options_for_others(arguments, &|_| None).map_err(|words| output.refuse(words))?;
-    elsewhere::print_script(&options, arguments.deadline, output)
+    remote::print_script(&options, arguments.deadline, output)
 }
 
 fn window(arguments: &Arguments) -> Result<Window, String> {
@@ -429,7 +429,7 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
         notes.push(fill(words.collect.limits, &limits));
         text.push_str(&format!("    {}\n", words.marks.aside(&notes.join(words.marks.clause)).trim_start()));
     }
-    text.push_str(&elsewhere::dry_run(&job.nodes));
+    text.push_str(&remote::dry_run(&job.nodes));
     if !job.nodes.hosts.is_empty() {
         text.push_str(&format!("\n{}\n", words.collect.their_plan));
     }

@@ -16,7 +16,7 @@ use crate::{
     catalog::{Degree, Kind, SignAt},
     facts::Facts,
     heuristics::Knowledge,
-    rules::{healthy::are_gusts, late_login},
+    rules::{health::are_gusts, late_login},
 };
 
 /// A sign with what became of it.

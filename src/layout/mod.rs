@@ -4,18 +4,18 @@
 //! the content does not say.
 
 mod chat;
-mod disguise;
-mod elsewhere;
 mod foreign;
 mod heading;
 mod loose;
 mod lost_newlines;
+mod mangled_text;
 mod marks;
 mod native;
 mod opening;
 mod paste;
 mod pods;
 mod prompt;
+mod remote_commands;
 mod shape;
 mod tables;
 mod task;

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use memchr::{memchr, memchr2, memchr3, memmem::Finder};
 
 use super::{
-    chat, disguise, lost_newlines,
+    chat, lost_newlines, mangled_text,
     marks::{is_quoted, numbered, of_files, without_list_mark, without_quote_mark},
     opening::{is_dated, is_metric, is_opening},
     prompt::prompt,
@@ -117,12 +117,12 @@ fn wears_a_disguise(text: &str) -> bool {
         || prompt(text).is_some()
         || chat::header(text).is_some()
         || without_list_mark(text).is_some()
-        || disguise::cut_at_tags(text).is_some()
-        || disguise::out_of_table(text).is_some()
+        || mangled_text::cut_at_tags(text).is_some()
+        || mangled_text::out_of_table(text).is_some()
         || task::is_result(text)
         || lost_newlines::is_found_in(text)
         || lost_newlines::answers(text).is_some()
-        || matches!(disguise::plain(text), std::borrow::Cow::Owned(_))
+        || matches!(mangled_text::plain(text), std::borrow::Cow::Owned(_))
 }
 
 /// Reads lines of a paste as what was printed.
@@ -137,7 +137,7 @@ pub fn mend(held: Vec<Held>) -> Vec<Piece> {
         texts.iter().enumerate().filter_map(|(at, text)| Some((at, without_list_mark(text)?.to_owned()))).collect()
     });
     take_off(&mut lines, |texts| {
-        texts.iter().enumerate().filter_map(|(at, text)| Some((at, disguise::out_of_table(text)?))).collect()
+        texts.iter().enumerate().filter_map(|(at, text)| Some((at, mangled_text::out_of_table(text)?))).collect()
     });
     let lines = lost_newlines::cut(lines);
     // A mail can also quote what was copied out of a terminal.
@@ -186,15 +186,15 @@ fn in_plain_characters(held: Vec<Held>) -> Vec<Held> {
             }
             continue;
         }
-        if let Some(pieces) = disguise::cut_at_tags(line.text()) {
+        if let Some(pieces) = mangled_text::cut_at_tags(line.text()) {
             for piece in pieces {
                 let mut part = line.clone();
-                part.show(disguise::plain(piece).into_owned());
+                part.show(mangled_text::plain(piece).into_owned());
                 lines.push(part);
             }
             continue;
         }
-        if let std::borrow::Cow::Owned(plain) = disguise::plain(line.text()) {
+        if let std::borrow::Cow::Owned(plain) = mangled_text::plain(line.text()) {
             line.show(plain);
         }
         lines.push(line);

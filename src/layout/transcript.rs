@@ -1,9 +1,11 @@
 //! Pasted terminals: prompts with the commands typed behind them, headings between hosts, and the code fences in which people put them.
 
-use super::elsewhere::host_of;
-use super::heading::{behind_rule, heading, is_rule};
-use super::pods::node_of_pod;
-use super::prompt::{Prompt, prompt};
+use super::{
+    heading::{behind_rule, heading, is_rule},
+    pods::node_of_pod,
+    prompt::{Prompt, prompt},
+    remote_commands::host_of,
+};
 
 /// What a line of a pasted text is to its layout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

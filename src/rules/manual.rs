@@ -2,7 +2,7 @@
 //! and `<NAME>` stands for each unknown value.
 
 use super::{
-    filled::{Filling, hole},
+    fill::{Filling, hole},
     page::{Values, prefixes},
 };
 use crate::{

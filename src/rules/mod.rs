@@ -1,18 +1,18 @@
 //! The diagnoses that can be made: a row of `rows.toml` for each, and a page in `pages/` with its words and the cases that prove it.
 //!
-//! What lines of a log prove, a row says. Where something has to be measured or compared, a file in `measures/` does so.
+//! What lines of a log prove, a row says. Where something has to be measured or compared, a file in `checks/` does so.
 
-mod draft;
-mod exact;
-mod filled;
-pub mod healthy;
-mod likely;
+mod checks;
+mod exact_sentence;
+mod fill;
+mod finding_builder;
+pub mod health;
 mod manual;
-mod measures;
 pub mod page;
 pub mod procedures;
+mod queries;
 mod row;
-mod signs;
+mod unproven;
 
 use jiff::Timestamp;
 
@@ -25,7 +25,7 @@ use crate::{
     words::{Words, fill},
 };
 
-pub use filled::{answering, etcdctl, shows, usual_path};
+pub use fill::{answering, etcdctl, shows, usual_path};
 pub use manual::{Read, by_variable, numbered};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};
@@ -78,7 +78,7 @@ fn named_lines<'f>(facts: &'f Facts, code: &'static str) -> impl Iterator<Item =
 /// A line of each message by which the rule of a code goes: that of the longest delay, else the last one.
 pub fn lines_of(code: Code, facts: &Facts) -> impl Iterator<Item = Evidence> {
     let worst = |seen: &'_ Sighting| seen.longest.as_ref().map_or(&seen.last, |(_, mark)| mark).clone();
-    named_lines(facts, code.as_str()).map(move |(log, seen)| draft::line_of(facts, log, &worst(seen)))
+    named_lines(facts, code.as_str()).map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
 }
 
 /// Whether the rule of a code had lines to judge by. One that also goes by the reasons in lines may always have had some.
@@ -95,28 +95,28 @@ pub fn has_seen(code: Code, facts: &Facts) -> bool {
 
 /// Whether lines tell of trouble with certificates that hurts nobody: etcd's own gateway is refused.
 pub fn is_of_gateway(facts: &Facts) -> bool {
-    signs::peer_complaints::are_of_gateway(facts) || is_refused_itself(facts)
+    queries::peer_complaints::are_of_gateway(facts) || is_refused_itself(facts)
 }
 
 /// Whether a cause that hurts no client needs nobody to act now.
 pub fn can_wait(code: Code, facts: &Facts) -> bool {
     match code.as_str() {
-        "db.fragmented" => measures::db_fragmented::can_wait(facts),
-        "client.compacted" => signs::client_refusals::are_watches(facts),
+        "db.fragmented" => checks::db_fragmented::can_wait(facts),
+        "client.compacted" => queries::client_refusals::are_watches(facts),
         _ => false,
     }
 }
 
 /// Whether no client is refused for its certificate but etcd's own gateway.
 pub fn is_refused_itself(facts: &Facts) -> bool {
-    signs::client_failures::are_of_gateway(facts)
+    queries::client_failures::are_of_gateway(facts)
 }
 
 /// The line by which a member shows that it refuses good tokens, since it is slow to apply the logins that gave them, and whether another line tells of
 /// such a token.
 pub fn late_login(facts: &Facts) -> Option<(&Quote, impl Fn(&Quote) -> bool)> {
-    let is_its = |line: &Quote| signs::client_refusals::is_late(facts, line.excerpt());
-    Some((signs::client_refusals::late_login(facts)?, is_its))
+    let is_its = |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
+    Some((queries::client_refusals::late_login(facts)?, is_its))
 }
 
 /// What the ranking needs to know of the rules.

@@ -6,11 +6,12 @@ use std::{
 };
 
 use super::{
-    draft::{Harm, Ruling},
-    manual, measures,
+    checks,
+    finding_builder::{Harm, Ruling},
+    manual,
     page::{self, Case, Page},
     procedures::Procedure,
-    signs::{
+    queries::{
         client_refusals::{self, Refusal},
         log_lines::Lines,
     },
@@ -27,8 +28,8 @@ include!(concat!(env!("OUT_DIR"), "/rows.rs"));
 /// The lines of each row, by the name of its code.
 pub(super) mod lines {
     use crate::rules::{
-        draft::Harm,
-        signs::{
+        finding_builder::Harm,
+        queries::{
             conditions,
             log_lines::{Course, Line, Lines},
         },

@@ -15,7 +15,7 @@ use crate::{
     },
     facts::Facts,
     heuristics::{Heard, Judgement, Knowledge, judge},
-    rules::{Kin, RULES, Rule, can_wait, healthy},
+    rules::{Kin, RULES, Rule, can_wait, health},
     words::Words,
 };
 
@@ -85,7 +85,7 @@ impl Case<'_> {
         if self.heard.is_felt(self.knowledge) {
             findings.iter_mut().filter(|f| can_wait(f.code, self.facts)).for_each(|f| f.severity = Severity::Info);
         }
-        let wellbeing = healthy::assess(self.facts, &open, words);
+        let wellbeing = health::assess(self.facts, &open, words);
         let ranked = rank(findings, &wellbeing, &Kin);
         let heard = self.without_the_past(&ranked.findings);
         let case = Case { heard: heard.as_ref().unwrap_or(self.heard), ..self };

@@ -4,7 +4,7 @@ use super::Trial;
 use crate::{
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Kinship, Severity, State},
     heuristics::{MOST_LEADS, weigh},
-    rules::{self, Kin, Rule, healthy::complaints, lines_of},
+    rules::{self, Kin, Rule, health::complaints, lines_of},
 };
 
 /// Most lines of a question.

@@ -1,7 +1,7 @@
 //! All fixed words of the reports, one struct a language. Pages of rules (`rules/NAME.md`) hold the words of single diagnoses.
 
-mod elsewhere;
 mod joined;
+mod translations;
 
 use std::collections::BTreeMap;
 

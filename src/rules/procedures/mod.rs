@@ -7,7 +7,7 @@ mod plan;
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use super::{
-    filled::Filling,
+    fill::Filling,
     page::{Planned, items, paragraph, planned, sections},
 };
 use crate::{

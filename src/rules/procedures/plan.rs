@@ -6,7 +6,7 @@ use crate::{
     facts::MemberAt,
     rules::{
         Read,
-        filled::Filling,
+        fill::Filling,
         page::{Mark, Planned, Values},
     },
     text::Untrusted,

@@ -85,11 +85,11 @@ fn each_page_is_whole() {
 
 #[test]
 fn no_rule_names_another() {
-    let files = tree::names_in("src/rules/measures");
+    let files = tree::names_in("src/rules/checks");
     let names = files.iter().filter_map(|file| file.strip_suffix(".rs")).filter(|name| !["mod", "prelude"].contains(name));
     let names: Vec<String> = names.map(str::to_owned).collect();
-    assert!(names.len() > 10, "src/rules/measures has hardly any code: {names:?}");
-    let said = |name: &String| pages::other_rules(name, &tree::text(&format!("src/rules/measures/{name}.rs")), &names);
+    assert!(names.len() > 10, "src/rules/checks has hardly any code: {names:?}");
+    let said = |name: &String| pages::other_rules(name, &tree::text(&format!("src/rules/checks/{name}.rs")), &names);
     nothing_to_say(&names.iter().flat_map(said).collect::<Vec<_>>());
 }
 
@@ -230,7 +230,7 @@ fn a_rule_that_names_another_is_told() {
     let names = ["a_b", "c_d"].map(str::to_owned);
     assert_eq!(pages::other_rules("a_b", "use super::{draft::Draft, Rule};", &names), Vec::<String>::new());
     assert_eq!(pages::other_rules("a_b", "use super::{draft::Draft, c_d::RULE};", &names).len(), 1);
-    assert_eq!(pages::other_rules("a_b", "fn f() { crate::rules::measures::c_d::x() }", &names).len(), 1);
+    assert_eq!(pages::other_rules("a_b", "fn f() { crate::rules::checks::c_d::x() }", &names).len(), 1);
 }
 
 #[test]

@@ -116,7 +116,7 @@ pub(crate) fn other_rules(name: &str, text: &str, names: &[String]) -> Vec<Strin
     let own = paths_below("super", text);
     let house = paths_below("crate", text)
         .into_iter()
-        .filter_map(|(line, p)| Some((line, p.strip_prefix("rules::measures::")?.to_owned())));
+        .filter_map(|(line, p)| Some((line, p.strip_prefix("rules::checks::")?.to_owned())));
     let is_other = |path: &str| {
         let first = path.split("::").next().unwrap_or_default();
         first != name && names.iter().any(|other| other == first)
@@ -126,8 +126,8 @@ pub(crate) fn other_rules(name: &str, text: &str, names: &[String]) -> Vec<Strin
         .filter(|(_, path)| is_other(path))
         .map(|(line, path)| {
             format!(
-                "src/rules/measures/{name}.rs:{line} names the rule {path}: rules do not know each other; \
-put what both need into facts, or into src/rules/signs"
+                "src/rules/checks/{name}.rs:{line} names the rule {path}: rules do not know each other; \
+put what both need into facts, or into src/rules/queries"
             )
         })
         .collect()

@@ -1,0 +1,234 @@
+//! `config.heartbeat`: heartbeat interval and election timeout are shorter than the network or the machines can keep, or differ.
+
+use std::{
+    collections::BTreeSet,
+    net::{IpAddr, Ipv4Addr},
+    time::Duration,
+};
+
+use super::prelude::*;
+use crate::{
+    facts::{DEFAULT_ELECTION, Known, Timing, address_of, host_of, is_local},
+    parse::ping::Ping,
+    rules::queries::late_heartbeats::Late,
+};
+
+/// etcd's guide asks for ten round trips at least (tuning.md of 2.1 to 3.7).
+const TRIPS: f64 = 10.0;
+
+/// An election timeout that ordinary disks and schedulers do not keep: single syncs of a quarter of a second are met in healthy clusters.
+const SHORT: Duration = Duration::from_millis(250);
+
+/// Elections, or moments of late heartbeats, that are no start's or hand-over's.
+const MANY_ELECTIONS: u64 = 10;
+const MANY_LATE: u64 = 20;
+
+/// Answers to a ping from which on the fastest tells how far a host is.
+const FEWEST_ANSWERS: u64 = 2;
+
+/// What a heartbeat interval is rounded up to, in milliseconds.
+const STEP_MS: f64 = 50.0;
+
+/// Round trips below which a network is none that asks for longer timeouts, in milliseconds.
+const SHORT_TRIP_MS: f64 = 5.0;
+
+pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+    let (trips, is_known) = (trips(facts), !facts.timings.is_empty());
+    let odd = differing(facts);
+    let trip = slowest(&trips);
+    let short: Vec<_> = facts.timings.iter().filter(|(_, timing)| misfit(timing, trip).is_some()).collect();
+    let misfits: Vec<_> = if odd.is_empty() { short } else { facts.timings.iter().filter(|(at, _)| odd.contains(at)).collect() };
+    let symptom = symptom(facts);
+    let Some((_, first)) = misfits.first() else {
+        let far = slowest(trips.iter().filter(|trip| trip.is_far));
+        return Ruling::of(far.zip(symptom).and_then(|(far, symptom)| by_distance(facts, far, symptom)), is_known);
+    };
+    let why = misfit(first, trip);
+    let variant = match (&symptom, odd.is_empty(), why) {
+        (None, false, _) => "note-differ",
+        (None, true, _) => "note-short",
+        (Some(_), false, _) => "differ",
+        (Some(_), true, Some(Misfit::Trip)) => "trips",
+        (Some(_), true, _) => "short",
+    };
+    let shown = misfits.iter().flat_map(|(_, timing)| {
+        [("--election-timeout", &timing.election), ("--heartbeat-interval", &timing.heartbeat)]
+            .map(|(flag, known)| Some(by_flag(flag, known.as_ref()?)))
+    });
+    let Some(mut draft) = Draft::of(variant, shown.flatten()) else { return Ruling::Pass };
+    draft.at(misfits.iter().filter_map(|(at, _)| **at)).harms(Harm::None);
+    for (name, known) in [("election", &first.election), ("heartbeat", &first.heartbeat)] {
+        draft.values.extend(known.as_ref().map(|known| (name, format!("{} ms", known.value.as_millis()))));
+    }
+    if let Some(trip) = trip {
+        draft.show([trip.line.clone()]).value("trip", format!("{:.0} ms", trip.ms));
+    }
+    draft.at_most(if symptom.is_some() { Severity::Warning } else { Severity::Info });
+    if let Some(symptom) = symptom {
+        draft.agreed(why == Some(Misfit::Trip) || odd.is_empty() && why.is_some());
+        symptom.tell(facts, &mut draft);
+    }
+    Ruling::Fail(vec![draft])
+}
+
+/// The line that tells a time. Of a long command line only the beginning is quoted, and the flag may stand beyond it.
+fn by_flag(flag: &str, known: &Known<Duration>) -> Evidence {
+    let (line, words) = (Evidence::of(known.quote.clone()), known.quote.excerpt().raw());
+    let is_beyond = words.contains(" --") && !words.contains(flag);
+    if is_beyond { line.note(format!("{flag}={}", known.value.as_millis())) } else { line }
+}
+
+/// Members so far apart that the default timeout, or a longer one, is too short for the way between them. Without a word on the timeout etcd has its default.
+fn by_distance(facts: &Facts, trip: &Trip, symptom: Symptom) -> Option<Draft> {
+    let told = facts.timings.values().find_map(|timing| timing.election.as_ref());
+    let election = told.map_or(DEFAULT_ELECTION, |known| known.value);
+    if !is_too_long(trip, election) {
+        return None;
+    }
+    let mut draft = Draft::new("far", trip.line.clone());
+    draft.show(told.map(|known| Evidence::of(known.quote.clone()))).at_most(Severity::Warning);
+    draft.value("election", format!("{} ms", election.as_millis())).value("trip", format!("{:.0} ms", trip.ms));
+    let interval = (trip.ms / STEP_MS).ceil() * STEP_MS;
+    draft.value("interval", interval).value("timeout", interval * TRIPS);
+    symptom.tell(facts, &mut draft);
+    Some(draft)
+}
+
+/// In which way a timeout does not fit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Misfit {
+    /// To the measured round trips.
+    Trip,
+    /// To ordinary machines.
+    Short,
+}
+
+/// Only a timeout below the default is somebody's choice against the network; with the default it is the network that is slow, or the distance
+/// ([`by_distance`]).
+fn misfit(timing: &Timing, trip: Option<&Trip>) -> Option<Misfit> {
+    let election = timing.election.as_ref()?.value;
+    if election >= DEFAULT_ELECTION {
+        return None;
+    }
+    if trip.is_some_and(|trip| is_too_long(trip, election)) {
+        return Some(Misfit::Trip);
+    }
+    (election <= SHORT).then_some(Misfit::Short)
+}
+
+fn is_too_long(trip: &Trip, election: Duration) -> bool {
+    trip.ms >= SHORT_TRIP_MS && trip.ms * TRIPS > election.as_secs_f64() * 1e3
+}
+
+/// Those whose election timeout is not what most were told; where there is no majority, all of them. The interval of one that never leads
+/// does no harm.
+fn differing(facts: &Facts) -> BTreeSet<Option<MemberAt>> {
+    let known: Vec<_> = facts.timings.iter().filter_map(|(at, timing)| Some((*at, timing.election.as_ref()?.value))).collect();
+    let alike = |value: Duration| known.iter().filter(|(_, other)| *other == value).count();
+    let most = known.iter().map(|(_, value)| alike(*value)).max().unwrap_or_default();
+    let usual: BTreeSet<Duration> = known.iter().map(|(_, value)| *value).filter(|value| alike(*value) == most).collect();
+    let is_split = usual.len() > 1;
+    known.iter().filter(|(_, value)| is_split || !usual.contains(value)).map(|(at, _)| *at).collect()
+}
+
+/// A way between two members.
+struct Trip {
+    /// How long it mostly takes, in milliseconds.
+    ms: f64,
+    /// Whether it leads into another network than the one where other members are: then it is long, and not merely slow.
+    is_far: bool,
+    line: Evidence,
+}
+
+fn slowest<'a>(trips: impl IntoIterator<Item = &'a Trip>) -> Option<&'a Trip> {
+    trips.into_iter().max_by(|a, b| a.ms.total_cmp(&b.ms))
+}
+
+/// The fastest ping and the median of etcd's own probes, for each pair of members.
+fn trips(facts: &Facts) -> Vec<Trip> {
+    let addresses = addresses(facts);
+    let is_far = |host: &str| host.parse().is_ok_and(|own| !addresses.iter().any(|other| *other != own && are_near(*other, own)));
+    let is_member = |ping: &&Ping| {
+        let target = ping.target.raw();
+        // Where members are known by names alone, who is asked inside a private network for the sake of etcd is one of them.
+        let is_private = || target.parse().is_ok_and(|address: Ipv4Addr| address.is_private());
+        peer_complaints::by_address(facts, target).is_some() || addresses.is_empty() && is_private()
+    };
+    let pinged = facts.pings.iter().map(|(_, ping)| ping).filter(is_member);
+    let mut trips: Vec<Trip> = pinged
+        .map(|ping| {
+            let is_far = ping.answers >= FEWEST_ANSWERS && is_far(ping.target.raw());
+            Trip { ms: ping.fastest_ms, is_far, line: Evidence::of(ping.quote.clone()) }
+        })
+        .collect();
+    for measured in &facts.measured {
+        let Some(sample) = measured.last() else { continue };
+        for peer in sample.label_values(Metric::PeerRoundTrip, "To") {
+            let probes = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]);
+            let Some(median) = probes.and_then(|probes| probes.quantile_bounds(0.5)).filter(|median| median.gt > 0.0) else {
+                continue;
+            };
+            let to = facts.member_of_id(peer.raw()).and_then(|at| facts.member(at));
+            let is_far = to.is_some_and(|to| to.peers.first().is_some_and(|url| is_far(host_of(address_of(url.raw())))));
+            let line = sample.labelled_bucket(Metric::PeerRoundTrip, median.gt, ("To", peer.raw()));
+            trips.extend(line.map(|quote| Trip { ms: median.gt * 1e3, is_far, line: Evidence::of(quote) }));
+        }
+    }
+    trips
+}
+
+/// The addresses of all members that are known by one.
+fn addresses(facts: &Facts) -> Vec<IpAddr> {
+    let urls = facts.members.iter().flat_map(|member| member.peers.iter().chain(&member.endpoints));
+    let hosts = urls.map(|url| address_of(url.raw())).filter(|address| !is_local(address)).map(host_of);
+    hosts.filter_map(|host| host.parse().ok()).collect()
+}
+
+/// Whether two addresses are mostly of one network: the first 24 bits are equal, or the first 64 of IPv6.
+fn are_near(a: IpAddr, b: IpAddr) -> bool {
+    match (a, b) {
+        (IpAddr::V4(a), IpAddr::V4(b)) => a.octets().iter().zip(b.octets()).take(3).all(|(a, b)| *a == b),
+        (IpAddr::V6(a), IpAddr::V6(b)) => a.segments().iter().zip(b.segments()).take(4).all(|(a, b)| *a == b),
+        // Two families tell nothing.
+        _ => true,
+    }
+}
+
+/// What a timeout that does not fit brings.
+struct Symptom {
+    elections: u64,
+    late: u64,
+    is_over: bool,
+    lines: Vec<Evidence>,
+}
+
+impl Symptom {
+    fn tell(self, facts: &Facts, draft: &mut Draft) {
+        draft.value("elections", self.elections).value("late", self.late);
+        // While elections follow each other nobody answers healthy; else writes succeed, late.
+        let is_served = facts.health.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
+        draft.harms(if is_served { Harm::Slow } else { Harm::All }).over(self.is_over).show(self.lines);
+    }
+}
+
+fn symptom(facts: &Facts) -> Option<Symptom> {
+    let changes = leader_changes::most(facts).filter(|changes| changes.count >= leader_changes::MANY);
+    let lates = Late::all(facts);
+    let late = lates.iter().max_by_key(|late| late.moments).filter(|late| late.moments >= MANY_LATE);
+    let elections = leader_changes::started(facts);
+    if changes.is_none() && late.is_none() && elections < MANY_ELECTIONS {
+        return None;
+    }
+    let mut lines = Vec::new();
+    if let Some(changes) = &changes {
+        lines.extend([line_of(facts, changes.log, changes.first), line_of(facts, changes.log, changes.last)]);
+    }
+    if let Some(late) = late {
+        lines.extend([line_of(facts, late.log, late.first), line_of(facts, late.log, late.last)]);
+    }
+    // Each change of the leader took an election, whoever started it.
+    let elections = elections.max(changes.as_ref().map_or(0, |changes| changes.count));
+    let ends = [changes.as_ref().map(|changes| changes.is_over), late.map(|late| late.is_over)];
+    let is_over = ends.iter().flatten().all(|over| *over) && ends.iter().any(Option::is_some);
+    Some(Symptom { elections, late: late.map_or(0, |late| late.moments), is_over, lines })
+}

@@ -1,0 +1,412 @@
+//! `cpu.starvation`: etcd does not get to run: its quota is used up, the host gives its time to others, or it was stopped.
+
+use std::{cmp::Ordering, time::Duration};
+
+use jiff::SignedDuration;
+
+use super::prelude::*;
+use crate::{
+    facts::{ClientError, DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Machine},
+    parse::{
+        kernel::{Amount, Resource},
+        screens::CpuShares,
+    },
+    rules::queries::{
+        late_heartbeats::Late,
+        wal_syncs::{self, Kind},
+    },
+};
+
+/// Share of periods with a quota used up from which on etcd waits for its quota rather than for anything else. Go programs run into a quota
+/// at times (garbage collection takes all processors at once) and are well: three in a hundred were seen at a healthy cluster.
+const THROTTLED: f64 = 0.25;
+/// Shares that need no other sign, and of how many periods: every other one for five seconds at the usual period of 100 ms, or nearly all.
+const MOSTLY_THROTTLED: &[(f64, u64)] = &[(0.5, 50), (0.8, 10)];
+/// Fewest periods that say anything.
+const FEWEST_PERIODS: u64 = 10;
+
+/// Stolen time from which on it is felt: what providers of clouds and RHEL's guide to tuning call contention.
+const STOLEN: f64 = 0.1;
+
+/// Pressure and run queue that speak for want of processor time beside a leader that was away. Alone they say nothing: healthy clusters
+/// were recorded at a pressure of 97 % and eleven tasks a processor.
+const PRESSED: f64 = 50.0;
+const QUEUED: f64 = 4.0;
+
+/// Processors that are used up, in percent: nothing idle, and hardly anything that waits for a disk.
+const NO_IDLE: f64 = 5.0;
+const LITTLE_WAITING: f64 = 10.0;
+
+/// Grave absences that are no moment's weather.
+const FEWEST_GRAVE: u64 = 3;
+
+/// An absence of so many election timeouts is a process that was stopped, or a machine that stood still: once is enough.
+const STOPPED: u32 = 3;
+
+/// An absence that no sync of less than a second accounts for, with the two heartbeat intervals that pass before and time for the rest.
+const LONGER_THAN_A_LINE: Duration = Duration::from_millis(1700);
+
+/// Watches on one member that are no cluster's own: the API servers of Kubernetes have one for each kind of resource, and 50 to 130 were seen at a member.
+const MANY_WATCHES: f64 = 1000.0;
+
+/// Behind a single stop, time in which the samples of a collection were surely taken: the interval of this program's own is 15 s.
+const CALM: SignedDuration = SignedDuration::from_secs(20);
+
+pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+    let lates = Late::all(facts);
+    let mut suspects = Vec::new();
+    for at in 0..facts.members.len() {
+        let late = lates.iter().filter(|late| late.log.member == Some(at)).max_by_key(|late| (late.grave, late.moments));
+        suspects.push(Suspect { facts, member: Some(at), late, machine: facts.machine_of(at) });
+    }
+    let others = lates.iter().filter(|late| late.log.member.is_none());
+    suspects.extend(others.map(|late| Suspect {
+        facts,
+        member: None,
+        late: Some(late),
+        machine: facts.machine_of_log(late.log),
+    }));
+    let (mut drafts, mut open, mut is_known) = (Vec::new(), None, false);
+    for suspect in &suspects {
+        match suspect.judge() {
+            Judged::Starved(draft) => drafts.push(*draft),
+            Judged::Open(gap) => open = open.or(Some(gap)),
+            Judged::Fine => is_known |= suspect.member.is_some(),
+            Judged::Unknown => {}
+        }
+    }
+    if drafts.is_empty() && facts.members.is_empty() {
+        drafts.extend(facts.machines.iter().filter_map(|machine| by_quota(machine, None)));
+    }
+    // Lines that say that the process was not there when raft's clock ticked.
+    let missed = facts.sightings("raft-tick-missed").map(|(_, sighting)| sighting.count).sum::<u64>();
+    match open {
+        _ if !drafts.is_empty() => Ruling::Fail(drafts),
+        Some(open) => Ruling::Unknown(Some(open)),
+        None if !is_known && missed > 0 && facts.all_healthy().is_none() => {
+            Ruling::open("ticks", Values::from([("count", missed.to_string())]), vec!["metrics, twice", "cpu pressure and quota"])
+        }
+        None => Ruling::of(None, is_known),
+    }
+}
+
+enum Judged {
+    Starved(Box<Draft>),
+    Open(Open),
+    Fine,
+    Unknown,
+}
+
+/// One member, with what may speak against it.
+struct Suspect<'a> {
+    facts: &'a Facts,
+    member: Option<MemberAt>,
+    late: Option<&'a Late<'a>>,
+    machine: Option<&'a Machine>,
+}
+
+impl Suspect<'_> {
+    fn judge(&self) -> Judged {
+        // A process that was stopped by a signal and not woken is down, whatever its clock or its disk show.
+        if self.member.is_some_and(|at| self.facts.halted(at).is_some()) {
+            return Judged::Unknown;
+        }
+        let syncs = wal_syncs::of_member(self.facts, self.member);
+        // Its disk was slow when it was late, though it no longer is.
+        if syncs.as_ref().is_some_and(|(measured, _)| wal_syncs::slow_before(self.facts, measured).is_some()) {
+            return Judged::Fine;
+        }
+        let kind = syncs.as_ref().map(|(_, syncs)| syncs.kind);
+        let is_slow_disk = kind == Some(Kind::Slow) || kind.is_none() && wal_syncs::has_slow_lines(self.facts, self.member);
+        let by_host = self.machine.and_then(|machine| by_quota(machine, Some(self)).or_else(|| by_steal(machine, self)));
+        let by_host = by_host.or_else(|| self.by_screen()).or_else(|| self.by_idle(kind)).or_else(|| self.by_trips(kind));
+        if let Some(draft) = by_host.or_else(|| self.by_syncs(kind)) {
+            return Judged::Starved(Box::new(self.placed(draft)));
+        }
+        let Some(late) = self.late else {
+            return match kind {
+                Some(Kind::Fine) => Judged::Fine,
+                Some(Kind::Stalls) => Judged::Open(self.stalls()),
+                Some(Kind::Slow | Kind::Starved) | None => Judged::Unknown,
+            };
+        };
+        // It stood still for shorter, and does so again: the collection met it.
+        let is_again = late.longest.is_some_and(|(away, _)| away >= self.stop_limit() / 2) && self.is_missed();
+        let is_stop = is_again || late.longest.is_some_and(|(away, _)| away >= self.stop_limit());
+        let is_grave = late.grave >= FEWEST_GRAVE || late.is_dense || (is_stop && late.grave > 0);
+        match kind {
+            _ if is_slow_disk => Judged::Unknown,
+            Some(_) if is_grave => Judged::Starved(Box::new(self.placed(self.by_absence(late, is_stop)))),
+            Some(_) => Judged::Fine,
+            None if is_silent_of_disk(late) && (late.grave >= FEWEST_GRAVE || self.facts.all_healthy().is_none()) => {
+                Judged::Starved(Box::new(self.placed(self.by_silence(late))))
+            }
+            None if (late.is_dense || late.grave > 0 && !late.is_over) && self.facts.all_healthy().is_none() => {
+                Judged::Open(self.question(late))
+            }
+            None => Judged::Unknown,
+        }
+    }
+
+    fn stop_limit(&self) -> Duration {
+        self.facts.election_of(self.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED)
+    }
+
+    /// Whether anything of etcd's own shows that it was away: a late heartbeat, or syncs that stalled.
+    fn is_felt(&self) -> bool {
+        let stalls = wal_syncs::of_member(self.facts, self.member).is_some_and(|(_, syncs)| syncs.kind != Kind::Fine);
+        self.late.is_some_and(|late| !late.is_over && is_noticed(late)) || stalls
+    }
+
+    /// Whether a request that was made on its own host got no answer in time, though it answers others that it is well.
+    fn is_missed(&self) -> bool {
+        const LATE: &[&str] = &["exceeded header timeout", "deadline exceeded", "timed out"];
+        let is_late =
+            |error: &ClientError| error.host == self.member && LATE.iter().any(|words| error.text.raw().contains(words));
+        self.member.is_some() && self.facts.errors.iter().any(is_late)
+    }
+
+    /// The leader was away again and again, or once for long, while its disk was fast.
+    fn by_absence(&self, late: &Late<'_>, is_stop: bool) -> Draft {
+        let is_single = is_stop && late.grave < FEWEST_GRAVE;
+        let variant = if is_single { "stopped" } else { "away" };
+        let longest = late.longest.map_or(late.last, |(_, mark)| mark);
+        let mut draft = Draft::new(variant, line_of(self.facts, late.log, longest));
+        self.show_late(late, &mut draft);
+        self.show_syncs(&mut draft);
+        let by_host: Vec<Evidence> = self.machine.map(pressed).unwrap_or_default().into_iter().chain(self.queued()).collect();
+        draft.agreed(!by_host.is_empty()).show(by_host).at_most(Severity::Warning);
+        if is_single && self.is_well_again(late) {
+            draft.over(true);
+        }
+        draft
+    }
+
+    /// Stolen time on a screen of `top`, `vmstat` or `iostat`.
+    fn by_screen(&self) -> Option<Draft> {
+        let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
+        let (shown, shares) = seen.last().filter(|(_, shares)| shares.steal >= STOLEN * 100.0 && self.is_felt())?;
+        let mut draft = Draft::new("stolen", Evidence::of(shown.quote.clone()));
+        draft.value("steal", format!("{:.0}", shares.steal)).number("steal_permille", (shares.steal * 10.0).round() as i64);
+        draft.at_most(Severity::Warning);
+        Some(felt(draft, Some(self), true))
+    }
+
+    /// A screen on which the processors have no time left, beside a leader that was away for long and a disk that is not slow.
+    fn by_idle(&self, kind: Option<Kind>) -> Option<Draft> {
+        let late = self.late.filter(|late| late.grave > 0 && !late.is_over && kind.is_none_or(|kind| kind == Kind::Stalls))?;
+        let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
+        let is_used_up = |shares: &CpuShares| shares.idle <= NO_IDLE && shares.iowait <= LITTLE_WAITING;
+        let (shown, shares) = seen.last().filter(|(_, shares)| is_used_up(shares))?;
+        if wal_syncs::has_slow_lines(self.facts, self.member)
+            || self.facts.sightings(wal_syncs::SLOW_LINE).any(|(log, _)| log.member.is_none())
+        {
+            return None;
+        }
+        let mut draft = Draft::new("busy", Evidence::of(shown.quote.clone()));
+        draft.value("idle", format!("{:.0}", shares.idle)).at_most(Severity::Warning);
+        self.show_late(late, &mut draft);
+        Some(draft)
+    }
+
+    /// The others wait long for its answers to their probes again and again, while its own to them come back at once: the link is fast, and so is its disk,
+    /// so that the process is what stands still.
+    fn by_trips(&self, kind: Option<Kind>) -> Option<Draft> {
+        let at = self.member.filter(|_| kind == Some(Kind::Fine))?;
+        let late = round_trips::probed(self.facts).late.into_iter().filter(|way| way.to == at).map(|way| way.line);
+        let mut draft = Draft::of("stopped", late)?;
+        draft.at_most(Severity::Warning);
+        if let Some(late) = self.late.filter(|late| !late.is_over) {
+            self.show_late(late, &mut draft);
+        }
+        self.show_syncs(&mut draft);
+        let is_missed = self.is_missed() || self.late.is_some_and(|late| !late.is_over);
+        if let Some(answer) = round_trips::prompt_answer(self.facts, at).filter(|_| !is_missed) {
+            draft.over(true).show([told_of(self.facts, at, &answer.quote)]);
+        }
+        Some(draft)
+    }
+
+    /// Its syncs are slow by its own clock, while the host waits for processors and hardly for a disk.
+    fn by_syncs(&self, kind: Option<Kind>) -> Option<Draft> {
+        let (measured, syncs) = wal_syncs::of_member(self.facts, self.member).filter(|_| kind == Some(Kind::Starved))?;
+        let [cpu, disk] = wal_syncs::waited_for_cpu(self.facts, measured)?;
+        let of = |quote: &Quote, note| told_of(self.facts, self.member, quote).note(note);
+        let cpu = cpu.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for CPU"));
+        let disk = disk.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for the disk"));
+        let mut draft = Draft::of("unserved", cpu.chain(disk))?;
+        draft.show(measured.last().and_then(|sample| sample.total_quote(Metric::WalFsync)).map(Evidence::of));
+        draft.value("mean", seconds(Duration::from_secs_f64(syncs.histogram.mean()?)));
+        if let Some(late) = self.late.filter(|late| !late.is_over) {
+            self.show_late(late, &mut draft);
+        }
+        draft.agreed(true);
+        Some(draft)
+    }
+
+    /// A run queue far longer than there are processors, on a screen.
+    fn queued(&self) -> Option<Evidence> {
+        let cpus = self.facts.cpus().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last().map(|(_, cpus)| *cpus)?;
+        let (shown, load) = self.facts.loads().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last()?;
+        (cpus > 0 && load.one >= QUEUED * cpus as f64).then(|| Evidence::of(shown.quote.clone()))
+    }
+
+    /// Whether a screen is of this member's host; one without a host is, where there is one log alone.
+    fn is_on(&self, host: Option<&Untrusted>) -> bool {
+        match (host, self.member) {
+            (Some(host), Some(at)) => self.facts.member_on(host) == Some(at),
+            (Some(host), None) => self.late.is_some_and(|late| late.log.writer.host.as_ref() == Some(host)),
+            (None, _) => self.facts.logs.len() <= 1,
+        }
+    }
+
+    /// A stop that is over: who stands still answers nobody, so a later answer ends it. So does what was measured since, if it is in bounds, by
+    /// commands that were run a while after the last sign.
+    fn is_well_again(&self, late: &Late<'_>) -> bool {
+        let in_bounds = wal_syncs::of_member(self.facts, self.member)
+            .is_some_and(|(_, syncs)| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
+        let collected = self.facts.collected.as_ref().map(|(when, _)| *when);
+        let since = collected.zip(late.last.when).and_then(|(end, last)| end.difference(&last));
+        let is_later = |answer: &HealthAnswer| match (answer.when, late.last.when) {
+            (Some(answered), Some(last)) => answered.order_within(&last) == Some(Ordering::Greater),
+            _ => true,
+        };
+        if self.is_missed() {
+            return false;
+        }
+        let answers = self.member.and_then(|at| self.facts.healthy_answer(at)).is_some_and(is_later);
+        answers || in_bounds && since.is_some_and(|since| since >= CALM)
+    }
+
+    /// The log alone: the leader was away for longer than a sync can take without a line of its own, and there is no such line.
+    fn by_silence(&self, late: &Late<'_>) -> Draft {
+        let longest = late.longest.map_or(late.last, |(_, mark)| mark);
+        let mut draft = Draft::new("silent-disk", line_of(self.facts, late.log, longest));
+        self.show_late(late, &mut draft);
+        draft.guess(true).at_most(Severity::Warning);
+        draft
+    }
+
+    fn show_late(&self, late: &Late<'_>, draft: &mut Draft) {
+        draft.show([late.first, late.last].map(|mark| line_of(self.facts, late.log, mark)));
+        if let Some((away, mark)) = late.longest {
+            draft.show([line_of(self.facts, late.log, mark)]).number("away_us", away.as_micros());
+        }
+        draft.values.extend(late.late_by.map(|late| ("away", seconds(late))));
+        draft.value("moments", late.moments).value("grave", late.grave).counted(late.lines);
+        draft.seen(moment(late.first), moment(late.last));
+        if late.is_over {
+            draft.over(true);
+        }
+    }
+
+    /// The buckets that show how nearly all syncs were fast.
+    fn show_syncs(&self, draft: &mut Draft) {
+        let Some((measured, syncs)) = wal_syncs::of_member(self.facts, self.member) else { return };
+        let Some(sample) = measured.last() else { return };
+        let buckets = [0.128, 0.256, 1.024].into_iter().filter_map(|le| sample.bucket_quote(Metric::WalFsync, le));
+        draft.show(buckets.map(Evidence::of));
+        if let Some((within, of)) = syncs.histogram.within(wal_syncs::SLOW_ONE) {
+            draft.value("fast", within).value("syncs", of);
+        }
+    }
+
+    fn placed(&self, mut draft: Draft) -> Draft {
+        // Who asks for so much takes the time.
+        draft.show(clients::slow_request(self.facts, self.member)).harms(Harm::Slow);
+        let sample = self.facts.measured.iter().find(|m| m.member == self.member).and_then(Measured::last);
+        if let Some((watches, quote)) = sample.and_then(|s| s.gauge(Metric::Watchers)).filter(|(n, _)| *n >= MANY_WATCHES) {
+            draft.show([Evidence::of(quote.clone())]).value("watches", watches);
+        }
+        if draft.is_worded("stopped") {
+            draft.value("paused", "");
+        } else if self.machine.and_then(Machine::throttling).is_none() && !draft.values.contains_key("steal") {
+            draft.value("limit-unknown", "");
+        }
+        draft.on(self.member, self.late.and_then(|late| late.log.writer.host.as_ref()));
+        draft
+    }
+
+    /// Rare stalls of a member that does not lead: only its host tells a disk that stalls from a process that did not get to run.
+    fn stalls(&self) -> Open {
+        Open::new("stalls", Values::new(), vec!["cpu pressure and quota", "disk statistics"]).at(self.facts, self.member)
+    }
+
+    fn question(&self, late: &Late<'_>) -> Open {
+        let mut values = Values::from([("moments", late.moments.to_string())]);
+        values.extend(late.late_by.map(|late| ("away", seconds(late))));
+        let missing = vec!["metrics, twice", "cpu pressure and quota", "disk statistics"];
+        Open::new("late", values, missing).on(self.facts, self.member, late.log.writer.host.as_ref())
+    }
+}
+
+/// Whether a whole log tells of an absence that only a sync of well over a second could explain, and of no such sync. etcd 3.0 and later
+/// write a line for each sync of more than a second; an excerpt may have left them out, and 2.x writes none.
+fn is_silent_of_disk(late: &Late<'_>) -> bool {
+    let log = &late.log.log;
+    let has = |class: Class| log.sightings().any(|s| s.message.class == class);
+    let is_whole = has(Class::Start)
+        && has(Class::Serving)
+        && log.start.version.as_ref().is_some_and(|version| version.raw().starts_with('3'));
+    let is_told = log.sightings().any(|s| s.message.id == wal_syncs::SLOW_LINE);
+    is_whole && !is_told && late.longest.is_some_and(|(away, _)| away >= LONGER_THAN_A_LINE)
+}
+
+/// Its control group ran into its quota.
+fn by_quota(machine: &Machine, suspect: Option<&Suspect<'_>>) -> Option<Draft> {
+    let throttling = machine.throttling().filter(|t| t.periods >= FEWEST_PERIODS)?;
+    let is_felt = suspect.is_some_and(Suspect::is_felt);
+    let is_mostly =
+        MOSTLY_THROTTLED.iter().any(|(share, periods)| throttling.share() >= *share && throttling.periods >= *periods);
+    if !(is_mostly || is_felt && throttling.share() >= THROTTLED) {
+        return None;
+    }
+    let variant = if throttling.is_recent { "throttled-recent" } else { "throttled" };
+    let mut draft = Draft::of(variant, throttling.quotes.iter().cloned().map(Evidence::of))?;
+    draft.at_most(if is_felt { Severity::Critical } else { Severity::Warning });
+    draft.value("throttled", throttling.throttled).number("throttled", throttling.throttled);
+    draft.value("periods", throttling.periods).number("periods", throttling.periods);
+    if let Some(stood) = throttling.stood_us {
+        draft.value("stood", seconds(Duration::from_micros(stood))).number("throttled_us", stood);
+    }
+    Some(felt(draft, suspect, is_felt))
+}
+
+/// The hypervisor gave its time to others, and etcd felt it.
+fn by_steal(machine: &Machine, suspect: &Suspect<'_>) -> Option<Draft> {
+    let steal = machine.steal().filter(|steal| steal.share >= STOLEN && suspect.is_felt())?;
+    let mut draft = Draft::of("stolen", steal.quotes.iter().cloned().map(Evidence::of))?;
+    draft.at_most(Severity::Warning);
+    draft.value("steal", format!("{:.0}", steal.share * 100.0)).number("steal_permille", (steal.share * 1000.0).round() as i64);
+    Some(felt(draft, Some(suspect), true))
+}
+
+/// What etcd felt of it, as a second kind of evidence.
+fn felt(mut draft: Draft, suspect: Option<&Suspect<'_>>, is_felt: bool) -> Draft {
+    draft.harms(Harm::Slow).agreed(is_felt);
+    if let Some(suspect) = suspect.filter(|_| is_felt) {
+        if let Some(late) = suspect.late.filter(|late| !late.is_over) {
+            suspect.show_late(late, &mut draft);
+        }
+        suspect.show_syncs(&mut draft);
+    }
+    draft
+}
+
+/// Whether heartbeats were so late that a cluster with the default interval would have told it. Who sets a shorter one reads of every breath.
+fn is_noticed(late: &Late<'_>) -> bool {
+    late.longest.is_some_and(|(away, _)| away >= DEFAULT_HEARTBEAT * 2)
+}
+
+/// Lines of the host that speak for want of processor time.
+fn pressed(machine: &Machine) -> Vec<Evidence> {
+    let pressure = machine.pressure(Resource::Cpu, Amount::Some).filter(|p| p.avg60 >= PRESSED || p.avg10 >= PRESSED);
+    let queue = machine.run_queue().filter(|(queue, processors)| queue.minute >= QUEUED * *processors as f64);
+    let quotes = pressure.map(|p| p.quote.clone()).into_iter().chain(queue.map(|(queue, _)| queue.quote.clone()));
+    quotes.map(Evidence::of).collect()
+}
+
+/// `750 ms`, `14.81 s`.
+fn seconds(took: Duration) -> String {
+    if took < Duration::from_secs(1) { format!("{} ms", took.as_millis()) } else { format!("{:.2} s", took.as_secs_f64()) }
+}

@@ -1,0 +1,323 @@
+//! `disk.slow-fsync`: syncing the write-ahead log takes so long that heartbeats, elections and writes suffer.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+
+use super::prelude::*;
+use crate::{
+    facts::DEFAULT_ELECTION,
+    parse::kernel::{Amount, Resource},
+    rules::{
+        health::is_gust,
+        queries::{
+            late_heartbeats::Late,
+            wal_syncs::{self, Kind, SLOW_LINE, SLOW_ONE, SLOW_P99, Syncs, WEATHER, has_slow_lines},
+        },
+    },
+};
+
+/// p99 above which the mixin calls it critical, in seconds (3.5 to 3.7: 1).
+const CRITICAL_P99: f64 = 1.0;
+
+/// p99 of fio's fdatasync above which etcd's guide to hardware calls a disk too slow (3.x: 10 ms).
+const FIO_WISH: Duration = Duration::from_millis(10);
+
+/// Ten times that: no etcd is well on such a disk. fio alone shows it at one moment, and not whose it is, so it counts where nothing was measured.
+const FIO_SLOW: Duration = Duration::from_millis(100);
+
+/// Messages of slow requests; none of them says why.
+const REQUESTS: &[&str] = &["apply-too-long", "apply-entries-too-long", "request-stats"];
+
+/// One as slow as this after a slow sync, whose reason nothing else tells, is the same disk.
+const STILL_SLOW: Duration = Duration::from_millis(500);
+
+/// So many of them, and one as slow as this, are more than the noise of early releases, which warned from 10 ms on.
+const FEWEST_REQUESTS: u64 = 3;
+const SLOW_REQUEST: Duration = Duration::from_millis(100);
+
+/// Syncs from which on their tail tells of a disk, and not of a moment.
+const MANY_SYNCS: u64 = 1000;
+
+pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+    let (mut drafts, mut slow, mut stalls) = (Vec::new(), Vec::new(), None);
+    for measured in &facts.measured {
+        let Some(syncs) = wal_syncs::of(facts, measured) else { continue };
+        match syncs.kind {
+            Kind::Fine => drafts.extend(past(facts, measured).or_else(|| beside_delays(facts, measured, &syncs))),
+            Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.tail.gt, draft))),
+            // Whoever was stopped by a signal wakes in the middle of a sync, and measures its own absence.
+            Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
+            Kind::Stalls => stalls = stalls.or_else(|| Some(question(facts, measured, &syncs))),
+            Kind::Starved => {}
+        }
+    }
+    drafts.extend(together(facts, slow));
+    by_log(facts, &mut drafts);
+    by_fio(facts, &mut drafts);
+    let is_measured = facts.measured.iter().any(|m| m.histogram(Metric::WalFsync, Window::SinceStart).is_some());
+    match stalls {
+        _ if !drafts.is_empty() => Ruling::Fail(drafts),
+        Some(open) => Ruling::Unknown(Some(open)),
+        None if is_measured => Ruling::Pass,
+        None => Ruling::Unknown(slow_requests(facts)),
+    }
+}
+
+/// What a log says of slow requests.
+fn requests(log: &MemberLog) -> impl Iterator<Item = &Sighting> {
+    log.log.sightings().filter(|s| REQUESTS.contains(&s.message.id))
+}
+
+/// The slowest request of each kind, if it was as slow as a slow disk makes it.
+fn slowest(log: &MemberLog) -> impl Iterator<Item = &Mark> {
+    requests(log).filter_map(|s| s.longest.as_ref()).filter(|(took, _)| *took >= STILL_SLOW).map(|(_, mark)| mark)
+}
+
+/// Slow requests that no measurement, no answer and no other line of the log accounts for: a slow disk is the first to ask about.
+fn slow_requests(facts: &Facts) -> Option<Open> {
+    let seen = || facts.logs.iter().flat_map(|log| log.log.sightings());
+    let told = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
+    let is_explained = told(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == "auth-authorized");
+    if is_explained || facts.all_healthy().is_some() {
+        return None;
+    }
+    let slow = || facts.logs.iter().flat_map(requests);
+    let are_gusts = || facts.logs.iter().all(|log| requests(log).all(|s| is_gust(log, s)));
+    let count: u64 = slow().map(|s| s.count).sum();
+    let large: u64 = slow().map(|s| s.large).sum();
+    let longest = slow().filter_map(|s| s.longest.as_ref()).map(|(took, _)| *took).max()?;
+    if count < FEWEST_REQUESTS || large * 4 >= count || longest < SLOW_REQUEST || are_gusts() {
+        return None;
+    }
+    let values = Values::from([("count", count.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
+    Some(Open::new("requests", values, vec!["metrics, twice", "disk statistics", "cpu pressure"]))
+}
+
+/// All members whose disks are slow in the same way are one finding: what these share is the first to ask about.
+fn together(facts: &Facts, mut slow: Vec<(f64, Draft)>) -> Vec<Draft> {
+    let are_all = slow.len() > 1
+        && slow.len() >= facts.voters().unwrap_or_default()
+        && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
+    let are_alike = ["measured", "measured-recent"].iter().any(|variant| slow.iter().all(|(_, draft)| draft.is_worded(variant)));
+    // What is said of the fastest one is true of all.
+    slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    let mut drafts: Vec<Draft> = slow.into_iter().map(|(_, draft)| draft).collect();
+    if !are_all || !are_alike {
+        drafts.sort_by(|a, b| a.members.cmp(&b.members));
+        return drafts;
+    }
+    let others = drafts.split_off(1);
+    if let Some(first) = drafts.first_mut() {
+        others.into_iter().for_each(|other| first.join(other));
+        first.value("shared", "");
+    }
+    drafts
+}
+
+/// What would tell a disk that stalls from a process that did not get to run, as far as it was not sent.
+fn question(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Open {
+    let mut values = figures(syncs);
+    let machine = measured.member.and_then(|at| facts.machine_of(at));
+    let has_pressure = machine.is_some_and(|machine| machine.pressure(Resource::Io, Amount::Some).is_some());
+    let ask = match (measured.samples.len() > 1, has_pressure) {
+        (false, _) => None,
+        (true, false) => Some("iostat -x 1 10; cat /proc/pressure/cpu /proc/pressure/io"),
+        (true, true) => Some("iostat -x 1 10"),
+    };
+    values.extend(ask.map(|ask| ("ask", ask.to_owned())));
+    Open::new("stalls", values, vec!["disk statistics", "cpu pressure"]).at(facts, measured.member)
+}
+
+/// How many syncs there were, and how slow the slowest.
+fn figures(syncs: &Syncs) -> Values {
+    Values::from([("p99", seconds(syncs.tail.gt)), ("count", syncs.histogram.count().to_string())])
+}
+
+/// The disk was slow until minutes ago: the leader was late for it, and what was measured last is in bounds.
+fn past(facts: &Facts, measured: &Measured) -> Option<Draft> {
+    let before = wal_syncs::slow_before(facts, measured)?;
+    let lates = Late::all(facts);
+    let late = lates.iter().find(|late| late.log.member == measured.member && measured.member.is_some() && !late.is_over)?;
+    let buckets =
+        [SLOW_ONE, 0.512, 1.024].into_iter().filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
+    let mut draft = Draft::of("measured-over", buckets.map(Evidence::of))?;
+    draft.values = figures(&before);
+    draft.show([line_of(facts, late.log, late.last)]).at(measured.member).over(true).at_most(Severity::Warning);
+    draft.seen(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.tail.gt));
+    Some(draft)
+}
+
+/// Below the mixin's threshold a tail is borne by many healthy clusters. Where heartbeats are late now and the tail is ten times what etcd's guide to hardware
+/// allows, it is not.
+fn beside_delays(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
+    let is_late = |late: &Late<'_>| !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1);
+    // Of the few of a process that just started one in a hundred is one.
+    let are_few = syncs.histogram.count() < MANY_SYNCS;
+    if are_few || syncs.tail.gt < FIO_SLOW.as_secs_f64() || !Late::all(facts).iter().any(is_late) || facts.all_healthy().is_some()
+    {
+        return None;
+    }
+    let mut draft = present(facts, measured, syncs)?;
+    draft.guess(true).at_most(Severity::Warning);
+    Some(draft)
+}
+
+fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
+    let Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, .. } = syncs;
+    let p99 = tail.gt;
+    let steady = slow_median.filter(|_| p99 < SLOW_P99);
+    let variant = match (steady, window) {
+        _ if slow_mean.is_some() => "average",
+        _ if slow_tenth.is_some() => "tenth",
+        _ if peers.is_some() && steady.is_some() => "odd",
+        (None, Window::BetweenSamples) => "measured-recent",
+        (None, Window::SinceStart) => "measured",
+        (Some(_), Window::BetweenSamples) => "steady-recent",
+        (Some(_), Window::SinceStart) => "steady",
+    };
+    // How few were within the bound that was passed, first of all.
+    let passed = steady.or(*slow_tenth).map_or(SLOW_ONE, |bounds| bounds.gt);
+    let buckets = [passed, 0.512, 1.024, 0.008].into_iter().filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
+    let total = measured.last()?.total_quote(Metric::WalFsync).filter(|_| slow_mean.is_some());
+    let mut draft = Draft::of(variant, buckets.chain(total).map(Evidence::of))?;
+    draft.values = figures(syncs);
+    draft.values.extend(steady.map(|median| ("p50", seconds(median.gt))));
+    draft.values.extend(slow_tenth.map(|tenth| ("p90", seconds(tenth.gt))));
+    draft.values.extend(peers.map(|peers| ("peers", seconds(peers))));
+    draft.values.extend(slow_mean.map(|mean| ("mean", seconds(mean))));
+    draft.at(measured.member).harms(Harm::Slow).agreed(has_slow_lines(facts, measured.member));
+    draft.at_most(if p99 >= CRITICAL_P99 { Severity::Critical } else { Severity::Warning });
+    draft.number("fsyncs", histogram.count()).number("p99_over_us", micros(p99));
+    Some(draft)
+}
+
+/// What the log says of single syncs, where no measurement speaks for the member.
+fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
+    for (log, sighting) in facts.sightings(SLOW_LINE) {
+        // One or two of them among stalls that are measured, and rare, are a part of the question that is left open.
+        let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
+        if kind == Some(Kind::Starved) || sighting.count <= WEATHER && kind == Some(Kind::Stalls) {
+            continue;
+        }
+        if sighting.count <= WEATHER && is_of_a_stop(facts, log, sighting) {
+            continue;
+        }
+        if let Some(draft) = drafts.iter_mut().find(|d| log.member.is_some_and(|at| d.members.contains(&at))) {
+            draft.show([line_of(facts, log, &sighting.last)]).counted(sighting.count);
+            draft.seen(moment(&sighting.first), moment(&sighting.last));
+            continue;
+        }
+        // A recent window in bounds cures it; a whole time in bounds does not: a month of good hides a bad hour.
+        let recent = facts.measured.iter().filter(|m| m.member.is_some() && m.member == log.member);
+        let cured = recent
+            .filter_map(|m| m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99))
+            .any(|tail| tail.le <= SLOW_P99);
+        // A moment of a busy host: a member that is hurt by its disk is slow more than once or twice.
+        let is_short = sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
+        let is_old =
+            sighting.count <= WEATHER && is_short && is_long_over(log, &sighting.last) && !is_still_slow(facts, log, sighting);
+        let is_moment =
+            sighting.count <= WEATHER && is_short && facts.all_healthy().is_some() || is_single_in_hours(log, sighting);
+        // A slow disk ends no etcd, and one that does not run waits for none: why it ended is another question.
+        let has_ended = log.member.is_some_and(|at| {
+            let is_refused = || facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some();
+            facts.member(at).is_some_and(|member| member.stands_still.is_some()) || is_refused()
+        });
+        let (variant, severity) = match (cured, is_old) {
+            (true, _) => ("logged-recovered", Severity::Warning),
+            (false, _) if has_ended => {
+                ("logged-ended", if sighting.count <= WEATHER { Severity::Info } else { Severity::Warning })
+            }
+            (false, true) => ("logged-once", Severity::Info),
+            (false, false) if is_moment => ("logged-moment", Severity::Info),
+            (false, false) => ("logged", Severity::Warning),
+        };
+        let mut draft = Draft::new(variant, line_of(facts, log, &sighting.first));
+        if let Some((took, mark)) = &sighting.longest {
+            draft.show([line_of(facts, log, mark)]).value("worst", seconds(took.as_secs_f64()));
+            draft.number("longest_us", micros(took.as_secs_f64()));
+        }
+        draft.show([line_of(facts, log, &sighting.last)]).at(log.member).over(cured || has_ended).at_most(severity);
+        draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
+        draft.counted(sighting.count).seen(moment(&sighting.first), moment(&sighting.last));
+        let told = draft.lines().find_map(of_operator).filter(|_| draft.is_worded("logged"));
+        if let Some(p99) = told {
+            draft.reword("operator").value("p99", seconds(p99)).number("p99_over_us", micros(p99));
+        }
+        drafts.push(draft);
+    }
+}
+
+/// The 99th percentile of the last minutes, in seconds, as OpenShift's operator tells it if the leader changed in them (`fsync_controller.go`):
+/// `etcd disk metrics exceeded known tresholds: fsync duration value: 3.671040`.
+fn of_operator(line: &str) -> Option<f64> {
+    let (_, value) = line.split_once("etcd disk metrics exceeded known ")?.1.split_once("fsync duration value: ")?;
+    value.split(|c: char| !c.is_ascii_digit() && c != '.').next()?.trim_end_matches('.').parse().ok()
+}
+
+/// One sync in so long a log, and below this, is one bad moment: nothing says that writes are slow.
+const HOURS: SignedDuration = SignedDuration::from_hours(6);
+const MOMENT: Duration = Duration::from_secs(2);
+
+fn is_single_in_hours(log: &MemberLog, sync: &Sighting) -> bool {
+    let when = |mark: &Option<Mark>| mark.as_ref().and_then(|mark| mark.when);
+    let spans = when(&log.log.last).zip(when(&log.log.first)).and_then(|(last, first)| last.difference(&first));
+    sync.count == 1
+        && sync.longest.as_ref().is_some_and(|(took, _)| *took < MOMENT)
+        && spans.is_some_and(|spans| spans >= HOURS)
+        && slowest(log).next().is_none()
+}
+
+/// A sync that takes longer fails the writes that wait for it: etcd gives a request 5 s and two election timeouts (`ReqTimeout`).
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
+
+/// An absence of the leader, in election timeouts, that is no slow write any more, but something that stood still.
+const STOPPED: u32 = 3;
+
+/// Whether its one slow sync is the leader's one long absence. A process or machine that was stopped wakes in the middle of a sync as well, and then
+/// measures its own absence: one line of the log is no word about the disk.
+fn is_of_a_stop(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
+    let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED);
+    let Some((took, _)) = &sync.longest else { return false };
+    let is_same = |away: Duration| away >= limit && away.abs_diff(*took) <= away / 10;
+    Late::all(facts)
+        .iter()
+        .filter(|late| std::ptr::eq(late.log, log))
+        .filter_map(|late| late.longest)
+        .any(|(away, _)| is_same(away))
+}
+
+/// What fio measured on the same host, with another program and another clock: a second kind of evidence. Alone it shows a disk at one
+/// moment, which may not be the one under the data directory.
+fn by_fio(facts: &Facts, drafts: &mut Vec<Draft>) {
+    let is_measured = facts.measured.iter().any(|measured| wal_syncs::of(facts, measured).is_some());
+    let slowest = facts.sync_tails().filter(|(_, tail)| tail.p99 >= FIO_SLOW).max_by_key(|(_, tail)| tail.p99);
+    if let Some((shown, tail)) = slowest.filter(|_| drafts.is_empty() && !is_measured && facts.all_healthy().is_none()) {
+        let mut draft = screens::draft(facts, "fio", shown, screens::line(facts, shown));
+        draft.guess(true).at_most(Severity::Warning).value("p99", seconds(tail.p99.as_secs_f64()));
+        return drafts.push(draft);
+    }
+    for (shown, tail) in facts.sync_tails().filter(|(_, tail)| tail.p99 > FIO_WISH) {
+        if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) {
+            draft.agree([screens::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
+        }
+    }
+}
+
+/// Whether requests are slow as well after the sync, and no measurement or other line accounts for them.
+fn is_still_slow(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
+    let is_later = |mark: &Mark| sync.last.is_before(mark) && !is_long_over(log, mark);
+    let is_told = |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;
+    facts.measured.is_empty() && slowest(log).any(is_later) && !log.log.sightings().any(is_told)
+}
+
+fn micros(seconds: f64) -> i64 {
+    // A histogram's bound or a logged duration: far below what an i64 holds in microseconds.
+    (seconds * 1e6).round() as i64
+}
+
+/// `512 ms`, `7.99 s`.
+fn seconds(seconds: f64) -> String {
+    if seconds < 1.0 { format!("{:.0} ms", seconds * 1e3) } else { format!("{seconds:.2} s") }
+}

@@ -1,0 +1,200 @@
+//! What the member's own host shows: its process, its container, its unit, and the end of its own log.
+
+use jiff::SignedDuration;
+
+use crate::{
+    diagnosis::Moment,
+    parse::screens::{Container, Run},
+    rules::checks::prelude::*,
+};
+
+/// Its host shows the process as stopped by a signal, and nobody got an answer from it.
+pub(super) fn by_signal(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let mut draft = Draft::new("halted", told_of(facts, at, facts.halted(at)?));
+    draft.agree(facts.answers_of(at).take(2).map(|answer| Evidence::of(answer.quote.clone()))).at([at]);
+    Some(draft)
+}
+
+/// Its own log ends with a line after which the process ends, and nothing later shows that it came back.
+pub(super) fn by_own_end(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let member = facts.member(at).filter(|m| m.runs.is_none())?;
+    // Somebody who is in no member list is not missed by the cluster.
+    if facts.healthy_answer(at).is_some() || (facts.membership.is_some() && !member.expected) {
+        return None;
+    }
+    let (log, mark) = last_end(facts, at)?;
+    let mut draft = Draft::new("ended", line_of(facts, log, mark));
+    draft.at([at]).seen(moment(mark), moment(mark));
+    Some(draft)
+}
+
+/// Another etcd runs on its host, of another cluster, and its own process does not.
+pub(super) fn by_neighbour(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let member = facts.member(at).filter(|member| member.runs.is_none())?;
+    if facts.healthy_answer(at).is_some() || facts.takes_part(at) || facts.membership.is_some() && !member.expected {
+        return None;
+    }
+    let other = told_of(facts, at, facts.runs_instead_of(at)?).note("the only etcd that runs on this host");
+    let mut draft = Draft::new("still", other);
+    draft.at([at]);
+    Some(draft)
+}
+
+/// The kubelet ends its container and starts it anew, because a probe fails. Why it does, the log of the container that was ended tells.
+pub(super) fn by_kubelet(facts: &Facts, drafts: &mut Vec<Draft>) {
+    for (shown, restart) in facts.restarts() {
+        let container = facts.containers().find(|(other, _)| other.host == shown.host);
+        let is_served = screens::member_of(facts, shown).is_some_and(|at| facts.healthy_answer(at).is_some());
+        let is_ready = container.and_then(|(_, container)| container.ready);
+        let is_back = is_served || is_ready != Some(false) && !restart.recurs;
+        let line = || screens::line(facts, shown);
+        if screens::draft_on(facts, shown.host.as_ref(), drafts).is_none() {
+            let mut draft = screens::draft(facts, "probed-back", shown, line());
+            draft.over(is_back);
+            drafts.push(draft);
+        }
+        let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) else { continue };
+        if !is_back {
+            draft.reword_active("probed");
+        }
+        draft.show([line()]).value("probe", restart.probe);
+        tell_pod(draft, restart.pod.as_ref(), restart.namespace.as_ref());
+        let Some((other, container)) = container else { continue };
+        let end = container.ended.as_ref().map(|ended| Evidence::of(ended.quote.clone()).note("how it last ended"));
+        draft.show([screens::line(facts, other).note("present state")]).show(end);
+        draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
+    }
+}
+
+/// The names by which the log of a pod's last container is asked for.
+fn tell_pod(draft: &mut Draft, pod: Option<&Untrusted>, namespace: Option<&Untrusted>) {
+    draft.value("of-pod", "");
+    if let Some((pod, namespace)) = pod.zip(namespace) {
+        draft.value("etcd-pod", pod.escaped()).value("etcd-namespace", namespace.escaped());
+    }
+}
+
+/// Whether a container is one of a pod: only the kubelet says whether it is ready.
+fn is_of_pod(container: &Container) -> bool {
+    container.ready.is_some()
+}
+
+/// Its container does not run, or waits for its next start after the last one failed.
+pub(super) fn by_container(facts: &Facts, drafts: &mut Vec<Draft>) {
+    for (shown, container) in facts.containers().filter(|(_, container)| container.run == Run::Down) {
+        let member = screens::member_of(facts, shown);
+        // It answered: what was shown is another container, or another time.
+        if member.is_some_and(|at| facts.healthy_answer(at).is_some() || has_left(facts, at)) {
+            continue;
+        }
+        let end = container.ended.as_ref().map(|ended| Evidence::of(ended.quote.clone()).note("how it last ended"));
+        let lines = end.into_iter().chain(container.probe.clone().map(Evidence::of));
+        if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) {
+            draft.show(lines);
+            if is_of_pod(container) {
+                tell_pod(draft, container.name.as_ref(), container.namespace.as_ref());
+            }
+            continue;
+        }
+        let mut draft = screens::draft(facts, "container", shown, screens::line(facts, shown));
+        draft.show(lines).values.extend(container.reason.as_ref().map(|reason| ("reason", reason.escaped().to_string())));
+        draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
+        if is_of_pod(container) {
+            tell_pod(&mut draft, container.name.as_ref(), container.namespace.as_ref());
+        }
+        drafts.push(draft);
+    }
+}
+
+/// Its container ended with an error, and is well again.
+pub(super) fn by_past_end(facts: &Facts, drafts: &mut Vec<Draft>) {
+    for (shown, container) in facts.containers() {
+        let is_well = container.run == Run::Running && container.ready == Some(true);
+        let failed = container.ended.as_ref().filter(|end| !end.by_oom && end.exit_code.is_some_and(|code| code != 0));
+        let Some(ended) = failed.filter(|_| is_well && screens::draft_on(facts, shown.host.as_ref(), drafts).is_none()) else {
+            continue;
+        };
+        let mut draft =
+            screens::draft(facts, "container-back", shown, Evidence::of(ended.quote.clone()).note("how it last ended"));
+        let at = ended.at.as_ref().map(|(when, as_read)| Moment { at: when.instant(), as_read: as_read.clone() });
+        draft.show([screens::line(facts, shown).note("present state")]).over(true).seen(at.clone(), at);
+        tell_pod(&mut draft, container.name.as_ref(), container.namespace.as_ref());
+        drafts.push(draft);
+    }
+}
+
+/// Whether the cluster knows a member no more, and misses it as little.
+fn has_left(facts: &Facts, at: MemberAt) -> bool {
+    let Some((member, id)) = facts.member(at).and_then(|member| Some((member, member.id?))) else { return false };
+    let is_removed = facts.logs.iter().any(|log| log.log.membership.removal_of(id).is_some());
+    is_removed || facts.membership.is_some() && !member.expected
+}
+
+/// systemd, Kubernetes or docker say that it failed, where nothing else tells of that host.
+pub(super) fn by_manager(facts: &Facts, drafts: &mut Vec<Draft>) {
+    for (shown, _) in facts.services().filter(|(_, service)| service.failed) {
+        let member = screens::member_of(facts, shown).and_then(|at| Some((at, facts.member(at)?)));
+        let lives = member.is_some_and(|(at, member)| member.runs.is_some() || facts.healthy_answer(at).is_some());
+        // Beside the row of an earlier container there is that of the one that runs.
+        let runs = facts.services().any(|(other, service)| service.runs && other.host == shown.host);
+        if !lives && !runs && screens::draft_on(facts, shown.host.as_ref(), drafts).is_none() {
+            drafts.push(screens::draft(facts, "managed", shown, screens::line(facts, shown)));
+        }
+    }
+}
+
+/// Stops in good order from which on it is nobody's maintenance, if they come within this time.
+const RESTARTS: u64 = 3;
+const RESTARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
+
+/// Somebody tells etcd to stop and starts it again, over and over: a timer, a health check, a configuration manager.
+pub(super) fn by_restarts(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let stops: Vec<_> = facts.sightings("stop-signal").filter(|(log, _)| log.member == Some(at)).collect();
+    let (log, last) = stops.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
+    let (_, first) = stops.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
+    let span = last.when.zip(first.when).and_then(|(last, first)| last.difference(&first));
+    let times = stops.iter().map(|(_, s)| s.count).sum::<u64>();
+    if times < RESTARTS || span.is_none_or(|span| span > RESTARTS_WITHIN) || !is_fresh(facts, log, last) {
+        return None;
+    }
+    let mut draft = Draft::new("restarted", line_of(facts, log, first));
+    draft.show([line_of(facts, log, last)]).at([at]).value("times", times).counted(times);
+    draft.seen(moment(first), moment(last));
+    Some(draft)
+}
+
+/// systemd saw it killed, and either it is back or nothing of its host tells of a start since. A SIGTERM would be somebody's stop; nobody stops etcd by SIGKILL.
+pub(super) fn by_its_kill(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let (log, sighting) = kill(facts, at)?;
+    let last = &sighting.last;
+    let cure = facts.cure_of_start(&MemberLog { member: Some(at), ..log.clone() }, last);
+    if cure.is_none() && (facts.member(at)?.runs.is_some() || starts_after(facts, at, log, last)) {
+        return None;
+    }
+    let mut draft = Draft::new(if cure.is_some() { "killed-back" } else { "killed" }, line_of(facts, log, last));
+    draft.show(cure.iter().flat_map(cure_lines)).at([at]).over(cure.is_some());
+    draft.counted(sighting.count).seen(moment(&sighting.first), moment(last));
+    Some(draft)
+}
+
+/// Its own log goes on with a new start, and nothing before it says why it ended.
+pub(super) fn by_crash(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let crash = facts.crashes().find(|crash| crash.member == at)?;
+    let mut draft = Draft::new("crashed-back", line_of(facts, crash.log, crash.start));
+    draft.at([at]).over(true).seen(moment(crash.start), moment(crash.start));
+    Some(draft)
+}
+
+/// Whether a start of the member is told of after a line: how that went is another question.
+fn starts_after(facts: &Facts, at: MemberAt, log: &MemberLog, last: &Mark) -> bool {
+    let own = facts.logs.iter().filter(|other| other.member == Some(at) || std::ptr::eq(*other, log));
+    let starts = own.flat_map(|own| own.log.sightings().filter(|s| s.message.class == Class::Start).map(|s| &s.last));
+    starts.into_iter().any(|start| last.is_before(start))
+}
+
+/// Where systemd says that the member's process was killed.
+pub(super) fn kill(facts: &Facts, at: MemberAt) -> Option<(&MemberLog, &Sighting)> {
+    let is_etcd = |s: &Sighting| s.peer.as_ref().is_some_and(|unit| unit.raw().starts_with("etcd"));
+    let is_of = |log: &MemberLog| log.writer.host.as_ref().and_then(|host| facts.member_on(host)) == Some(at);
+    facts.sightings("systemd-main-sigkill").find(|(log, s)| is_of(log) && is_etcd(s))
+}

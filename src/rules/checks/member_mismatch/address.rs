@@ -1,0 +1,170 @@
+//! Members that are not where the others look for them: a wrong row in the member list, a new address, the address or the disk of another.
+
+use std::{cmp::Ordering, net::IpAddr};
+
+use super::{PRESENT, SERVED};
+use crate::{
+    address::is_loopback,
+    facts::{MemberSetup, address_of, host_of},
+    parse::{log::When, logbook::Reasoned},
+    rules::checks::prelude::*,
+};
+
+/// The host of a URL.
+fn place(url: &Untrusted) -> &str {
+    host_of(address_of(url.raw()))
+}
+
+/// A member whose row in the member list names a host that its own settings do not have, and where nobody answers: a slip of `member update` or
+/// `member add`. It takes part by the connections that it opens itself, for as long as these last.
+pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
+    facts.listed_peers().find_map(|(id, urls, row)| {
+        let at = facts.members.iter().position(|member| member.id == Some(id))?;
+        let flags = facts.flags_of(Some(at))?;
+        let listens = flags.value.value("listen-peer-urls");
+        let own: Vec<&str> =
+            flags.value.peer_urls.iter().map(place).chain(listens.iter().flat_map(|urls| hosts(urls.raw()))).collect();
+        let is_fixed = |host: &&str| host.parse::<IpAddr>().is_ok_and(|ip| !ip.is_unspecified());
+        let [url] = urls else { return None };
+        if own.is_empty() || !own.iter().all(is_fixed) || !is_fixed(&place(url)) || own.contains(&place(url)) {
+            return None;
+        }
+        let in_vain = facts.logs.iter().filter(|log| log.member != Some(at)).flat_map(|log| {
+            let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id) && s.message.class == Class::PeerDown);
+            of_peer.filter(|s| s.last.quote.excerpt().raw().contains(place(url))).map(move |s| line_of(facts, log, &s.last))
+        });
+        let in_vain: Vec<Evidence> = in_vain.take(3).collect();
+        // Without the others' word, they may reach it there by a translated address.
+        let others = facts.logs.iter().any(|log| log.member.is_some_and(|other| other != at));
+        if in_vain.is_empty() && others {
+            return None;
+        }
+        let new = flags.value.peer_urls.first()?;
+        let mut draft = Draft::new("row", Evidence::of(row.clone()));
+        draft.show([told_of(facts, Some(at), &flags.quote)]).guess(in_vain.is_empty()).show(in_vain);
+        draft.at([at]).harms(Harm::Slow).at_most(Severity::Warning);
+        draft.value("row", "yes").value("other-way", "").value("new-url", new.escaped()).value("old-url", url.escaped());
+        Some(draft)
+    })
+}
+
+/// A cluster of one whose peer URL is the default one, while its settings name others and an address of the network: a package or a trial started it before
+/// these were written, and etcd reads them for a new cluster alone.
+pub(super) fn by_first_start(facts: &Facts) -> Option<Draft> {
+    let mut listed = facts.listed_peers();
+    let (id, urls, row) = listed.next().filter(|_| listed.next().is_none())?;
+    let is_inside = |url: &str| is_loopback(address_of(url));
+    let at = facts.members.iter().position(|member| member.id == Some(id))?;
+    let member = facts.member(at)?;
+    let is_its = |setup: &&MemberSetup| {
+        let is_named = setup.value("name").zip(member.name.as_ref()).is_some_and(|(name, own)| name == own.raw());
+        is_named || setup.member == Some(at)
+    };
+    let setup = facts.setups.iter().find(is_its)?;
+    let is_for_others = setup.cluster()?.len() > 1 && !setup.advertised()?.into_iter().any(is_inside);
+    if !is_for_others || urls.is_empty() || !urls.iter().all(|url| is_inside(url.raw())) {
+        return None;
+    }
+    let mut draft = Draft::new("alone", Evidence::of(row.clone()));
+    draft.show(setup.quote("initial-cluster").map(|quote| told_of(facts, at, quote))).at([at]).harms(Harm::Untold);
+    draft.at_most(Severity::Warning).value("alone", "yes").value("other-way", "");
+    Some(draft)
+}
+
+fn hosts(urls: &str) -> impl Iterator<Item = &str> {
+    urls.split(',').map(|url| host_of(address_of(url.trim())))
+}
+
+/// Members that answer at each other's address, by their ids and the member list: hosts that were given each other's address. None of them lost anything.
+pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
+    let answers = facts.statuses.iter().filter_map(|(_, status)| {
+        let asked = host_of(address_of(status.value.endpoint.raw()));
+        let (own, there) = (status.value.member_id?, facts.listed_at(asked)?);
+        (own != there && facts.is_listed(own)).then_some((own, there, &status.quote))
+    });
+    let answers: Vec<(u64, u64, &Quote)> = answers.collect();
+    let (one, other, first) = *answers.iter().find(|(one, other, _)| answers.iter().any(|(a, b, _)| (a, b) == (other, one)))?;
+    let second = answers.iter().find(|(a, b, _)| (*a, *b) == (other, one))?.2;
+    let of_id = |id: u64| facts.members.iter().position(|member| member.id == Some(id));
+    let variant = match [one, other].iter().find_map(|id| has_other_disk(facts, *id, of_id(*id)?)) {
+        Some(true) => "swapped-disks",
+        Some(false) => "swapped",
+        None => "swapped-something",
+    };
+    let mut draft = Draft::new(variant, Evidence::of(first.clone()));
+    draft
+        .show([Evidence::of(second.clone())])
+        .at([of_id(one)?, of_id(other)?])
+        .harms(Harm::None)
+        .value(variant, "yes")
+        .value("other-way", "");
+    Some(draft)
+}
+
+/// Whether a host that answers under this id runs with the disk of another: its settings still have its name at another address than the list has for the
+/// id on its disk. A host with another's address has its settings and its disk as they were.
+fn has_other_disk(facts: &Facts, id: u64, at: MemberAt) -> Option<bool> {
+    let flags = &facts.flags_of(Some(at))?.value;
+    let (_, own) = flags.initial_cluster.iter().find(|(name, _)| Some(name) == flags.name.as_ref())?;
+    Some(facts.listed_at(host_of(address_of(own.raw()))) != Some(id))
+}
+
+/// A member whose host has a new address, and whose name leads its peers to the old one.
+pub(super) fn by_old_name(facts: &Facts) -> Option<Draft> {
+    let unreached = peer_complaints::with_reason(facts, &[Reason::DialTimeout, Reason::NoRoute, Reason::Refused]);
+    let found: Vec<_> = unreached.iter().filter_map(|complaint| Some((complaint, complaint.old_address(facts)?))).collect();
+    let (first, (old, new)) = found.first()?;
+    let Some(Party::Member(at)) = first.of else { return None };
+    let mut draft =
+        Draft::of("old-name", found.iter().take(3).map(|(complaint, _)| line_of(facts, complaint.log, complaint.last)))?;
+    draft.at([at]).harms(Harm::None).at_most(Severity::Warning).counted(found.iter().map(|(complaint, _)| complaint.count).sum());
+    draft.value("old", old).value("new", new).value("old-name", "yes").value("other-way", "");
+    draft.seen_by = found.iter().filter_map(|(complaint, _)| complaint.log.member).collect();
+    let name =
+        facts.member(at)?.peers.iter().map(|url| host_of(address_of(url.raw()))).find(|host| host.parse::<IpAddr>().is_err());
+    draft.values.extend(name.map(|name| ("peer-name", name.to_owned())));
+    Some(draft)
+}
+
+/// Refusals that are no chance.
+const FEWEST_REFUSALS: u64 = 3;
+
+/// A member that serves, and at whose address for peers nobody listens: it takes part by the streams that it opens itself.
+pub(super) fn by_address(facts: &Facts, at: MemberAt) -> Option<Draft> {
+    let answer = facts.healthy_answer(at)?;
+    let id = facts.member(at)?.id?;
+    let own = facts.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
+    let serving = own.filter(|s| s.message.class == Class::Serving).flat_map(|s| [&s.first, &s.last]);
+    // Hosts whose logs name no zone may be in different ones: only instants tell what came later.
+    let instant = |mark: &Mark| mark.when.filter(|when| when.instant().is_some());
+    let serving = serving.filter_map(instant).reduce(|a, b| if a.order_within(&b) == Some(Ordering::Less) { b } else { a })?;
+    let refused = facts.logs.iter().filter(|log| log.member.is_some() && log.member != Some(at)).flat_map(|log| {
+        let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id) && s.message.class == Class::PeerDown);
+        of_peer.filter_map(move |s| Some((log, s.reasons.get(&Reason::Refused)?)))
+    });
+    // A peer that was away and is back was refused as well, and later lines about it give other reasons.
+    let is_present = |(log, refusals): &(&MemberLog, &Reasoned)| {
+        let since = |from: &When, to: &When| to.difference(from);
+        let end = log.log.last.as_ref().and_then(|end| end.when);
+        instant(&refusals.last).is_some_and(|last| {
+            since(&serving, &last).is_some_and(|served| served >= SERVED)
+                && end.is_some_and(|end| since(&last, &end).is_some_and(|gap| gap <= PRESENT))
+        })
+    };
+    let seen: Vec<(&MemberLog, &Reasoned)> = refused.filter(is_present).collect();
+    let count = seen.iter().map(|(_, refusals)| refusals.count).sum::<u64>();
+    let (_, refusals) = seen.first().filter(|_| count >= FEWEST_REFUSALS)?;
+    let mut draft = Draft::of("address", seen.iter().take(5).map(|(log, s)| line_of(facts, log, &s.last)))?;
+    draft.show([told_of(facts, at, &answer.quote)]).at([at]).harms(Harm::None).at_most(Severity::Warning);
+    draft.counted(count).seen(moment(&refusals.first), moment(&refusals.last));
+    draft.seen_by = seen.iter().filter_map(|(log, _)| log.member).collect();
+    draft.value("moved-away", "yes");
+    // Where its settings name an address at which nobody looks for it, that is the new one.
+    let own = facts.flags_of(Some(at)).and_then(|flags| flags.value.peer_urls.first());
+    let own = own.filter(|url| host_of(address_of(url.raw())).parse::<IpAddr>().is_ok());
+    let is_looked_for = |host: &str| seen.iter().any(|(_, s)| s.last.quote.excerpt().raw().contains(host));
+    if let Some(url) = own.filter(|url| !is_looked_for(host_of(address_of(url.raw())))) {
+        draft.value("new-url", url.escaped());
+    }
+    Some(draft)
+}

@@ -1,0 +1,338 @@
+//! `version.known-bug`: this release of etcd has a published defect, and what the evidence shows is what the defect does.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::SignedDuration;
+
+use super::prelude::*;
+use crate::{
+    catalog::{Defect, Event, Harm as Effect, Need, Release, State as Shows, release, written},
+    diagnosis::DefectRow,
+    facts::DefectLine,
+    rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
+};
+
+/// Most defects that a note names: nobody reads more, and the cure is one upgrade.
+const MOST_NOTED: usize = 5;
+/// Most lines that a finding shows.
+const MOST_LINES: usize = 8;
+
+/// How long after a start etcd refuses to add members on every release: until it has been connected to all others for 5 s (`HealthInterval`, `server.go`), and
+/// connecting takes its time.
+const SETTLING: SignedDuration = SignedDuration::from_secs(15);
+
+/// A release, whose it is, and the line that says so.
+type Running = (Release, Option<MemberAt>, Evidence);
+
+pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+    let running = running(facts);
+    let shown = shown(facts, &running);
+    let drafts = if shown.is_empty() { notes(facts, &running) } else { shown };
+    Ruling::of(drafts, !running.is_empty())
+}
+
+/// A defect with the lines that show it.
+struct Shown<'f> {
+    defect: &'f Defect,
+    lines: Vec<Evidence>,
+    /// All that it needs was seen.
+    is_complete: bool,
+    release: Option<Release>,
+    /// A release is named that has the defect, or that meets what an older one left behind; or no other release crashes with these words.
+    is_placed: bool,
+    members: Vec<MemberAt>,
+}
+
+/// Defects that the evidence shows, on releases that have them. Of several that print the same line the likeliest counts.
+fn shown(facts: &Facts, running: &[Running]) -> Vec<Draft> {
+    let by_line = facts.defects.lines.iter().filter_map(|line| by_line(facts, running, line));
+    let by_state = facts.defects.all.iter().filter_map(|defect| by_state(facts, running, defect));
+    let mut all: Vec<Shown<'_>> = by_line.chain(by_state).collect();
+    all.sort_by_key(|shown| (!shown.is_complete, shown.defect.harms));
+    let mut told: Vec<Quote> = Vec::new();
+    all.retain(|shown| {
+        let Some(first) = shown.lines.first().map(|line| line.quote.clone()) else { return false };
+        let is_new = !told.contains(&first);
+        told.push(first);
+        is_new
+    });
+    all.into_iter().filter_map(|shown| draft(facts, shown)).collect()
+}
+
+/// A release with its member.
+type Of = (Release, Option<MemberAt>);
+
+/// Which of these releases has a defect, and none if none has it. What an old release left behind stops the next minor one, and then the old one can be
+/// unknown.
+fn affected(running: &[Running], defect: &Defect, near: &[Of]) -> Option<Option<Of>> {
+    let has_it = |(release, _): &Of| defect.is_in(*release);
+    if defect.harms != Effect::Upgrade {
+        return near.iter().copied().find(has_it).map(Some);
+    }
+    if !near.is_empty() && !near.iter().any(|(release, _)| defect.is_before(*release)) {
+        return None;
+    }
+    let all = || near.iter().copied().chain(running.iter().map(|(release, at, _)| (*release, *at)));
+    let is_known = all().any(|(release, _)| defect.is_of_series(release));
+    let found = all().find(has_it);
+    (found.is_some() || !is_known).then_some(found)
+}
+
+/// The release that wrote a line, where its member was started with another one since. A log keeps the first and the last start.
+fn release_before(facts: &Facts, quote: &Quote) -> Option<Of> {
+    let is_it = |mark: &&Mark| mark.quote.citation() == quote.citation();
+    let find = |log: &MemberLog| log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned();
+    let (log, fault) = facts.logs.iter().find_map(|log| Some((log, find(log)?)))?;
+    let mut starts = log.log.sightings().filter(|seen| matches!(seen.message.id, "start-server" | "start-version"));
+    let start = starts.find(|seen| seen.first.is_before(&fault) && fault.is_before(&seen.last))?;
+    let line = start.first.quote.excerpt().raw();
+    let (_, version) = ["\"etcd-version\":\"", "etcd Version: "].iter().find_map(|before| line.split_once(before))?;
+    Some((release(version.split(['"', ' ']).next()?)?, log.member))
+}
+
+/// The line of an event that is needed, where it was seen.
+fn needed_line(facts: &Facts, need: &Need) -> Option<Evidence> {
+    if let Need::Event(event) = need { line_of_event(facts, *event) } else { None }
+}
+
+/// Whether a refused change of members shows no defect: nobody is down, the member had just started, or a later try went well.
+fn is_settled(facts: &Facts, quote: &Quote) -> bool {
+    let is_it = |mark: &Mark| mark.quote.citation() == quote.citation();
+    let mut refused = facts.sightings("member-change-refused");
+    let Some((log, refused)) = refused.find(|(_, seen)| is_it(&seen.first) || is_it(&seen.last)) else { return false };
+    // From the last refusal to a line, where both have a date.
+    let later = |mark: &Mark| mark.since(&refused.last);
+    let starts =
+        || log.log.sightings().filter(|seen| seen.message.class == Class::Start).flat_map(|seen| [&seen.first, &seen.last]);
+    let is_young = starts().filter_map(later).any(|gap| -SETTLING <= gap && gap <= SignedDuration::ZERO);
+    // A start reads again how members were added.
+    let is_restarted = starts().filter_map(later).any(|gap| gap > SignedDuration::ZERO);
+    let is_added =
+        || facts.sightings("member-added").filter_map(|(_, seen)| later(&seen.last)).any(|gap| gap > SignedDuration::ZERO);
+    facts.is_all_healthy() || is_young || (!is_restarted && is_added())
+}
+
+fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> Option<Shown<'f>> {
+    let defect = facts.defects.all.get(line.defect)?;
+    let quote = line.quotes.first()?;
+    if is_settled(facts, quote) {
+        return None;
+    }
+    let mut near: Vec<Of> = release_before(facts, quote).into_iter().collect();
+    if near.is_empty() {
+        near = facts.releases_at(quote);
+    }
+    if near.is_empty() {
+        near = running.iter().map(|(release, at, _)| (*release, *at)).collect();
+    }
+    if near.is_empty() {
+        near = facts.defects.releases.iter().map(|release| (*release, None)).collect();
+    }
+    // A crash that is like no other is known by its words alone.
+    let is_unlike_others = line.is_unlike_others && matches!(defect.harms, Effect::Start | Effect::Crash);
+    let affected = if near.is_empty() && is_unlike_others { None } else { affected(running, defect, &near)? };
+    // What people tell fits other causes too, unless the release has the defect, or one is named that meets what an older one left behind.
+    if line.is_told && affected.is_none() && (defect.harms != Effect::Upgrade || near.is_empty()) {
+        return None;
+    }
+    let is_met =
+        |need: &Need| if matches!(need, Need::Event(_)) { needed_line(facts, need).is_some() } else { is_used(facts, need) };
+    let is_complete = defect.needs.iter().all(is_met);
+    if !line.is_its_own && !is_complete {
+        return None;
+    }
+    let writer = facts.writer_of(quote).or(affected.and_then(|(_, at)| at).filter(|_| running.len() == 1));
+    let key = writer.map(|at| facts.key(at));
+    let quoted = line.quotes.iter().map(|quote| Evidence::of(quote.clone()).member(key.clone()));
+    Some(Shown {
+        defect,
+        lines: quoted.chain(defect.needs.iter().filter_map(|need| needed_line(facts, need))).collect(),
+        is_complete,
+        release: affected.map(|(release, _)| release),
+        is_placed: !near.is_empty() || is_unlike_others,
+        members: writer.into_iter().collect(),
+    })
+}
+
+fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Option<Shown<'f>> {
+    let mut lines = vec![line_of_state(facts, defect.state?)?];
+    let near: Vec<Of> = running.iter().map(|(release, at, _)| (*release, *at)).collect();
+    if near.is_empty() {
+        return None;
+    }
+    let release = affected(running, defect, &near)?.map(|(release, _)| release);
+    for need in &defect.needs {
+        match need {
+            Need::Event(_) => lines.push(needed_line(facts, need)?),
+            need if is_used(facts, need) => {}
+            _ => return None,
+        }
+    }
+    let concerned = || running.iter().filter(|(release, ..)| defect.is_in(*release));
+    lines.extend(concerned().map(|(.., line)| line.clone()));
+    let mut members = concerned().filter_map(|(_, at, _)| *at).collect::<BTreeSet<_>>();
+    if let Some(learners) = of_the_left(defect) {
+        members = facts.left_by_force(learners).into_iter().map(|(at, _)| at).collect();
+    }
+    // Which members have it wrong decides who is asked: the upgrade of all of them has to wait.
+    if defect.state == Some(Shows::Demoted) {
+        members.clear();
+    }
+    Some(Shown { defect, lines, is_complete: true, release, is_placed: true, members: members.into_iter().collect() })
+}
+
+/// Whether a defect leaves members behind: learners, or those that vote.
+fn of_the_left(defect: &Defect) -> Option<bool> {
+    match defect.state? {
+        Shows::VotersLeft => Some(false),
+        Shows::LearnersLeft => Some(true),
+        _ => None,
+    }
+}
+
+fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
+    let Shown { defect, lines, release, is_placed, members, .. } = shown;
+    let first = lines.first()?.quote.clone();
+    let mut draft = Draft::of("shown", lines.into_iter().take(MOST_LINES + 1))?;
+    draft.at_most(if defect.harms <= Effect::Upgrade { Severity::Critical } else { Severity::Warning });
+    draft.harms(match defect.harms {
+        Effect::DataLoss | Effect::Inconsistency => Harm::Data,
+        Effect::Start | Effect::Crash | Effect::Upgrade => Harm::Untold,
+        _ => Harm::None,
+    });
+    let is_end = matches!(defect.harms, Effect::Start | Effect::Crash);
+    // What is left behind stays until somebody removes it.
+    draft.over(is_end && of_the_left(defect).is_none() && is_over(facts, &first, &members));
+    // That a newer release was stopped by it is known from its own words; without any release it is a guess.
+    draft
+        .guess(release.is_none() && !is_placed)
+        .at(members)
+        .value("harm", &defect.harm)
+        .value("cure", without_harm(&defect.cure, &facts.defects.all));
+    // Which 0.4 it is does not show.
+    draft.values.extend(release.filter(|[major, ..]| *major > 0).map(|release| ("version", written(release))));
+    if matches!(defect.harms, Effect::DataLoss | Effect::Inconsistency) {
+        draft.value("compare", "");
+    }
+    // A voter that was left cannot be removed: that needs its vote.
+    if of_the_left(defect) == Some(true) {
+        draft.value("left", "");
+    }
+    draft.defects = vec![row(defect)];
+    Some(draft)
+}
+
+/// What helps, with no release that harms the data itself: one in which a crash alone makes members differ is replaced by the next one without that.
+fn without_harm(cure: &str, all: &[Defect]) -> String {
+    let is_harmful = |defect: &&Defect| defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)];
+    let better = |named: Release| {
+        let worse = all.iter().filter(is_harmful).filter(|defect| defect.is_in(named));
+        worse.filter_map(|defect| defect.fixed_in(named)).max()
+    };
+    let word = |word: &str| {
+        let plain = word.trim_end_matches([',', '.']);
+        let mut named = release(plain).filter(|named| written(*named) == plain)?;
+        while let Some(next) = better(named) {
+            named = next;
+        }
+        Some(format!("{}{}", written(named), word.get(plain.len()..)?))
+    };
+    cure.split(' ').map(|part| word(part).unwrap_or_else(|| part.to_owned())).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn no_cure_sends_to_a_release_that_harms_the_data_by_itself() {
+    let all = &crate::catalog::defects::built_in();
+    assert_eq!(without_harm("Upgrade to 3.5.1 or later.", all), "Upgrade to 3.5.14 or later.");
+    assert_eq!(
+        without_harm("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),
+        "Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix."
+    );
+}
+
+/// Whether a member that had stopped at a line serves again.
+fn is_over(facts: &Facts, line: &Quote, members: &[MemberAt]) -> bool {
+    // A process that ends at every start serves for a moment between two ends.
+    let marks = |seen: &Sighting| {
+        let is_it = [&seen.first, &seen.last].iter().any(|mark| mark.quote.citation() == line.citation());
+        is_it.then(|| seen.last.clone())
+    };
+    let seen = facts.logs.iter().find_map(|log| log.log.sightings().find_map(marks).map(|mark| (log, mark)));
+    match seen {
+        Some((log, mark)) => facts.cure_of_start(log, &mark).is_some(),
+        None => members.first().is_some_and(|at| facts.healthy_answer(*at).is_some()) || facts.is_all_healthy(),
+    }
+}
+
+fn row(defect: &Defect) -> DefectRow {
+    DefectRow {
+        id: defect.id.to_string(),
+        says: defect.harm.to_string(),
+        fixed: defect.fixed().iter().copied().map(written).collect(),
+        source: defect.source.to_string(),
+    }
+}
+
+/// What a cluster may meet on its releases: one note on the worst defects, and one on advisories.
+fn notes(facts: &Facts, running: &[Running]) -> Vec<Draft> {
+    let (advisories, defects): (Vec<&Defect>, Vec<&Defect>) =
+        noted(facts, running).into_iter().partition(|defect| defect.harms == Effect::Security);
+    [("note", defects), ("advisories", advisories)]
+        .into_iter()
+        .filter_map(|(variant, all)| note(running, variant, &all))
+        .collect()
+}
+
+/// Defects of the releases that run, where the cluster uses what they need; the worst first.
+fn noted<'f>(facts: &'f Facts, running: &[Running]) -> Vec<&'f Defect> {
+    let concerns = |defect: &&Defect| {
+        running.iter().any(|(release, ..)| defect.is_in(*release)) && defect.needs.iter().all(|need| is_used(facts, need))
+    };
+    let mut all: Vec<&Defect> = facts.defects.all.iter().filter(concerns).collect();
+    all.sort_by_key(|defect| defect.harms);
+    all
+}
+
+fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<Draft> {
+    let worst = all.first()?;
+    let affected: Vec<&Running> =
+        running.iter().filter(|(release, ..)| all.iter().any(|defect| defect.is_in(*release))).collect();
+    let lines = affected.iter().map(|(.., line)| line.clone());
+    let variant = if variant == "note" && all.len() > 1 { "notes" } else { variant };
+    let mut draft = Draft::of(variant, lines.take(MOST_LINES + 1))?;
+    draft.harms(Harm::None).at_most(Severity::Info).at(affected.iter().filter_map(|(_, at, _)| *at));
+    let (oldest, ..) = affected.iter().min_by_key(|(release, ..)| *release)?;
+    // One upgrade ends all that are mended in the series.
+    let fixed = all.iter().filter(|defect| defect.is_in(*oldest)).filter_map(|defect| defect.fixed_in(*oldest)).max();
+    draft.values.extend(fixed.map(|fixed| ("fixed", written(fixed))));
+    let ids: Vec<Untrusted> = all.iter().filter_map(|defect| Some(defect.source.split(',').next()?.trim().into())).collect();
+    draft.value("version", written(*oldest)).value("n", all.len()).value("harm", &worst.harm).value("ids", list(&ids));
+    draft.defects = all.iter().take(MOST_NOTED).map(|defect| row(defect)).collect();
+    Some(draft)
+}
+
+/// Releases that members say they run, each with its line: of its status, its newest start, its metrics.
+fn running(facts: &Facts) -> Vec<Running> {
+    let mut seen: BTreeMap<(Option<MemberAt>, Release), Evidence> = BTreeMap::new();
+    let mut note = |version: &Untrusted, at: Option<MemberAt>, shown: Evidence| {
+        let Some(release) = release(version.raw()) else { return };
+        seen.entry((at, release)).or_insert(shown.member(at.map(|at| facts.key(at))));
+    };
+    for (at, status) in &facts.statuses {
+        if let Some(version) = &status.value.version {
+            note(version, Some(*at), Evidence::of(status.quote.clone()));
+        }
+    }
+    for log in &facts.logs {
+        let start = log.log.sightings().find(|s| s.message.class == Class::Start && s.message.id != "start-args");
+        if let Some((version, start)) = log.log.start.version.as_ref().zip(start) {
+            note(version, log.member, line_of(facts, log, &start.last));
+        }
+    }
+    for measured in &facts.measured {
+        if let Some((version, quote)) = measured.last().and_then(|m| m.label(Metric::ServerVersion, "server_version")) {
+            note(version, measured.member, Evidence::of(quote.clone()));
+        }
+    }
+    seen.into_iter().map(|((at, release), shown)| (release, at, shown)).collect()
+}

@@ -1,0 +1,70 @@
+//! The conditions of steps: `[if name]` and `[if no name]` on pages and in procedures.
+
+use super::Filling;
+use crate::{facts::Health, parse::etcdctl::AlarmKind, rules::queries::quotas};
+
+impl Filling<'_> {
+    /// Whether a step's condition holds.
+    pub(in crate::rules) fn holds(&self, name: &str) -> bool {
+        match name {
+            // Of several the second takes the quorum with it.
+            "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
+            "stopped" => self.is_outage,
+            "none-healthy" => {
+                let fails = |at| self.facts.answers_of(at).next().is_some() && self.facts.healthy_answer(at).is_none();
+                self.is_outage || self.facts.voters().is_some() && self.facts.expected().all(fails)
+            }
+            // A snapshot needs a member that runs.
+            "unanswered" => {
+                let is_well = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
+                let mut services = self.facts.services().map(|(_, service)| service.runs).peekable();
+                let stand_still = services.peek().is_some() && services.all(|runs| !runs);
+                !is_well && (stand_still || (0..self.facts.members.len()).any(|at| self.is_down(at)))
+            }
+            "removed" => {
+                let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));
+                own.any(|member| self.facts.is_removed(member))
+            }
+            "kubernetes" => self.facts.holds_kubernetes(),
+            // Somebody has just locked out Kubernetes, which has no password.
+            "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
+            // `_etcd-server._tcp.example.org` has no address.
+            "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
+            // The API server compacts every five minutes; where nobody does, old revisions fill the database.
+            "history" => !self.facts.holds_kubernetes() || self.facts.was_never_compacted(),
+            "own-root" => self.facts.data_root.is_some(),
+            "uncompacted" => self.facts.was_never_compacted(),
+            // Where history is left, a compaction frees space first.
+            "full" => !self.holds("history") && self.is_full(),
+            // What the API server has to save it cannot save while the alarm is on: there the quota is raised last.
+            "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
+            "match-quota" => {
+                let theirs = self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
+                // A low quota that all members share is no value to copy.
+                !self.holds("leftover") && theirs.is_some_and(|bytes| bytes > quotas::LOW)
+            }
+            "frees-space" => {
+                let is_settings = ["leftover", "tiny", "match-quota"].iter().any(|name| self.holds(name));
+                !is_settings && (!self.holds("raise-first") || self.holds("largest"))
+            }
+            "raises-quota" => {
+                let is_excluded = ["match-quota", "raise-quota", "largest"].iter().any(|name| self.holds(name));
+                !is_excluded && (self.holds("small") || !self.holds("leftover"))
+            }
+            "platform-known" => self.facts.platform.is_some(),
+            "api-2" => self.facts.is_api_2(),
+            "only-member" => self.is_only_member(),
+            "no-majority" => self.lacks_majority(),
+            "has-majority" => self.has_majority(),
+            "member-runs" => self.subject().is_some_and(|at| self.facts.is_running(at)),
+            "corrupt-alarm" => self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt),
+            "bump-revision" => self.can_bump_revision(),
+            "needs-restart" => {
+                !self.has_command("renewal-restarts")
+                    && (self.has_command("renew-certificates") || self.has_command("self-managed"))
+            }
+            name if name == self.variant => true,
+            name => self.in_words(name).is_some() || self.has_command(name),
+        }
+    }
+}

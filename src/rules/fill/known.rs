@@ -1,0 +1,369 @@
+//! What the evidence tells of the members where to act, and of whom to ask: paths, addresses, who leads, who answers.
+
+use super::Filling;
+use crate::{
+    facts::{Health, Measured, Member, MemberAt, Window, address_of, host_of, is_local},
+    parse::metrics::Metric,
+    platform::Kind,
+    rules::queries::{clients::in_cluster, majority::quorum},
+    text::{Untrusted, is_masked},
+};
+
+impl Filling<'_> {
+    /// A single value of the evidence: of the first member where to act; without one, what all members have in common.
+    pub(super) fn evidence(&self, name: &str) -> Option<Untrusted> {
+        let facts = self.facts;
+        let flag = |flag: &'static str| self.common(&|at| facts.flag_of(at, flag).cloned());
+        let logged = |flag: &'static str| self.common(&|at| facts.peer_file_of(at, flag));
+        let [ca, cert, key] = facts.asked.files();
+        let endpoint = |at: MemberAt| self.endpoint(at).map(Untrusted::from);
+        match name {
+            // A container has folders of its own.
+            "data-dir" if matches!(self.platform().kind, Kind::Container(_)) => None,
+            "data-dir" | "inner-data-dir" => {
+                // A directory that is named after its member is not that of another one.
+                let fits = |at: MemberAt, path: &Untrusted| {
+                    self.members.first().is_none_or(|own| *own == at)
+                        || facts.member(at).is_none_or(|member| !is_called_after(path, member))
+                };
+                self.common(&|at| facts.data_dir_of(at).filter(|path| fits(at, path))).filter(|path| path.raw().starts_with('/'))
+            }
+            // One beside the data directory's own folder stays there when that is renamed.
+            "wal-dir" => {
+                let path = flag("wal-dir").or_else(|| self.stray_wal())?;
+                let data = self.common(&|at| facts.data_dir_of(at))?;
+                Some(path).filter(|path| !path.raw().starts_with(&format!("{}/member/", data.raw().trim_end_matches('/'))))
+            }
+            // Where k3s and RKE2 keep more than etcd's own folder.
+            "db-dir" => {
+                let path = self.common(&|at| facts.data_dir_of(at))?;
+                path.raw().strip_suffix("/db/etcd").map(|server| format!("{server}/db").into())
+            }
+            "other-data-dir" => facts.data_dir_of(self.healthy().next()?),
+            "program" => facts.refused_program.clone(),
+            "config-file" => flag("config-file"),
+            "log-file" => {
+                let is_file = |output: &&str| output.starts_with('/') && !output.starts_with("/dev/");
+                let told = |at| facts.flag_of(at, "log-outputs")?.raw().split(',').find(is_file).map(Untrusted::from);
+                let read_from = |at: MemberAt| {
+                    let own = facts.logs.iter().filter(|log| log.member == Some(at)).filter_map(|log| log.log.last.as_ref());
+                    let mut paths = own.map(|mark| mark.quote.citation().path());
+                    let files = || facts.collections.iter().flat_map(|collection| &collection.log_files);
+                    paths.find_map(|path| files().find(|(file, _)| path.ends_with(file.as_str()))).map(|(_, read)| read.clone())
+                };
+                // A file that is called after its member is no other one's.
+                let is_shared = |at: &MemberAt, file: &Untrusted| {
+                    self.members.first().is_none_or(|own| own == at)
+                        || facts.member(*at).is_none_or(|member| !is_called_after(file, member))
+                };
+                let shared =
+                    |of: &dyn Fn(MemberAt) -> Option<Untrusted>| self.common(&|at| of(at).filter(|file| is_shared(&at, file)));
+                shared(&told).or_else(|| shared(&read_from))
+            }
+            "mount" | "device" => {
+                let row = self.file_system()?;
+                // `overlay` and `tmpfs` are no devices.
+                let device = || Some(row.device.clone()).filter(|device| device.raw().starts_with('/'));
+                if name == "mount" { Some(row.mount.clone()) } else { device() }
+            }
+            "ca" => ca.map(Untrusted::from).or_else(|| flag("trusted-ca-file")),
+            "cert" => cert.map(Untrusted::from).or_else(|| flag("cert-file")),
+            "key" => key.map(Untrusted::from).or_else(|| flag("key-file")),
+            "peer-cert" => flag("peer-cert-file").or_else(|| logged("peer-cert-file")),
+            "peer-key" => flag("peer-key-file"),
+            "peer-ca" => flag("peer-trusted-ca-file").or_else(|| logged("peer-trusted-ca-file")),
+            "name" => self.member()?.name.clone(),
+            "peer-url" => self.peer_url(),
+            "node" => self.member().map(|member| member.host.clone().or_else(|| member.name.clone()))?,
+            "chosen-node" => self.members.first().and(self.evidence("node")),
+            "pod" => self.member()?.name.clone().or_else(|| self.service_names().next()?.0),
+            "namespace" => {
+                let mut all = self.service_names().map(|(_, namespace)| namespace);
+                let first = all.next()?;
+                all.all(|other| other == first).then_some(first)
+            }
+            // Docker Compose writes the container's name before its lines, where a journal has the host.
+            "service" => self.member()?.host.clone().filter(|host| host.raw().contains("etcd")),
+            "endpoint" => endpoint(self.subject()?),
+            "leader-endpoint" => endpoint(self.leader()?),
+            // A snapshot is refused by several at once.
+            "healthy-endpoint" => self.asked()?.into_iter().next().map(Untrusted::from),
+            "ip" => self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into()),
+            "peer-ip" => self.peer_url().map(|url| host_of(address_of(url.raw())).into()),
+            "healthy-ip" => self.endpoint(self.healthy().next()?).map(|url| host_of(address_of(&url)).into()),
+            "peer" => {
+                // Where all of them have the fault, the way from the first one to another is measured.
+                let is_all = facts.expected().all(|at| self.members.contains(&at));
+                let own = if is_all { self.members.get(..1).unwrap_or_default() } else { self.members };
+                let others = facts.expected().filter(|at| !own.contains(at));
+                let urls =
+                    others.filter_map(|at| facts.member(at)).flat_map(|member| member.peers.iter().chain(&member.endpoints));
+                urls.map(|url| host_of(address_of(url.raw()))).find(|host| !is_local(host)).map(Untrusted::from)
+            }
+            "client-address" => self.url().map(|url| address_of(url.raw()).into()),
+            "tls-url" => self.http_url().filter(|url| url.raw().starts_with("https://")),
+            "plain-url" => match self.http_url() {
+                Some(url) => Some(url).filter(|url| url.raw().starts_with("http://")),
+                None => Some("http://127.0.0.1:2379".into()).filter(|_| facts.asked.files() == [None; 3]),
+            },
+            _ => None,
+        }
+    }
+
+    /// A folder of the WAL that etcd finds in its data directory, and takes for a stranger's.
+    fn stray_wal(&self) -> Option<Untrusted> {
+        let mut seen = self.facts.sightings("data-dir-stray-file").flat_map(|(_, seen)| [&seen.first, &seen.last]);
+        seen.find_map(|mark| {
+            let (_, behind) = mark.quote.excerpt().raw().split_once("invalid file/dir wal under data dir ")?;
+            behind.split(' ').next().filter(|dir| dir.starts_with('/')).map(|dir| format!("{dir}/wal").into())
+        })
+    }
+
+    /// Pods and namespaces in addresses of a service: of the member where to act first.
+    fn service_names(&self) -> impl Iterator<Item = (Option<Untrusted>, Untrusted)> {
+        let others = (0..self.facts.members.len()).filter(|at| Some(*at) != self.subject());
+        let members = self.subject().into_iter().chain(others).filter_map(|at| self.facts.member(at));
+        let urls = members.flat_map(|member| member.endpoints.iter().chain(&member.peers));
+        let told = urls.chain(self.facts.warnings.iter().map(|warning| warning.quote.excerpt()));
+        told.filter_map(|text| in_cluster(text.raw())).map(|(pod, namespace)| (pod.map(Untrusted::from), namespace.into()))
+    }
+
+    /// The port at which clients are served.
+    pub(super) fn client_port(&self) -> String {
+        let port = |at: MemberAt| {
+            let urls = &self.facts.member(at)?.endpoints;
+            let ports = urls.iter().filter_map(|url| address_of(url.raw()).rsplit_once(':').map(|(_, port)| port));
+            ports.into_iter().find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
+        };
+        let told = self.values.get("client-port").cloned();
+        told.or_else(|| Some(self.common(&port)?.raw().to_owned())).unwrap_or_else(|| "2379".to_owned())
+    }
+
+    /// The first member where to act; without one, the only member that is known, unless it is merely one of whom others speak: no step may be for that one.
+    pub(super) fn subject(&self) -> Option<MemberAt> {
+        let only = || (self.facts.members.len() == 1 && self.is_told_of(0)).then_some(0);
+        self.members.first().copied().or_else(only)
+    }
+
+    /// Whether a list, its host, its log or an answer tells of a member, and not only a peer of its.
+    fn is_told_of(&self, at: MemberAt) -> bool {
+        let facts = self.facts;
+        facts.member(at).is_some_and(|member| member.expected || member.host.is_some())
+            || facts.logs.iter().any(|log| log.member == Some(at))
+            || facts.answers_of(at).next().is_some()
+            || facts.statuses.iter().any(|(of, _)| *of == at)
+            || facts.measured.iter().any(|measured| measured.member == Some(at))
+    }
+
+    pub(super) fn member(&self) -> Option<&Member> {
+        self.facts.member(self.subject()?)
+    }
+
+    /// The name by which people find a member.
+    pub(in crate::rules) fn host(&self, at: MemberAt) -> Untrusted {
+        self.facts.member(at).and_then(|member| member.host.clone()).unwrap_or_else(|| self.facts.key(at))
+    }
+
+    /// What the first member where to act has; without one, what all have that are known to have it.
+    pub(super) fn common(&self, of: &dyn Fn(MemberAt) -> Option<Untrusted>) -> Option<Untrusted> {
+        if let Some(own) = self.members.first().and_then(|at| of(*at)) {
+            return Some(own);
+        }
+        // Members of one cluster are mostly set up alike.
+        let mut all = (0..self.facts.members.len()).filter_map(of);
+        let first = all.next()?;
+        all.all(|other| other == first).then_some(first)
+    }
+
+    /// A member's address for clients: without a scheme where it is plain HTTP, as etcdctl 3 takes it.
+    pub(in crate::rules) fn endpoint(&self, at: MemberAt) -> Option<String> {
+        let member = self.facts.member(at)?;
+        let url = named(&member.endpoints).next().map(str::to_owned).or_else(|| self.likely_endpoint(member))?;
+        let url = url.trim_end_matches('/');
+        let has_tls = url.starts_with("https://") || self.facts.asked.files() != [None; 3];
+        let address = Some(address_of(url)).filter(|address| !is_masked(address))?;
+        let is_plain = |c: char| c.is_ascii_alphanumeric() || ".:-_[]".contains(c);
+        (!address.is_empty() && address.chars().all(is_plain)).then(|| match (has_tls, self.facts.is_api_2()) {
+            (true, _) => format!("https://{address}"),
+            // etcdctl 2 takes no address without a scheme.
+            (false, true) => format!("http://{address}"),
+            (false, false) => address.to_owned(),
+        })
+    }
+
+    /// The same by its address for peers: members of one cluster are mostly set up alike. A member that stopped knows no more of the others.
+    pub(super) fn likely_endpoint(&self, member: &Member) -> Option<String> {
+        let known: Vec<&str> = self.facts.members.iter().flat_map(|member| named(&member.endpoints)).collect();
+        let port = |url: &str| address_of(url).rsplit_once(':').map(|(_, port)| port.to_owned());
+        let usual = port(known.first()?)?;
+        let (host, _) = address_of(named(&member.peers).next()?).rsplit_once(':')?;
+        let scheme = if known.iter().any(|url| url.starts_with("https://")) { "https://" } else { "" };
+        known.iter().all(|url| port(url).as_ref() == Some(&usual)).then(|| format!("{scheme}{host}:{usual}"))
+    }
+
+    /// Whom to ask about the cluster while a member is repaired: one that answered, else all that are not known to be down.
+    pub(super) fn asked(&self) -> Option<Vec<String>> {
+        if let Some(well) = self.healthy().find_map(|at| self.endpoint(at)) {
+            return Some(vec![well]);
+        }
+        let is_listed = self.facts.expected().next().is_some();
+        let is_other = |at: &MemberAt| {
+            let is_member = self.facts.member(*at).is_some_and(|member| member.expected || !is_listed);
+            is_member && !self.members.contains(at) && !self.is_down(*at)
+        };
+        let mut all: Vec<String> = (0..self.facts.members.len()).filter(is_other).filter_map(|at| self.endpoint(at)).collect();
+        all.sort();
+        all.dedup();
+        (1..=5).contains(&all.len()).then_some(all)
+    }
+
+    /// Whether its own host shows that it does not run, or nobody could be reached there.
+    pub(super) fn is_down(&self, at: MemberAt) -> bool {
+        let stands_still = self.facts.member(at).is_some_and(|member| member.stands_still.is_some());
+        stands_still || self.facts.answers_of(at).any(|answer| answer.health == Health::Unreachable)
+    }
+
+    /// The addresses of all members but some, the leader's last; none where one is not known.
+    pub(super) fn all_endpoints(&self, but: &[MemberAt]) -> Option<Vec<String>> {
+        let mut members: Vec<MemberAt> = self.facts.expected().filter(|at| !but.contains(at)).collect();
+        members.sort_by_key(|at| self.leads(*at));
+        let all: Option<Vec<String>> = members.into_iter().map(|at| self.endpoint(at)).collect();
+        all.filter(|all| !all.is_empty() && all.len() <= 5)
+    }
+
+    /// The addresses of the members elsewhere. Where nobody knows which address the member has where to act, it is one that did not answer well.
+    pub(super) fn others(&self) -> Option<Vec<String>> {
+        if self.members.is_empty() {
+            return None;
+        }
+        let is_known = self.facts.expected().any(|at| self.members.contains(&at));
+        let is_unwell = |at: &MemberAt| !is_known && self.facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
+        let but: Vec<MemberAt> = self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
+        self.all_endpoints(&but)
+    }
+
+    /// The URL of the member where to act, or of any.
+    fn peer_url(&self) -> Option<Untrusted> {
+        let member = self.member()?;
+        // A log can be older than the address that the cluster knows.
+        let listed = self.facts.listed_peers().find(|(id, urls, _)| Some(*id) == member.id && !urls.is_empty());
+        let own = listed.map_or(&*member.peers, |(_, urls, _)| urls);
+        let has_tls = |url: &Untrusted| url.raw().starts_with("https://");
+        if let Some(url) = own.iter().find(|url| has_tls(url)) {
+            return Some(url.clone());
+        }
+        // Whose log names a peer by its address alone does not tell how that one is spoken to; all members speak alike.
+        let url = own.first()?;
+        let speak_tls =
+            self.facts.expected().filter_map(|at| self.facts.member(at)).flat_map(|member| &member.peers).any(has_tls);
+        // A log that names a peer by its address alone gives no scheme. Beside clients with TLS, plain HTTP would be a guess.
+        let is_stated = listed.is_some() || !self.facts.flags.is_empty() || !self.facts.setups.is_empty();
+        if !speak_tls && !is_stated && self.facts.asked.files() != [None; 3] {
+            return None;
+        }
+        Some(match url.raw().strip_prefix("http://").filter(|_| speak_tls) {
+            Some(address) => format!("https://{address}").into(),
+            None => url.clone(),
+        })
+    }
+
+    pub(super) fn url(&self) -> Option<Untrusted> {
+        let at = self.members.first().copied().or_else(|| self.healthy().next()).or_else(|| self.facts.expected().next())?;
+        let url = self.endpoint(at)?;
+        Some(if url.contains("://") { url } else { format!("http://{url}") }.into())
+    }
+
+    /// The URL that serves `/metrics`. With `--listen-client-http-urls`, the client URL serves gRPC alone (3.4.25 and 3.5.8 on).
+    fn http_url(&self) -> Option<Untrusted> {
+        let urls = self.common(&|at| self.facts.flag_of(at, "listen-client-http-urls").cloned());
+        let first = urls.and_then(|urls| Some(urls.raw().split(',').next()?.replace("//0.0.0.0:", "//127.0.0.1:").into()));
+        first.or_else(|| self.url())
+    }
+
+    /// The file system under the data directory of the member where to act.
+    pub(super) fn file_system(&self) -> Option<&crate::parse::df::FileSystem> {
+        let at = *self.members.first()?;
+        let (path, host) = (self.facts.data_dir_of(at)?, self.facts.member(at)?.host.clone());
+        let holds = |mount: &str| path.raw() == mount || path.raw().starts_with(&format!("{}/", mount.trim_end_matches('/')));
+        let of_host = self.facts.file_systems.iter().filter(|(of, row)| *of == host && holds(row.mount.raw()));
+        of_host.map(|(_, row)| row).max_by_key(|row| row.mount.raw().len())
+    }
+
+    pub(super) fn leads(&self, at: MemberAt) -> bool {
+        self.facts.member(at).and_then(|member| member.leader.as_ref()).is_some_and(|leader| leader.value)
+    }
+
+    /// Members elsewhere that answered healthy.
+    pub(super) fn healthy(&self) -> impl Iterator<Item = MemberAt> {
+        self.facts.expected().filter(|at| !self.members.contains(at) && self.facts.healthy_answer(*at).is_some())
+    }
+
+    /// The member where to act, if it is the only one and leads.
+    pub(super) fn leader(&self) -> Option<MemberAt> {
+        let [at] = self.members else { return None };
+        Some(*at).filter(|at| self.leads(*at))
+    }
+
+    /// Who can lead instead: a healthy voter whose disk is known to be faster, or not known.
+    pub(super) fn new_leader(&self) -> Option<MemberAt> {
+        let leader = self.leader()?;
+        let is_voter = |at: &MemberAt| {
+            let member = self.facts.member(*at);
+            member.is_some_and(|member| member.id.is_some() && !member.learner.as_ref().is_some_and(|learner| learner.value))
+        };
+        let own = self.fsync(leader);
+        let is_faster = |at: &MemberAt| own.zip(self.fsync(*at)).is_none_or(|(own, other)| other < own / 2.0 || own < 0.01);
+        let slowness = |at: MemberAt| self.fsync(at).map_or(u64::MAX, |mean| (mean * 1e6) as u64);
+        self.healthy().filter(is_voter).filter(is_faster).min_by_key(|at| slowness(*at))
+    }
+
+    /// The mean time of a WAL fsync, in seconds: now, else since the start.
+    pub(super) fn fsync(&self, at: MemberAt) -> Option<f64> {
+        let measured: &Measured = self.facts.measured.iter().find(|measured| measured.member == Some(at))?;
+        let histogram = |window| measured.histogram(Metric::WalFsync, window);
+        let histogram = histogram(Window::BetweenSamples).or_else(|| histogram(Window::SinceStart))?;
+        Some(histogram.sum()? / histogram.count() as f64).filter(|mean| mean.is_finite())
+    }
+
+    /// The minor release before the cluster's: the only one to which it can go back, and from 3.6 on etcd itself says whether it can.
+    pub(super) fn older_version(&self) -> Option<String> {
+        let minor = |version: &Untrusted| {
+            let mut parts = version.raw().strip_prefix("3.")?.split('.');
+            parts.next()?.parse::<u32>().ok()
+        };
+        let newest = self.facts.members.iter().filter_map(|member| minor(member.version.as_ref()?)).max()?;
+        (newest >= 6).then(|| format!("3.{}", newest - 1))
+    }
+
+    /// Whether a majority answers without the members where to act.
+    pub(super) fn keeps_quorum(&self) -> bool {
+        self.facts.voters().is_some_and(|voters| self.healthy().count() >= quorum(voters))
+    }
+
+    /// Whether the database holds hardly any free space, so that a defragmentation frees nothing.
+    pub(super) fn is_full(&self) -> bool {
+        let of = |at: MemberAt| {
+            let status = self.facts.statuses.iter().find(|(of, _)| *of == at).map(|(_, status)| &status.value);
+            let told = status.and_then(|status| Some((status.db_size?.bytes as f64, status.in_use?.bytes as f64)));
+            let measured = self.facts.measured.iter().find(|measured| measured.member == Some(at));
+            told.or_else(|| Some((measured?.gauge(Metric::DbTotalSize)?, measured?.gauge(Metric::DbInUse)?)))
+        };
+        let sizes: Vec<(f64, f64)> = self.members.iter().filter_map(|at| of(*at)).filter(|(_, used)| *used > 0.0).collect();
+        match sizes.as_slice() {
+            [] => self.facts.was_defragmented_in_vain(),
+            sizes => sizes.iter().all(|(total, used)| *used > total * 0.8),
+        }
+    }
+}
+
+/// Whether a path has the name of a member or of its host in it: `/var/log/m1.log`.
+fn is_called_after(path: &Untrusted, member: &Member) -> bool {
+    let names = [&member.name, &member.host].into_iter().flatten().filter(|name| !name.raw().contains("etcd"));
+    let parts = || path.raw().split(['/', '.']);
+    names.into_iter().any(|name| parts().any(|part| part == name.raw() || part.ends_with(&format!("-{}", name.raw()))))
+}
+
+/// URLs that say which machine it is.
+fn named(urls: &[Untrusted]) -> impl Iterator<Item = &str> {
+    urls.iter().map(Untrusted::raw).filter(|url| !is_local(address_of(url)))
+}

@@ -1,0 +1,137 @@
+//! Trouble that measurements tell of, beyond the thresholds of the etcd mixin.
+
+use super::unexplained::{Trouble, say};
+use crate::{
+    facts::{Facts, Measured, Window},
+    parse::{
+        histogram::Histogram,
+        metrics::{Metric, Sample},
+    },
+    rules::queries::{
+        leader_changes::{MANY, are_logged},
+        round_trips::is_of_past_stop,
+    },
+    words::{Values, Words, fill},
+};
+
+/// Tails above which the mixin of 3.4 to 3.7 warns, in seconds: backend commit (`etcdHighCommitDurations`) and round trip between
+/// members (`etcdMemberCommunicationSlow`).
+const SLOW_COMMIT: f64 = 0.25;
+const SLOW_ROUND_TRIP: f64 = 0.15;
+
+/// Of few commits so many have to be slow to be more than moments of a busy host; of many the tail alone says it.
+const MOMENTS: f64 = 0.05;
+const MANY_COMMITS: u64 = 10_000;
+
+/// Most peers whose round trips are looked at; a cluster has at most seven members.
+const MOST_PEERS: usize = 16;
+
+/// Late heartbeats of a leader since its start that are no moments any more: those of healthy members on busy hosts were below a dozen.
+const MANY_LATE: f64 = 100.0;
+
+/// The same between two samples.
+const MANY_LATE_NOW: f64 = 10.0;
+
+/// So many messages to a peer fail between two samples only where it is not reached: a leader sends ten heartbeats a second.
+const MANY_UNSENT: f64 = 5.0;
+
+/// The present where it was measured, else the time since the start.
+pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.measured.iter().find_map(|measured| {
+        let values = measured.member.map(|at| ("member", facts.key(at).escaped().to_string())).into_iter().collect();
+        slow_commit(measured, &values, words).or_else(|| slow_round_trip(facts, measured, &values, words))
+    })
+}
+
+fn slow_commit(measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
+    let recent = measured.histogram(Metric::BackendCommit, Window::BetweenSamples);
+    let whole = || measured.histogram(Metric::BackendCommit, Window::SinceStart).filter(|h| h.count() >= 100);
+    let is_more_than_moments =
+        |h: &Histogram| h.count() >= MANY_COMMITS || h.share_over(0.256).is_none_or(|share| share >= MOMENTS);
+    let tail = recent.or_else(whole).filter(is_more_than_moments)?.quantile_bounds(0.99)?;
+    let mut values = values.clone();
+    values.insert("p99", format!("{:.0} ms", tail.gt * 1e3));
+    (tail.gt >= SLOW_COMMIT).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
+}
+
+fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
+    let sample = measured.last()?;
+    sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MOST_PEERS).find_map(|peer| {
+        // A probe each 30 s: few samples, so a median is asked for, not a tail.
+        let trip = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())])?.quantile_bounds(0.5)?;
+        let mut values = values.clone();
+        values.insert("p50", format!("{:.0} ms", trip.gt * 1e3));
+        values.insert("peer", peer.escaped().to_string());
+        let is_slow = trip.gt >= SLOW_ROUND_TRIP && !is_of_past_stop(facts, measured.member, peer);
+        is_slow.then(|| Trouble { why: fill(words.trouble.slow_round_trip, &values), shown: None })
+    })
+}
+
+/// A leader that was late with heartbeats again and again, and is so still, as far as its metrics tell.
+pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.measured.iter().find_map(|measured| {
+        let all = &|_: &Sample| true;
+        let total = measured.since_start(Metric::HeartbeatSendFailures, all)?;
+        // To rewrite the database takes the disk and a processor, and other requests wait for it.
+        let is_rewritten = measured.difference(Metric::Defragmentation).is_some_and(|done| done.count() > 0)
+            || measured.gauge(Metric::DefragInflight).is_some_and(|runs| runs > 0.0);
+        if is_rewritten {
+            return None;
+        }
+        let is_late = match measured.rise(Metric::HeartbeatSendFailures, all) {
+            Some(rise) => rise >= MANY_LATE_NOW,
+            None => total >= MANY_LATE,
+        };
+        let quote = measured.last()?.labelled(Metric::HeartbeatSendFailures).last()?.quote();
+        is_late.then(|| say(facts, words.trouble.late, quote, measured.member, [("count", format!("{total:.0}"))]))
+    })
+}
+
+/// The window of the mixin's alert on changes of the leader, in seconds (`etcdHighNumberOfLeaderChanges`, 3.5 to 3.7).
+const WINDOW: f64 = 900.0;
+
+/// Changes of the leader in the short life of a process, the first election apart, as many as make the mixin warn. Where its log is there,
+/// `leader.flapping` judges by that.
+pub(super) fn elected(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.measured.iter().filter(|measured| !are_logged(facts, measured.member)).find_map(|measured| {
+        let last = measured.last()?;
+        let (changes, quote) = last.gauge(Metric::LeaderChanges)?;
+        let age = last.gauge(Metric::LastGarbageCollection)?.0 - last.gauge(Metric::ProcessStartTime)?.0;
+        let is_many = changes > MANY as f64 && (0.0..=WINDOW).contains(&age);
+        let minutes = format!("{:.0}", (age / 60.0).ceil().max(1.0));
+        let values = [("count", format!("{changes:.0}")), ("minutes", minutes)];
+        is_many.then(|| say(facts, words.trouble.elected, quote, measured.member, values))
+    })
+}
+
+/// A peer that a member does not reach by its metrics: no stream to it is open, or messages to it fail from one sample to the next. Series of
+/// a member that was removed stay until the process ends; and who answers well has met it since.
+pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
+    for measured in &facts.measured {
+        let Some(sample) = measured.last() else { continue };
+        let (active, unsent) = (sample.labelled(Metric::ActivePeers), sample.labelled(Metric::PeerSentFailures));
+        let is_last =
+            |rows: &[Sample], at: usize, row: &Sample| !rows.iter().skip(at + 1).any(|later| later.labels().eq(row.labels()));
+        let idle = active.iter().enumerate().filter(|(at, row)| row.value() == 0.0 && is_last(active, *at, row));
+        let failing = unsent.iter().filter(|row| {
+            let to_same = |other: &Sample| other.label("To").is_some() && other.label("To") == row.label("To");
+            measured.rise(Metric::PeerSentFailures, &to_same).is_some_and(|rise| rise >= MANY_UNSENT)
+        });
+        let idle = idle.filter_map(|(_, row)| Some((row.label("Remote")?, row)));
+        let failing = failing.filter_map(|row| Some((row.label("To")?, row)));
+        for (peer, row) in idle.chain(failing).take(MOST_PEERS) {
+            let at = u64::from_str_radix(peer.raw(), 16).ok().and_then(|id| facts.members.iter().position(|m| m.id == Some(id)));
+            // It has no vote, and the list of members tells that it never started.
+            let is_to_come = at
+                .and_then(|at| facts.member(at))
+                .is_some_and(|m| m.learner.as_ref().is_some_and(|l| l.value) && m.started.as_ref().is_some_and(|s| !s.value));
+            let is_removed = facts.membership.is_some() && at.and_then(|at| facts.member(at)).is_none_or(|m| !m.expected);
+            if is_removed || is_to_come || at.is_some_and(|at| facts.healthy_answer(at).is_some()) {
+                continue;
+            }
+            let name = at.map_or_else(|| peer.escaped().to_string(), |at| facts.key(at).escaped().to_string());
+            return Some(say(facts, words.trouble.unlinked, row.quote(), measured.member, [("peer", name)]));
+        }
+    }
+    None
+}

@@ -1,0 +1,422 @@
+//! What speaks for the health of a cluster, and how much: the ground of `healthy` and `healthy.transient`.
+
+mod bare;
+mod figures;
+mod last_words;
+mod members;
+mod unexplained;
+mod unsettled;
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use jiff::SignedDuration;
+
+use super::{
+    fill::question,
+    queries::majority::{impact_without, quorum},
+};
+use crate::{
+    catalog::messages::Class,
+    diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
+    facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
+    parse::{
+        histogram::Histogram,
+        logbook::{Mark, Sighting},
+        metrics::{Exposition, Metric},
+        screens::{Container, Run},
+    },
+    words::{Values, Words, fill},
+};
+
+use unexplained::Trouble;
+pub(super) use unexplained::is_gust;
+pub use unexplained::{are_gusts, complaints};
+
+/// The bound that guides ask for, in seconds: the last bucket below the 10 ms of etcd's FAQ.
+const WISH: f64 = 0.008;
+
+/// How the cluster is, apart from findings. `open` are the questions that rules leave open: a symptom that points to a fault forbids
+/// a healthy verdict.
+pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
+    let (all, proof) = (facts.all_healthy(), proof(facts));
+    let expected = facts.expected().count();
+    let bare = bare::asked(facts, words);
+    let trouble = unexplained::of(facts, words).filter(|_| bare.is_none());
+    let is_troubled = trouble.is_some() || !open.is_empty();
+    let is_contradicted = unexplained::is_beyond_logs(facts, words)
+        || is_answered_in_part(facts)
+        || is_torn(facts)
+        || !facts.unread_metrics.is_empty();
+    let is_told = trouble.is_some();
+    let mut well = Wellbeing { is_troubled, is_contradicted, is_told, grounds: grounds(facts, words), ..Wellbeing::default() };
+    // While anything speaks against it, "not hurt" is not known either.
+    well.all_known = expected > 0
+        && !is_troubled
+        && facts.expected().all(|at| {
+            facts.answers_of(at).next().is_some()
+                || facts.member(at).is_some_and(|m| m.runs.is_some() || m.stands_still.is_some() || is_learner(m))
+        });
+    let is_alone = facts.health.is_empty() && !is_troubled && serves_alone(facts);
+    well.all_known |= is_alone;
+    let silent: Vec<_> =
+        facts.expected().filter(|at| facts.answers_of(*at).next().is_some() && facts.healthy_answer(*at).is_none()).collect();
+    well.is_answered = facts.is_served() || is_alone;
+    well.is_slowed = proof == Proof::Slow;
+    well.is_short = !silent.is_empty() && impact_without(facts, &silent) == Impact::Degraded;
+    well.healthy = if facts.understood == 0 || is_troubled || is_torn(facts) || bare.is_some() {
+        None
+    } else if is_alone {
+        Some(Confidence::Medium)
+    } else if all.is_some() {
+        // Two endpoints that were asked can be two of five: well, and no majority.
+        let is_few = facts.membership_by_asking && expected < 3;
+        Some(if is_few {
+            Confidence::Low
+        } else if proof == Proof::Whole {
+            Confidence::High
+        } else if facts.has_logs() || !silences(facts, words).is_empty() {
+            Confidence::Medium
+        } else {
+            // A cluster that loses its leader each minute, or is slow, answers well in between: only a log tells of that.
+            Confidence::Low
+        })
+    } else {
+        // Only lines known to be harmless, or a fault and its end; a text of which most was not understood says nothing.
+        let is_plain = facts.understood * 2 >= facts.lines
+            && facts.errors.is_empty()
+            && has_evidence(facts)
+            && !only_begins(facts)
+            && !is_answered_in_part(facts)
+            && !is_measured_in_part(facts)
+            && !are_syncs_late(facts);
+        is_plain.then_some(Confidence::Low)
+    };
+    // That etcd runs says nothing of what its clients get, where nobody saw an answer.
+    well.all_known &= well.healthy.is_some();
+    let doubt = unsettled::first(facts, words).filter(|_| well.healthy > Some(Confidence::Low));
+    well.is_shaken = doubt.is_some();
+    well.gap = bare.or(doubt).or_else(|| gap(facts, words, well.healthy, trouble));
+    well
+}
+
+/// Whether the only member committed something again and again, up to the end of its log: a compaction is decided like any write, and nobody else has a vote.
+fn serves_alone(facts: &Facts) -> bool {
+    const LONG: SignedDuration = SignedDuration::from_mins(30);
+    const LATE: SignedDuration = SignedDuration::from_mins(10);
+    let goes_on = |(log, seen): (&MemberLog, &Sighting)| {
+        let end = log.log.last.as_ref().and_then(|last| last.since(&seen.last));
+        seen.last.since(&seen.first).is_some_and(|long| long >= LONG) && end.is_some_and(|end| end <= LATE)
+    };
+    let is_listed = facts.membership.is_some() && !facts.membership_by_asking;
+    is_listed && facts.voters() == Some(1) && facts.sightings("db-compaction-finished").any(goes_on)
+}
+
+/// A learner has no vote, and serves nobody: the cluster is the same without it.
+fn is_learner(member: &Member) -> bool {
+    member.learner.as_ref().is_some_and(|learner| learner.value)
+}
+
+/// Whether a copy of `cluster-health` ends within a line: how the members are that stood below it, nobody knows.
+fn is_torn(facts: &Facts) -> bool {
+    let url = |answer: &HealthAnswer| {
+        answer.quote.excerpt().raw().split_once(" got healthy result from ").map(|(_, url)| !url.contains("://"))
+    };
+    facts.health.iter().any(|answer| url(answer) == Some(true)) || facts.sightings("client-retry-failed").any(is_cut(facts))
+}
+
+/// Whether a copy ends within a warning of the client that asked for the health, behind its last answer: what it was told then, nobody knows.
+fn is_cut(facts: &Facts) -> impl Fn((&MemberLog, &Sighting)) -> bool {
+    |(_, seen)| {
+        let warning = &seen.last.quote;
+        let (at, is_whole) = (warning.citation(), warning.excerpt().raw().contains("\"error\":"));
+        let mut same =
+            facts.health.iter().map(|answer| answer.quote.citation()).filter(|answer| answer.path() == at.path()).peekable();
+        !is_whole && same.peek().is_some() && same.all(|answer| answer.line() < at.line())
+    }
+}
+
+/// Whether some members answered well, and these are no majority of those that are listed: how the cluster is, the others decide.
+fn is_answered_in_part(facts: &Facts) -> bool {
+    let healthy = facts.expected().filter(|at| facts.healthy_answer(*at).is_some()).count();
+    healthy > 0 && facts.voters().is_some_and(|voters| healthy < quorum(voters))
+}
+
+/// Whether metrics were sent of which the telling part was cut off, or is in a form that tells too little.
+fn is_measured_in_part(facts: &Facts) -> bool {
+    let is_cut = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|h| h.is_cut());
+    !facts.unread_metrics.is_empty() || facts.measured.iter().any(is_cut)
+}
+
+/// Above this median, in seconds, every other sync takes longer than etcd's guide to hardware allows for one in a hundred (10 ms). Where members answer well
+/// that is borne; alone it is no sign of health.
+const LATE_MEDIAN: f64 = 0.016;
+
+fn are_syncs_late(facts: &Facts) -> bool {
+    let median = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
+    // Of a histogram of which hardly a bucket was sent nobody knows more than that it is below the next one.
+    facts
+        .measured
+        .iter()
+        .filter_map(median)
+        .any(|median| median.gt >= LATE_MEDIAN || median.le.is_finite() && median.le > LATE_MEDIAN)
+}
+
+/// What etcd says of itself before it has read its data.
+const BEGINS: &[&str] = &["identity-name", "identity-data-dir", "start-initialized"];
+
+/// Whether a member's log ends while etcd starts: how that went, it does not tell. A single line is no log that ends; somebody shows a version.
+fn only_begins(facts: &Facts) -> bool {
+    let latest = |log: &MemberLog, is_it: &dyn Fn(&Sighting) -> bool| {
+        Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last)).cloned()
+    };
+    let lives = |s: &Sighting| {
+        matches!(s.message.class, Class::Serving | Class::PeerUp | Class::Stop) || s.message.id.starts_with("raft-")
+    };
+    facts.logs.iter().filter(|log| log.log.lines > 1).any(|log| {
+        let Some(begins) = latest(log, &|s| s.message.class == Class::Start || BEGINS.contains(&s.message.id)) else {
+            return false;
+        };
+        // A log that was rotated goes on in the next file.
+        let own =
+            facts.logs.iter().filter(|other| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member);
+        !own.filter_map(|own| latest(own, &lives)).any(|lives| begins.is_before(&lives))
+    })
+}
+
+/// Something that only etcd says. Many programs write Go's log, zap's JSON and `process_…` metrics.
+fn has_evidence(facts: &Facts) -> bool {
+    let is_known = facts.logs.iter().any(|log| log.log.first.is_some() && log.log.sightings().next().is_some());
+    let is_measured = facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::is_of_etcd));
+    is_known || is_measured || !facts.health.is_empty() || !facts.statuses.is_empty() || has_recovered_container(facts)
+}
+
+/// Whether etcd's container ended, and has been ready since without a failing probe: a fault and its end. That one is ready shows nothing else.
+fn has_recovered_container(facts: &Facts) -> bool {
+    let is_well =
+        |container: &Container| container.run == Run::Running && container.ready == Some(true) && container.probe.is_none();
+    facts.containers().any(|(_, container)| container.ended.is_some())
+        && facts.containers().all(|(_, container)| is_well(container))
+}
+
+/// What there is beside good answers of all members.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Proof {
+    /// Logs of the window, metrics of the present in bounds, no alarm, one leader.
+    Whole,
+    /// The same, but a few syncs of the WAL took long.
+    Slow,
+    /// Some of it is missing.
+    Part,
+}
+
+fn proof(facts: &Facts) -> Proof {
+    let is_fast = |syncs: &Histogram| syncs.quantile_bounds(0.99).is_some_and(|tail| tail.le <= 0.5);
+    let in_bounds = |at: MemberAt| {
+        let own = facts.measured.iter().find(|m| m.member == Some(at))?;
+        let recent = own.difference(Metric::WalFsync)?;
+        // Where little was written in between, nothing is missing: then all that was written since the start counts too.
+        let is_enough = || own.histogram(Metric::WalFsync, Window::BetweenSamples).is_some();
+        let is_fast_since_start = || own.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|all| is_fast(&all));
+        Some((recent.count() == 0 || is_fast(&recent)) && (is_enough() || is_fast_since_start()))
+    };
+    let measured: Option<Vec<bool>> = facts.expected().map(in_bounds).collect();
+    // `etcd --version` prints a line that logs have too.
+    let is_log = |log: &MemberLog| log.log.understood > 0 && log.log.first.is_some();
+    let logs = facts.expected().all(|at| facts.logs.iter().any(|log| log.member == Some(at) && is_log(log)));
+    let leaders =
+        facts.expected().filter(|at| facts.member(*at).and_then(|m| m.leader.as_ref()).is_some_and(|l| l.value)).count();
+    match measured {
+        Some(in_bounds) if logs && leaders == 1 && facts.alarms.is_empty() => {
+            if in_bounds.iter().all(|is_it| *is_it) {
+                Proof::Whole
+            } else {
+                Proof::Slow
+            }
+        }
+        _ => Proof::Part,
+    }
+}
+
+fn grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
+    let mut out = Vec::new();
+    let expected = facts.expected().count();
+    let healthy: Vec<_> = facts.expected().filter_map(|at| Some((at, facts.healthy_answer(at)?))).collect();
+    if !healthy.is_empty() {
+        let values = Values::from([("n", healthy.len().to_string()), ("of", expected.to_string())]);
+        let evidence = healthy.iter().map(|(at, a)| Evidence::of(a.quote.clone()).member(Some(facts.key(*at)))).collect();
+        let sentence = if healthy.len() == expected && expected > 1 { words.ground_all_members } else { words.ground_members };
+        out.push(Ground { says: fill(sentence, &values), weight: Weight::Proof, evidence, is_excuse: false });
+    }
+    out.extend(fsync_grounds(facts, words));
+    if let Some(quote) = &facts.no_alarms {
+        out.push(Ground {
+            says: words.ground_no_alarm.into(),
+            weight: Weight::Proof,
+            evidence: vec![Evidence::of(quote.clone())],
+            is_excuse: false,
+        });
+    }
+    out.extend(harmless(facts, words));
+    out.extend(silences(facts, words));
+    out
+}
+
+/// Most kinds of harmless lines that are told, the most frequent first.
+const MOST_HARMLESS: usize = 6;
+
+/// Lines that look bad and are not: people send them because they look bad.
+fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
+    let mut kinds: BTreeMap<&str, (u64, &'static str, Evidence)> = BTreeMap::new();
+    for log in facts.logs.iter().filter(|log| !log.is_prose) {
+        for sighting in log.log.sightings().filter(|s| s.message.class == Class::Harmless) {
+            let line = || Evidence::of(sighting.last.quote.clone()).member(log.member.map(|at| facts.key(at)));
+            let (count, ..) = kinds
+                .entry(sighting.message.id)
+                .or_insert_with(|| (0, words.message(sighting.message.id).unwrap_or(sighting.message.means), line()));
+            *count += sighting.count;
+        }
+    }
+    let mut kinds: Vec<_> = kinds.into_values().collect();
+    kinds.sort_by_key(|(count, ..)| Reverse(*count));
+    let told = kinds.into_iter().take(MOST_HARMLESS).map(|(count, means, line)| {
+        let sentence = if count == 1 { words.ground_harmless_line } else { words.ground_harmless };
+        let values = Values::from([("count", count.to_string()), ("means", means.to_owned())]);
+        Ground { says: fill(sentence, &values), weight: Weight::Support, evidence: vec![line], is_excuse: false }
+    });
+    told.collect()
+}
+
+/// Syncs within the wish, in the newest window that says anything; only where they are good enough to speak for health.
+fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
+    let mut out = Vec::new();
+    for measured in &facts.measured {
+        for (window, sentence) in [(Window::SinceStart, words.ground_fsync), (Window::BetweenSamples, words.ground_fsync_recent)]
+        {
+            let Some(histogram) = measured.histogram(Metric::WalFsync, window) else { continue };
+            let (Some((n, of)), Some(p99)) = (histogram.within(WISH), histogram.quantile_bounds(0.99)) else { continue };
+            let quote = measured.last().and_then(|sample| sample.bucket_quote(Metric::WalFsync, WISH));
+            // What is slow at every other sync speaks against health, even where it is no finding.
+            let is_fast = histogram.quantile_bounds(0.5).is_some_and(|median| median.le <= WISH);
+            let (Some(quote), true) = (quote, p99.le <= 0.5 && is_fast && of > 0) else { continue };
+            let member = measured.member.map(|at| facts.key(at));
+            let mut values = Values::from([
+                ("n", n.to_string()),
+                ("of", of.to_string()),
+                ("share", words.elsewhere(&format!("{} %", Within { le: WISH, n, of }.percent()))),
+                ("p99", format!("≤ {} ms", p99.le * 1e3)),
+            ]);
+            values.extend(member.as_ref().map(|key| ("member", key.escaped().to_string())));
+            let evidence = vec![Evidence::of(quote).member(member)];
+            out.push(Ground { says: fill(sentence, &values), weight: Weight::Support, evidence, is_excuse: false });
+        }
+    }
+    out
+}
+
+/// Commands that look for bad news and printed nothing: that filter, on that host, at that time, and no more.
+fn silences(facts: &Facts, words: &Words) -> Vec<Ground> {
+    let looks = |command: &str| command.contains("journalctl") && command.contains("grep") && !command.contains("grep -v");
+    let silent = facts.echoes.iter().filter(|echo| echo.output_lines == 0 && looks(echo.command.raw()));
+    silent
+        .map(|echo| {
+            let mut values = Values::from([("command", echo.command.escaped().to_string())]);
+            values.extend(echo.host.as_ref().map(|host| ("host", host.escaped().to_string())));
+            let evidence = Evidence::of(echo.quote.clone()).member(echo.host.clone());
+            Ground {
+                says: fill(words.ground_silence, &values),
+                weight: Weight::Support,
+                evidence: vec![evidence],
+                is_excuse: false,
+            }
+        })
+        .collect()
+}
+
+fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Option<Trouble>) -> Option<Gap> {
+    let of = |why: String, missing: Vec<&'static str>, ask: String| {
+        Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown: None })
+    };
+    let health = || vec![words.kinds.health];
+    if let Some(Trouble { why, shown }) = trouble {
+        // Who has shown that all answer healthy need not show it again.
+        let (missing, ask) = match facts.all_healthy() {
+            Some(_) => (vec![words.kinds.log, words.kinds.metrics_twice], question(facts, None, ASK_MEASURED, words)),
+            None => match ask_silent(facts, words) {
+                Some(ask) => (vec![words.kinds.log], ask),
+                None => (health(), ask_health(facts, words)),
+            },
+        };
+        return Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown });
+    }
+    match healthy {
+        Some(Confidence::High) => None,
+        Some(_) if facts.is_all_healthy() => {
+            let mut missing = Vec::new();
+            let has_log = |at: &MemberAt| facts.logs.iter().any(|log| log.member == Some(*at) && log.log.lines > 1);
+            let without_log = facts.expected().find(|at| !has_log(at));
+            if without_log.is_some() {
+                missing.push(words.kinds.log);
+            }
+            if facts.measured.iter().all(|m| m.samples.len() < 2) {
+                missing.push(words.kinds.metrics_twice);
+            }
+            let values = Values::from([("missing", missing.join(words.answer.list[0]))]);
+            if missing.is_empty() {
+                None
+            } else {
+                of(fill(words.gap_evidence, &values), missing, ask_log(facts, without_log, words))
+            }
+        }
+        Some(_) | None => {
+            let mut missing = health();
+            if !facts.has_logs() {
+                missing.push(words.kinds.log);
+            }
+            if facts.measured.iter().all(|m| m.samples.len() < 2) {
+                missing.push(words.kinds.metrics_twice);
+            }
+            let healthy = facts.expected().filter(|at| facts.healthy_answer(*at).is_some()).count();
+            let values = Values::from([
+                ("missing", missing.join(words.marks.clause)),
+                ("n", healthy.to_string()),
+                ("of", facts.voters().unwrap_or_default().to_string()),
+            ]);
+            let sentence = if healthy > 0 { words.gap_some_members } else { words.gap_members };
+            of(fill(sentence, &values), missing, ask_health(facts, words))
+        }
+    }
+}
+
+/// To be pasted as it is: etcdctl 3.3 takes the commands of v3 by its environment alone, and a shell passes over the hint for etcd 2. Both
+/// generations in one line would do harm: on a cluster of v3 the old command says "may be unhealthy" where nothing is wrong.
+const ASK_HEALTH: &str = "ETCDCTL_API=3 etcdctl endpoint health --cluster; ETCDCTL_API=3 etcdctl endpoint status --cluster -w json \
+    # etcd 2: etcdctl cluster-health";
+
+/// Where the release is known, as its etcdctl takes it.
+fn ask_health(facts: &Facts, words: &Words) -> String {
+    if facts.members.iter().any(|member| member.version.is_some()) {
+        return question(facts, None, "{endpoint-health}; {endpoint-status-json}", words);
+    }
+    ASK_HEALTH.into()
+}
+
+/// What members measure, and say meanwhile.
+const ASK_MEASURED: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
+
+/// Where all members were asked, to ask again would tell the same: what is missing is the log of the one that did not answer well.
+fn ask_silent(facts: &Facts, words: &Words) -> Option<String> {
+    let is_asked = |at| facts.answers_of(at).next().is_some();
+    let silent = facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
+    let ask = || question(facts, Some(silent), "{last-logs}; ps -C etcd -o pid,stat,lstart,args", words);
+    facts.expected().all(is_asked).then(ask)
+}
+
+/// The log around the last fault that is over, else the end of the one that is missing.
+fn ask_log(facts: &Facts, without_log: Option<MemberAt>, words: &Words) -> String {
+    let fault = |h: &Happening| h.message.class == Class::Fault;
+    let when = facts.happenings().iter().rev().find(|h| fault(h)).and_then(|h| h.mark.as_read.clone());
+    match when {
+        Some(when) => format!("{} | grep -nE -B50 -A50 '^{}'", question(facts, None, "{full-logs}", words), when.escaped()),
+        None => question(facts, without_log, "{last-logs}", words),
+    }
+}

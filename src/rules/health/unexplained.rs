@@ -1,0 +1,499 @@
+//! Trouble that no rule of this release explains: while there is any, nobody is told that the cluster is healthy.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use super::{
+    figures,
+    last_words::{last_words, words_of},
+    members,
+};
+use jiff::SignedDuration;
+
+use crate::{
+    bundle::Quote,
+    catalog::messages::{Class, Reason},
+    diagnosis::Evidence,
+    facts::{Facts, Health, HealthAnswer, Known, MemberAt, MemberLog, sign_of_link},
+    parse::{
+        etcdctl::{AlarmKind, Status},
+        log::When,
+        logbook::{Mark, Sighting},
+        pace::Beat,
+        screens::{Run, Usage},
+    },
+    rules::{
+        finding_builder::line_of,
+        is_read,
+        queries::{
+            client_failures,
+            leader_changes::{self, STARTS},
+            log_lines::is_of_etcdctl,
+            peer_complaints::{REFUSALS, are_of_gateway, calls_in_vain, is_brief},
+            presence::{STAYS, is_collected_soon, is_of_end, was_reached_since},
+        },
+    },
+    text::Untrusted,
+    words::{Values, Words, fill},
+};
+
+/// Slow applies below this are noise: etcd 3.0 warned from 10 ms on, later releases from 100 ms (`warnApplyDuration`).
+const WEATHER_US: u128 = 100_000;
+
+/// A few slow requests below this, in all that was sent, are weather too: healthy clusters on busy hosts print them.
+const GUST_US: u128 = 500_000;
+const GUSTS: u64 = 8;
+
+/// The same below this: many such requests are the weather of days.
+const BREEZE_US: u128 = 300_000;
+const BREEZES: u64 = 30;
+
+/// Most requests of that kind in a log, and how long none of them takes, that are over if its last minutes are calm.
+const SQUALLS: u64 = 100;
+const SQUALL_US: u128 = 1_000_000;
+
+/// Trouble in a sentence.
+pub(super) struct Trouble {
+    pub(super) why: String,
+    /// The line whose place the sentence tells.
+    pub(super) shown: Option<Quote>,
+}
+
+/// Looks for one kind of trouble.
+type Look = fn(&Facts, &Words) -> Option<Trouble>;
+
+/// What is looked for, the weightiest first, and whether it is more than a single line of a log: that no known line excuses.
+const LOOKS: &[(Look, bool)] = &[
+    (dropped, true),
+    (differing, true),
+    (alarm, true),
+    (contradiction, true),
+    (members::listed, true),
+    (bad_answer, true),
+    (not_ready, true),
+    (busy, true),
+    (error, true),
+    (figures::measured, true),
+    (figures::unlinked, true),
+    (figures::elected, true),
+    (figures::late, false),
+    (checked, true),
+    (leaderless, true),
+    (last_words, false),
+    (logged, false),
+    (in_vain, false),
+    (members::stopped, true),
+    (slow_answers, true),
+    (slow_answer, false),
+    (applies_late, true),
+    (quoted, false),
+];
+
+/// The first trouble, if there is any: answers that contradict each other, data that differ, measurements beyond the
+/// mixin's thresholds, lines of logs that no later good sign ends.
+pub(super) fn of(facts: &Facts, words: &Words) -> Option<Trouble> {
+    LOOKS.iter().find_map(|(look, _)| look(facts, words))
+}
+
+/// Whether there is trouble that no single line of a log tells.
+pub(super) fn is_beyond_logs(facts: &Facts, words: &Words) -> bool {
+    LOOKS.iter().any(|(look, is_beyond)| *is_beyond && look(facts, words).is_some())
+}
+
+/// What was not kept could say anything.
+fn dropped(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let why = || fill(words.trouble.dropped, &Values::from([("n", facts.dropped.to_string())]));
+    (facts.dropped > 0).then(|| Trouble { why: why(), shown: None })
+}
+
+/// Alarms that no rule reads.
+fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let alarm = facts.alarms.iter().find(|alarm| alarm.kind != AlarmKind::NoSpace)?;
+    let kind = match &alarm.kind {
+        AlarmKind::Corrupt => "CORRUPT".to_owned(),
+        AlarmKind::NoSpace => "NOSPACE".to_owned(),
+        AlarmKind::Other(name) => name.escaped().to_string(),
+    };
+    Some(say(facts, words.trouble.alarm, &alarm.quote, None, [("kind", kind)]))
+}
+
+/// Entries by which members that keep up never differ: a follower that is further behind needs a snapshot
+/// (`DefaultSnapshotCatchUpEntries`, all versions: 5000).
+const FAR_BEHIND: u64 = 5000;
+
+/// Answers of one `endpoint status` that cannot all be true of one healthy cluster.
+fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
+    // Of a member that was asked twice the later answer counts.
+    let mut texts: BTreeMap<&str, BTreeMap<MemberAt, &Known<Status>>> = BTreeMap::new();
+    for (at, status) in &facts.statuses {
+        texts.entry(status.quote.citation().path()).or_default().insert(*at, status);
+    }
+    for same in texts.values().map(|same| same.values().copied().collect::<Vec<_>>()) {
+        let distinct =
+            |ids: &dyn Fn(&Status) -> Option<u64>| same.iter().filter_map(|s| ids(&s.value)).collect::<BTreeSet<u64>>().len();
+        let clusters = distinct(&|s| s.cluster_id);
+        let leaders = distinct(&|s| s.member_id.filter(|_| s.is_leader == Some(true)));
+        let index = || same.iter().filter_map(|s| s.value.index);
+        let gap = index().max().unwrap_or_default() - index().min().unwrap_or_default();
+        let sentence = if clusters > 1 {
+            words.trouble.clusters
+        } else if leaders > 1 {
+            words.trouble.leaders
+        } else if gap > FAR_BEHIND {
+            words.trouble.behind
+        } else {
+            continue;
+        };
+        return Some(say(facts, sentence, &same.first()?.quote, None, [("n", gap.to_string())]));
+    }
+    None
+}
+
+/// So often a member loses its leader within a quarter of an hour where something is wrong between the two, or with its clock of raft.
+const MANY_LOSSES: u64 = 10;
+
+/// A member that loses its leader again and again.
+fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (log, mark, count) =
+        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LOSSES).or_else(|| left_again(facts))?;
+    Some(say(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
+}
+
+/// A member that was without a leader for a while more than once, the last time a moment ago: what comes back after a good sign is not over.
+fn left_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
+    let times = facts.times_without_leader();
+    let last = times.iter().rfind(|time| is_collected_soon(facts, time.until))?;
+    let count = times.iter().filter(|time| std::ptr::eq(time.log, last.log)).count() as u64;
+    (count > 1).then_some((last.log, last.until, count))
+}
+
+/// Whether a client found no member, and all answered well to the next command below it: it was given another address then, or its certificate.
+fn is_asked_anew(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
+    const FOUND_NONE: &[&str] = &["cluster is unavailable or misconfigured", "failed to list members"];
+    let at = quote.citation();
+    let is_below = |answer: &&HealthAnswer| {
+        let own = answer.quote.citation();
+        own.path() == at.path() && own.line() > at.line()
+    };
+    FOUND_NONE.iter().any(|words| text.raw().contains(words))
+        && facts.all_healthy().is_some_and(|answers| answers.iter().all(is_below))
+}
+
+/// A request of etcdctl that the cluster failed.
+fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
+    const BY_CLUSTER: &[&str] =
+        &["may be unhealthy", "request timed out", "no leader", "leader changed", "too many requests", "unavailable", "corrupt"];
+    // A new member is refused, or cannot become a voter yet.
+    const OF_CHANGE: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
+    let says = |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
+    let errors = facts.errors.iter().map(|error| (&error.text, &error.quote));
+    // kubeadm asks again until a new member has caught up, and each time its client warns.
+    let is_patient = |text: &Untrusted| says(text, &["learner member which is in sync with leader"]);
+    let warnings = facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_patient(text));
+    let is_well = facts.all_healthy().is_some();
+    // A command for the API of etcd 2, which is no longer there.
+    let is_absent = || facts.is_served() && errors.clone().any(|(text, _)| says(text, &["unexpected status code 404"]));
+    let is_old = |text: &Untrusted| says(text, &["failed to list members"]) && (is_well || is_absent());
+    let (text, quote) = errors
+        .clone()
+        .find(|(text, quote)| says(text, BY_CLUSTER) && !is_old(text) && !is_asked_anew(facts, text, quote))
+        .or_else(|| errors.chain(warnings).find(|(text, _)| !is_well && says(text, OF_CHANGE)))?;
+    Some(say(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
+}
+
+/// A fault that somebody reports in a sentence, though all that was asked answered well.
+fn quoted(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (means, quote) = facts.unheard.as_ref()?;
+    Some(say(facts, words.trouble.quoted, quote, None, [("means", words.elsewhere(means))]))
+}
+
+/// A sentence with the place of the line that shows it, whose that is, and further values.
+pub(super) fn say<const N: usize>(
+    facts: &Facts,
+    sentence: &str,
+    quote: &Quote,
+    member: Option<MemberAt>,
+    more: [(&'static str, String); N],
+) -> Trouble {
+    let mut values = Values::from(more);
+    values.insert("place", quote.place());
+    values.extend(member.map(|at| ("member", facts.key(at).escaped().to_string())));
+    Trouble { why: fill(sentence, &values), shown: Some(quote.clone()) }
+}
+
+fn differing(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (a, b) = facts.differing_hashes()?;
+    let [one, other] = [a, b].map(|hash| facts.key(hash.member).escaped().to_string());
+    let values = [("a", one), ("b", other), ("revision", a.revision.to_string())];
+    Some(say(facts, words.trouble.differing, &a.quote, None, values))
+}
+
+fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let is_learner = |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+    // A host that can be nobody but a learner that has not started yet.
+    let is_its_host =
+        |at| facts.member(at).is_some_and(|m| !m.maybe.is_empty() && m.maybe.iter().all(|other| is_learner(*other)));
+    let is_voter = |at| !is_learner(at) && !is_its_host(at);
+    // A collection that asked without the right certificates, and got an answer where it had them, tells of itself.
+    let is_own = |answer: &HealthAnswer| {
+        let reason = answer.reason();
+        // A port with TLS ends a request by plain HTTP without a word.
+        let is_cut = answer.error.as_ref().is_some_and(|error| error.raw().contains("Empty reply from server"));
+        let is_of_asker = is_cut
+            || matches!(
+                reason,
+                Some(Reason::CertAuthority | Reason::CertRefused | Reason::CertEcho | Reason::Plaintext | Reason::AuthRefused)
+            );
+        is_of_asker && !facts.collections.is_empty() && facts.healthy_answer(answer.member).is_some()
+    };
+    let is_bad = |answer: &&HealthAnswer| answer.health != Health::Healthy && is_voter(answer.member) && !is_own(answer);
+    let bad = facts.health.iter().find(is_bad)?;
+    Some(say(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
+}
+
+/// For what a linearizable read of nothing takes on a healthy cluster, however busy its host, this is far too long: raft itself gives up on a
+/// leader after as much (`--election-timeout`, 1 s by default).
+const SLOW_ANSWER: Duration = Duration::from_secs(1);
+
+/// Answers of one member that tell how it answers on the whole.
+const MANY_ANSWERS: usize = 4;
+
+/// Most answers took longer than this, and one took seconds: that is no bad moment of one request.
+const SLOW_HALF: Duration = Duration::from_millis(500);
+
+/// Members that answered that they are well, and took long for it one and all.
+fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let took = || facts.health.iter().filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took);
+    let slow = took().filter(|took| *took >= SLOW_HALF).count();
+    (slow > 1 && slow * 2 >= took().count()).then(|| slow_answer(facts, words)).flatten()
+}
+
+/// A member that answered that it is well, and took seconds for it. Where it was asked often, half of its answers have to be in time: the others came at one
+/// bad moment.
+fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
+    let is_slow = |answer: &&HealthAnswer| answer.took >= Some(SLOW_ANSWER);
+    let is_moment = |at: MemberAt| {
+        let all = || facts.answers_of(at).filter(is_good);
+        all().count() >= MANY_ANSWERS && all().filter(is_slow).count() * 2 <= all().count()
+    };
+    let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_moment(answer.member));
+    let slowest = slow.max_by_key(|answer| answer.took)?;
+    let took = format!("{:.1} s", slowest.took.unwrap_or_default().as_secs_f64());
+    Some(say(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
+}
+
+/// Entries that a member has committed and not applied yet: healthy ones under load were no more than five behind, whatever their hosts did.
+const MANY_ENTRIES: u64 = 20;
+
+/// Above this the mixin of 3.4 to 3.7 calls requests slow (`etcdGRPCRequestsSlow`).
+const LATE_ANSWER: Duration = Duration::from_millis(150);
+
+/// So many are no moment under load, however soon the member answers.
+const BACKLOG: u64 = 500;
+
+/// A member that is far behind in applying; or a little, and answers late.
+fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.statuses.iter().find_map(|(at, status)| {
+        let behind = status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_ENTRIES)?;
+        let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= LATE_ANSWER) else {
+            return (behind > BACKLOG)
+                .then(|| say(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", behind.to_string())]));
+        };
+        let values = [("n", behind.to_string()), ("took", format!("{} ms", took.as_millis()))];
+        Some(say(facts, words.trouble.applies_late, &status.quote, Some(*at), values))
+    })
+}
+
+/// A member whose log ends in an election that nobody won, and of which nothing later tells.
+fn in_vain(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let is_well =
+        |log: &MemberLog| log.member.is_some_and(|at| facts.healthy_answer(at).is_some()) || facts.all_healthy().is_some();
+    let log = facts.logs.iter().find(|log| calls_in_vain(log) && !is_well(log))?;
+    Some(say(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
+}
+
+/// A container that runs and whose readiness probe fails.
+fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (shown, _) = facts.containers().find(|(_, container)| container.run == Run::Running && container.ready == Some(false))?;
+    let sentence = words.trouble.not_ready;
+    Some(match &shown.host {
+        Some(host) => say(facts, sentence, &shown.quote, None, [("member", host.escaped().to_string())]),
+        None => say(facts, sentence, &shown.quote, None, []),
+    })
+}
+
+/// Time of processors, in percent of one, from which on etcd is busier than a sound cluster keeps it, as far as anybody sends a screen of it.
+const BUSY: f64 = 400.0;
+
+/// etcd that keeps several processors busy, where nobody saw that all members answer.
+fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY);
+    let (shown, usage) = facts.usages().find(|(_, usage)| is_busy(usage)).filter(|_| facts.all_healthy().is_none())?;
+    let mut values = Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
+    values.extend(shown.host.as_ref().map(|host| ("member", host.escaped().to_string())));
+    Some(Trouble { why: fill(words.trouble.busy, &values), shown: Some(shown.quote.clone()) })
+}
+
+/// What `etcdctl check perf` found too slow.
+fn checked(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (shown, check) = facts.perf_failures().next()?;
+    Some(say(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
+}
+
+fn logged(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let unknown = if facts.all_healthy().is_none() { facts.logs.iter().map(|log| log.log.unknown_count).sum() } else { 0 };
+    let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|seen| seen.count).sum::<u64>() + unknown;
+    let (_, mark, seen) = complained(facts).next()?;
+    let means = seen.map(|seen| words.message(seen.message.id).unwrap_or(seen.message.means).to_owned());
+    let means = means.unwrap_or_else(|| words_of(&mark.quote));
+    Some(say(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
+}
+
+/// Lines of a log that tell of trouble.
+fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'f Sighting> {
+    log.log.sightings().filter(|seen| is_trouble(facts, log, seen))
+}
+
+/// What logs complain of: the last line of each message, and the first that is not known.
+fn complained(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
+    let are_read = facts.all_healthy().is_none();
+    facts.logs.iter().flat_map(move |log| {
+        let known = troubles(facts, log).map(move |seen| (log, &seen.last, Some(seen)));
+        known.chain(log.log.unknown.first().filter(|_| are_read).map(move |mark| (log, mark, None)))
+    })
+}
+
+/// The same as evidence.
+pub fn complaints(facts: &Facts) -> impl Iterator<Item = Evidence> {
+    complained(facts).map(|(log, mark, _)| line_of(facts, log, mark))
+}
+
+/// Whether a line tells of trouble that is not over. A healthy answer cures what keeps a member from starting, being reached or
+/// serving, if it was not given before the line was written; other faults let a member serve, and it cures none of them.
+fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
+    let last = &sighting.last;
+    // A rule that reads a message may pass over it for what its error says: how a process ended is trouble all the same.
+    let is_told = is_read(sighting.message.id) && !(sighting.message.fatal && facts.cure_of_start(log, last).is_none());
+    if is_told
+        || is_over(facts, log, sighting)
+        || is_of_etcdctl(log, sighting)
+        || is_of_distrust(sighting)
+        || is_of_gateway(facts, log, sighting)
+        || !sighting.message.fatal && is_of_end(log, last)
+    {
+        return false;
+    }
+    let cured = answered_since(facts, log, last.when);
+    match sighting.message.class {
+        Class::Fault if sighting.message.fatal => !cured,
+        Class::Fault => true,
+        Class::PeerDown => !cured,
+        Class::Symptom => !is_weather(log, sighting) && facts.all_healthy().is_none(),
+        _ => false,
+    }
+}
+
+/// Whether etcd refused its own gateway, or that one says so.
+fn is_of_gateway(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
+    let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
+    // Whose certificate is for servers alone cannot show it as a client.
+    let says_so = || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
+    let is_clients = sighting.message.id == "grpc-reconnect";
+    (is_refused || is_clients) && are_of_gateway(facts) || is_clients && says_so()
+}
+
+/// Whether a few commands ended their connections because they do not trust etcd's certificate. With TLS 1.3 etcd takes that word for altered bytes.
+fn is_of_distrust(sighting: &Sighting) -> bool {
+    let told = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
+    let count = told.map(|told| told.count).sum::<u64>();
+    sighting.message.id == "client-tls-rejected" && count == sighting.count && is_brief(sighting)
+}
+
+/// Whether all members answered healthy, not before this time; of a stranger's log, who is none of them, that says nothing.
+pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
+    let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.maybe.is_empty()));
+    let is_late = |answered: Option<When>| match (answered, when) {
+        (Some(answered), Some(when)) => answered.order_within(&when) != Some(std::cmp::Ordering::Less),
+        _ => true,
+    };
+    is_member && facts.all_healthy().is_some_and(|answers| answers.iter().all(|answer| is_late(answer.when)))
+}
+
+/// What etcd prints of a request that took long: a line as it applies it, and from 3.4 on another one that says what it was.
+const SLOW_REQUESTS: &[&str] = &["apply-too-long", "request-stats"];
+
+/// Whether all slow requests that logs tell of are such gusts.
+pub fn are_gusts(facts: &Facts) -> bool {
+    let mut logs = facts.logs.iter();
+    logs.all(|log| log.log.sightings().filter(|s| SLOW_REQUESTS.contains(&s.message.id)).all(|s| is_gust(log, s)))
+}
+
+/// A few requests that took some tenths of a second, in all that was sent or lately: a busy host's weather. Batches of writes that were slow to apply are
+/// none.
+pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
+    let is_weather = |count: u64, longest: Option<Duration>| {
+        let is_below = |most: u64, limit: u128| count <= most && longest.is_none_or(|took| took.as_micros() < limit);
+        is_below(GUSTS, GUST_US) || is_below(BREEZES, BREEZE_US)
+    };
+    let Some(longest) = sighting.longest.as_ref().map(|(took, _)| *took).filter(|_| SLOW_REQUESTS.contains(&sighting.message.id))
+    else {
+        return false;
+    };
+    // Days of a log have more of them, and say the more about the present.
+    let is_late = |beat: &&Beat| {
+        log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= STAYS) && !is_of_boot(log, beat)
+    };
+    let lately = || sighting.pace.recent().filter(is_late);
+    let is_mild = sighting.count <= SQUALLS && longest.as_micros() < SQUALL_US && sighting.pace.recent().next().is_some();
+    is_weather(sighting.count, Some(longest))
+        || is_mild && is_weather(lately().count() as u64, lately().filter_map(|beat| beat.long).max())
+}
+
+/// While a host boots, all its programs start at once. Whether it was that shows when the log goes on for longer without it.
+const BOOTS: SignedDuration = SignedDuration::from_mins(2);
+const CALMS_DOWN: SignedDuration = SignedDuration::from_mins(5);
+
+/// Whether something was slow soon after the start of etcd, and a while ago.
+fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
+    let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
+    let since = start.and_then(|start| beat.when.difference(&start.when?));
+    let age = log.until.and_then(|until| until.difference(&beat.when));
+    since.is_some_and(|since| !since.is_negative() && since <= BOOTS) && age.is_some_and(|age| age >= CALMS_DOWN)
+}
+
+fn is_weather(log: &MemberLog, sighting: &Sighting) -> bool {
+    let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < WEATHER_US) || is_gust(log, sighting);
+    // The advice that etcd prints under each slow apply, and under each late heartbeat, says nothing by itself.
+    small || ["avoid-large-range", "server-overloaded"].contains(&sighting.message.id)
+}
+
+/// A later good sign of the same member's logs that the trouble would have prevented: the peer came up, the member serves again, a leader was
+/// elected. What systemd says of a unit is over when etcd's own log on that host says that it serves again.
+fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
+    let serves_again = || {
+        let of_host = |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;
+        let serving = |other: &&Sighting| other.message.class == Class::Serving;
+        let logs = facts.logs.iter().filter(of_host);
+        logs.flat_map(|other| other.log.sightings().filter(serving).map(|s| &s.last)).any(|mark| sighting.last.is_before(mark))
+    };
+    if was_reached_since(log, sighting) || sighting.message.id.starts_with("systemd-") && serves_again() {
+        return true;
+    }
+    let own = |other: &&MemberLog| std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member);
+    let mut sightings = facts.logs.iter().filter(own).flat_map(|own| own.log.sightings().map(move |s| (own, s)));
+    sightings.any(|(own, other)| {
+        let good = match other.message.class {
+            Class::PeerUp => {
+                sighting.message.class == Class::PeerDown && (other.peer == sighting.peer || sighting.peer.is_none())
+            }
+            Class::Serving => sighting.message.fatal || sighting.message.class == Class::Symptom,
+            _ if sighting.message.id == "snap-receiving" => matches!(other.message.id, "snap-received" | "snap-applied"),
+            _ => other.message.id == "raft-leader-elected" && sighting.message.id.starts_with("raft-"),
+        };
+        let last = &sighting.last;
+        good && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())
+    })
+}

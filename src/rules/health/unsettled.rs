@@ -1,0 +1,111 @@
+//! What leaves a healthy verdict less sure, though nothing speaks against it: a moment ago something happened, and the evidence does not tell why.
+
+use std::time::Duration;
+
+use crate::{
+    diagnosis::{Code, Gap},
+    facts::{DEFAULT_ELECTION, Facts, Health, MemberAt, MemberLog},
+    parse::logbook::Sighting,
+    rules::{
+        fill::question,
+        queries::{late_heartbeats::Late, leader_changes::STARTS, presence::is_collected_soon},
+    },
+    words::{Kinds, Values, Words, fill},
+};
+
+/// The evidence that would tell, and the command for it.
+struct Doubt {
+    missing: fn(&Kinds) -> &'static str,
+    ask: &'static str,
+    at: Option<MemberAt>,
+}
+
+/// Looks for one kind of doubt.
+type Look = fn(&Facts) -> Option<Doubt>;
+
+const LOOKS: &[Look] = &[unheard, slower, away, uncompared];
+
+/// The first doubt, with what would settle it.
+pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
+    let doubt = LOOKS.iter().find_map(|look| look(facts))?;
+    let missing = (doubt.missing)(&words.kinds);
+    let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
+    let ask = question(facts, doubt.at, doubt.ask, words);
+    Some(Gap { code: Code::HEALTHY, why, missing: vec![missing], ask, of: Vec::new(), shown: None })
+}
+
+/// What a member tells another one that it does not know, in etcd 3.1 to 3.7: it began without the cluster's members (`rafthttp`, stream.go).
+const STRANGER: &str = "failed to find local node";
+
+/// A member answers and another one has not heard of it since it lost it, and its own log, which would tell why, was not sent. Who came back was restarted
+/// as a rule, and that is no doubt, unless it came back as one that knows nobody.
+fn unheard(facts: &Facts) -> Option<Doubt> {
+    let has_log = |at: MemberAt| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
+    let is_back = |log: &MemberLog, lost: &Sighting| {
+        if lost.error.as_ref().is_some_and(|error| error.raw().contains(STRANGER)) {
+            return false;
+        }
+        let mut heard = log.log.sightings().filter(|s| s.message.id == "peer-active" && s.peer == lost.peer);
+        heard.any(|heard| lost.last.is_before(&heard.last))
+    };
+    let lost = facts.sightings("peer-inactive");
+    let lost = lost.filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !is_back(log, lost));
+    let members = lost.filter_map(|(_, lost)| facts.members.iter().position(|m| m.id.is_some() && m.id == lost.peer_id()));
+    let at = members.into_iter().find(|at| facts.member(*at).is_some_and(|m| m.expected) && !has_log(*at))?;
+    Some(Doubt { missing: |kinds| kinds.log, ask: "{last-logs}", at: Some(at) })
+}
+
+/// An answer from which on a member is not as fast as those beside it, and how many times slower it has to be: both are our own figures.
+const SLOW: Duration = Duration::from_millis(100);
+const TIMES: u32 = 4;
+
+/// One member needs many times longer than each of the others whenever it is asked, and its own measurements were not sent.
+fn slower(facts: &Facts) -> Option<Doubt> {
+    let took = |at: MemberAt| -> Vec<Duration> {
+        facts.answers_of(at).filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took).collect()
+    };
+    let is_measured = |at: MemberAt| facts.measured.iter().any(|measured| measured.member == Some(at));
+    let at = facts.expected().find(|at| {
+        let own = took(*at);
+        let others = facts.expected().filter(|other| other != at).flat_map(took).max();
+        let is_slower = |others: Duration| own.iter().all(|took| *took >= SLOW && *took >= others.saturating_mul(TIMES));
+        own.len() > 1 && others.is_some_and(is_slower) && !is_measured(*at)
+    })?;
+    Some(Doubt { missing: |kinds| kinds.metrics_twice, ask: "{metrics}; sleep 15; {metrics}", at: Some(at) })
+}
+
+/// Followers wait for one to two election timeouts: a leader that was away for longer has surely lost its place. From three on it is a finding of its own,
+/// that of a process which was stopped.
+const WAITED: u32 = 2;
+const STOPPED: u32 = 3;
+
+/// A leader did not run for so long that it was replaced, and is too well now for any cause to show.
+fn away(facts: &Facts) -> Option<Doubt> {
+    let is_long = |late: &Late<'_>| {
+        let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
+        let unnamed = election.saturating_mul(WAITED)..election.saturating_mul(STOPPED);
+        late.longest.is_some_and(|(away, _)| unnamed.contains(&away)) && is_collected_soon(facts, late.last)
+    };
+    let late = Late::all(facts).into_iter().find(is_long)?;
+    let ask = "cat /proc/pressure/cpu /proc/pressure/io; journalctl -k --since -1h --no-pager";
+    Some(Doubt { missing: |kinds| kinds.host, ask, at: late.log.member })
+}
+
+/// Releases whose `etcdctl` cannot compare data (`endpoint hashkv`, from 3.3 on).
+const WITHOUT_HASHES: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
+
+/// A member was started again a moment ago, and nobody asked the members for more than `/health` since, neither for their alarms nor for their data: a member
+/// answers healthy with whatever data it found.
+fn uncompared(facts: &Facts) -> Option<Doubt> {
+    let is_asked =
+        !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() || !facts.statuses.is_empty() || facts.no_alarms.is_some();
+    if is_asked || !facts.alarms.is_empty() {
+        return None;
+    }
+    let is_old = |version: &str| WITHOUT_HASHES.iter().any(|old| version.starts_with(old));
+    let starts = STARTS.iter().flat_map(|id| facts.sightings(id));
+    let (log, _) = starts.into_iter().find(|(_, start)| start.count > 1 && is_collected_soon(facts, &start.last))?;
+    let member = facts.member(log.member?)?;
+    let has_hashes = member.version.as_ref().is_some_and(|version| !is_old(version.raw()));
+    has_hashes.then_some(Doubt { missing: |kinds| kinds.hashes, ask: "{hashkv}", at: None })
+}

@@ -1,0 +1,35 @@
+//! Which members answer and which do not, for a step that goes from one member to the next.
+
+use crate::{
+    facts::{Facts, MemberAt, address_of, is_local},
+    platform::PLAIN,
+    rules::finding_builder::{Draft, list},
+    text::Untrusted,
+};
+
+/// Tells the steps who does not answer (`silent`), and the addresses of the others, the leader's last (`answering`): a member that hangs would end
+/// the round before the leader's turn. Nothing is told where all answer, where somebody's state is not known, and where the platform has a way of its own.
+pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
+    let platform = facts.platform.as_ref().map_or(&PLAIN, |known| known.value);
+    let goes_round = platform.commands("defrag", false).first().is_some_and(|command| command.contains("{each}"));
+    let mut answering: Vec<(bool, MemberAt, &str)> = Vec::new();
+    for (at, status) in &facts.statuses {
+        let url = status.value.endpoint.raw();
+        if !is_local(address_of(url)) && !answering.iter().any(|(_, known, _)| known == at) {
+            answering.push((status.value.is_leader == Some(true), *at, url));
+        }
+    }
+    answering.sort_by_key(|(leads, ..)| *leads);
+    let has_status = |at: MemberAt| facts.statuses.iter().any(|(of, _)| *of == at);
+    let is_silent = |at: &MemberAt| {
+        let mut answers = facts.answers_of(*at).peekable();
+        !has_status(*at) && answers.peek().is_some() && !answers.any(|answer| answer.is_answer())
+    };
+    let silent: Vec<Untrusted> = facts.expected().filter(is_silent).map(|at| facts.key(at)).collect();
+    let are_all_known = facts.expected().count() == silent.len() + answering.len();
+    if !goes_round || silent.is_empty() || answering.is_empty() || !are_all_known {
+        return;
+    }
+    let addresses: Vec<&str> = answering.into_iter().map(|(.., url)| url).collect();
+    draft.value("silent", list(&silent)).value("answering", addresses.join(","));
+}

@@ -1,0 +1,146 @@
+//! Certificates outside their time: what members and clients say of them, and what their own dates say.
+
+use jiff::SignedDuration;
+
+use super::{
+    client_certificates::{API_SERVER, CLIENT},
+    screens::{self, member_of},
+};
+use crate::{
+    diagnosis::Severity,
+    facts::{Facts, MemberAt, Shown, address_of, host_of},
+    parse::screens::Certificate,
+    rules::finding_builder::{Draft, Harm, Ruling},
+    text::Untrusted,
+};
+
+/// On which side of its time a certificate is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::rules) enum Side {
+    /// Its time is over.
+    After,
+    /// Its time has not come.
+    Before,
+}
+
+/// Adds certificates that are outside their time to what lines tell: to the finding of the same member, or as one of their own, with the
+/// page's variant `shown`. What time it is says the evidence, never a clock.
+pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) -> Ruling {
+    let mut drafts = Vec::from_iter(told);
+    let is_well = facts.all_healthy().is_some();
+    let outside = facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
+    let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
+    let is_clients = |draft: &Draft| draft.values.contains_key(CLIENT);
+    if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || bearer(facts, shown, certificate).is_some()) {
+        // The certificates of etcd itself need renewing, and its probes and its gateway show them as clients. One renewal covers all.
+        drafts.retain(|draft| !is_clients(draft));
+        others.extend(of_api_server);
+    } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
+        let line = screens::line(facts, shown);
+        let mut draft = drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| Draft::new("api-server", line.clone()));
+        draft.agreed(draft.is_worded(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
+        if let Some(host) = &shown.host {
+            draft.values.entry("client-host").or_insert_with(|| host.escaped().to_string());
+        }
+        return Ruling::Fail(vec![draft]);
+    } else if drafts.iter().any(is_clients) {
+        return Ruling::Fail(drafts);
+    } else {
+        others.extend(of_api_server);
+    }
+    for (shown, certificate) in others {
+        let member = bearer(facts, shown, certificate);
+        // Of members that refuse each other each one's log accuses the others alone.
+        let own = member.filter(|_| is_of_etcd(shown, certificate));
+        if let (Some(at), Some(draft)) = (own, drafts.first_mut().filter(|draft| draft.is_worded("active")))
+            && !draft.members.contains(&at)
+        {
+            draft.members.push(at);
+        }
+        let found = drafts.iter_mut().find(|draft| match member {
+            Some(at) => draft.members.contains(&at),
+            None => shown.host.is_none() || draft.members.is_empty(),
+        });
+        if let Some(draft) = found {
+            // What the program says that looks at it, and its own dates: two kinds.
+            draft.agree([screens::line(facts, shown)]).reword_active("active");
+            continue;
+        }
+        let is_etcds = is_of_etcd(shown, certificate) || member.is_some();
+        if is_well && !is_etcds {
+            continue;
+        }
+        let mut draft = Draft::new("shown", screens::line(facts, shown));
+        // Open connections outlive a certificate.
+        draft.on(member, shown.host.as_ref().filter(|_| !is_of_another(shown))).guess(!is_etcds);
+        if is_well {
+            draft.harms(Harm::None).at_most(Severity::Warning);
+        }
+        let date = if side == Side::After { &certificate.not_after } else { &certificate.not_before };
+        draft.values.extend(date.as_ref().map(|(_, as_read)| ("date", as_read.escaped().to_string())));
+        draft.values.extend(certificate.subject.as_ref().map(|subject| ("subject", subject.escaped().to_string())));
+        drafts.push(draft);
+    }
+    for draft in &mut drafts {
+        draft.values.extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
+    }
+    Ruling::of_logs(facts, drafts)
+}
+
+/// How long a certificate must still be good so that nobody has to look at it now.
+const LONG: SignedDuration = SignedDuration::from_hours(30 * 24);
+
+/// Whether the evidence has the certificates of all other members, and none of them ends soon.
+fn are_others_good(facts: &Facts, members: &[MemberAt]) -> bool {
+    let Some(now) = facts.latest_instant() else { return false };
+    let is_long = |certificate: &Certificate| {
+        let end = certificate.not_after.as_ref().and_then(|(when, _)| when.instant());
+        end.is_some_and(|end| end.duration_since(now) > LONG)
+    };
+    let of = |at: MemberAt| facts.certificates().filter(move |(shown, one)| bearer(facts, shown, one) == Some(at));
+    let is_good = |at: MemberAt| of(at).next().is_some() && of(at).all(|(_, certificate)| is_long(certificate));
+    let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
+    others.peek().is_some() && others.all(is_good)
+}
+
+fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {
+    let now = facts.latest_instant();
+    let instant = |date: &Option<(crate::parse::log::When, Untrusted)>| date.as_ref().and_then(|(when, _)| when.instant());
+    match side {
+        Side::After => certificate.is_over || instant(&certificate.not_after).zip(now).is_some_and(|(end, now)| end < now),
+        Side::Before => instant(&certificate.not_before).zip(now).is_some_and(|(begin, now)| now < begin),
+    }
+}
+
+/// Whether words around it say that it is one of etcd's.
+fn is_of_etcd(shown: &Shown, certificate: &Certificate) -> bool {
+    let words = shown.command.iter().chain(&certificate.subject).chain(&certificate.issuer).chain(&certificate.names);
+    words.map(Untrusted::raw).any(|words| words.to_ascii_lowercase().contains("etcd"))
+}
+
+/// Whether it is the certificate that the API server shows to etcd: kubeadm has this name in its file, its subject and its list.
+fn is_of_api_server(shown: &Shown, certificate: &Certificate) -> bool {
+    certificate.subject.as_ref().or(shown.command.as_ref()).is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
+}
+
+/// `openssl s_client -connect` looks at another host's certificate.
+fn is_of_another(shown: &Shown) -> bool {
+    shown.command.as_ref().is_some_and(|command| command.raw().contains("-connect"))
+}
+
+/// Whose certificate it is: of the only member that its names fit, else of the host on which it was looked at.
+fn bearer(facts: &Facts, shown: &Shown, certificate: &Certificate) -> Option<MemberAt> {
+    let is_named = |words: &str| certificate.names.iter().any(|name| name.raw().eq_ignore_ascii_case(words));
+    let fits = |at: &MemberAt| {
+        facts.member(*at).is_some_and(|member| {
+            let urls = member.peers.iter().chain(&member.endpoints).map(|url| host_of(address_of(url.raw())));
+            urls.chain(member.name.iter().chain(&member.host).map(Untrusted::raw)).any(is_named)
+        })
+    };
+    let mut fitting = (0..facts.members.len()).filter(fits);
+    // One certificate for all members names them all.
+    match (fitting.next(), fitting.next()) {
+        (Some(at), None) => Some(at),
+        _ => member_of(facts, shown).filter(|_| !is_of_another(shown)),
+    }
+}

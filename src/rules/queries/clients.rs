@@ -1,0 +1,378 @@
+//! Who is behind a request: addresses, user agents and names, the keys that were asked for, and the busiest kind of request.
+
+use crate::{
+    diagnosis::Evidence,
+    facts::{Facts, MemberAt, address_of, host_of, is_local},
+    parse::{
+        metrics::{Metric, Sample},
+        screens::Connected,
+    },
+    rules::finding_builder::line_of,
+    text::{Untrusted, is_number},
+};
+
+/// Most clients that a sentence names.
+const MOST: usize = 3;
+
+/// What stands before a client's name in lines of etcd and of the API server, and what ends it; backslashes before quotation marks are left out.
+const NAMES: &[(&str, &[char])] = &[
+    ("user-agent:", &[' ', ',']),
+    ("\"userAgent\":\"", &['"', ' ']),
+    ("username:\"", &['"']),
+    // Who logged in with a wrong password.
+    ("\"user-name\":\"", &['"']),
+    ("\"user\":\"", &['"']),
+    ("auth: authorized ", &[',']),
+];
+
+/// Sentences that only one program writes.
+const PROGRAMS: &[(&str, &str)] = &[("apiserver received an error that is not an metav1.Status", "kube-apiserver")];
+
+/// What stands before the module that wrote a line, in logs of programs in Rust: `WARN app::store: …`.
+const LEVELS: &[&str] = &[" ERROR ", " WARN ", " INFO "];
+
+/// What stands before a client's address.
+const ADDRESSES: &[(&str, &[char])] = &[
+    ("\"remote\":\"", &['"']),
+    ("\"remote-addr\":\"", &['"']),
+    ("rejected connection from \"", &['"']),
+    ("\"sourceIPs\":[\"", &['"']),
+    (",client:", &[',']),
+    // What etcd's client tells of its own connection.
+    ("LocalAddr: '", &['\'']),
+];
+
+/// What stands before a key, and what ends it; backslashes before quotation marks are left out.
+const KEYS: &[(&str, &[char])] = &[("key:\"", &['"']), ("error while range on ", &[' '])];
+
+/// Keys that are asked for to see whether etcd answers.
+const PROBES: &[&str] = &["health", "/registry/health"];
+
+fn behind<'t>(text: &'t str, marks: &[(&str, &[char])]) -> Vec<&'t str> {
+    let found = marks.iter().filter_map(|(mark, ends)| {
+        let (_, rest) = text.split_once(mark)?;
+        rest.get(..rest.find(*ends)?)
+    });
+    found.filter(|word| !word.is_empty()).collect()
+}
+
+/// The program that wrote a line, where its words tell.
+fn writer(text: &str) -> Option<&str> {
+    let of_module = || {
+        let (_, rest) = LEVELS.iter().find_map(|level| text.split_once(level))?;
+        let (program, _) = rest.trim_start().split_once("::")?;
+        let is_name = !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+        is_name.then_some(program)
+    };
+    PROGRAMS.iter().find(|(words, _)| text.contains(words)).map(|(_, program)| *program).or_else(of_module)
+}
+
+/// How much a client counts: by what etcd sent it, or by its connections.
+type Weight = fn(&Connected) -> u64;
+
+/// Diagnoses whose culprit is who is connected, and what counts there.
+const BY_CONNECTIONS: &[(&str, Weight)] = &[
+    ("fd.exhausted", |client| client.connections),
+    ("load.expensive-requests", |client| client.bytes),
+    ("load.too-many-requests", |client| client.bytes),
+];
+
+/// Who is behind a finding of clients: the lines tell it, else a command that was typed, else who was connected.
+pub(in crate::rules) fn behind_load(facts: &Facts, code: &str, evidence: &[Evidence]) -> Vec<Untrusted> {
+    let mut clients = named(evidence, &[]);
+    if clients.is_empty() {
+        clients.extend(typed(facts, evidence));
+    }
+    if let Some((_, weight)) = BY_CONNECTIONS.iter().find(|(of, _)| clients.is_empty() && *of == code) {
+        clients = busy(facts, *weight);
+    }
+    clients
+}
+
+/// The clients with a quarter of all or more, the busiest first. What etcd sent is not in every list of connections; then these count.
+fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
+    let total = |weight: Weight| facts.connected().map(|(_, client)| weight(client)).sum::<u64>();
+    let weight = if total(weight) > 0 { weight } else { |client: &Connected| client.connections };
+    let all = total(weight);
+    let mut found: Vec<_> = facts.connected().filter(|(_, client)| weight(client) * 4 >= all).collect();
+    found.sort_by_key(|(_, client)| std::cmp::Reverse(weight(client)));
+    let name = |client: &Connected| match &client.process {
+        Some(process) => Untrusted::from(format!("{} on {}", process.raw(), client.address.raw())),
+        None => client.address.clone(),
+    };
+    let mut names: Vec<_> =
+        found.into_iter().filter(|(_, client)| !is_local(client.address.raw())).map(|(_, client)| name(client)).collect();
+    names.dedup();
+    names.truncate(MOST);
+    names
+}
+
+/// The clients that quoted lines name: by what they call themselves, else by their addresses, else by who wrote the line; and those of further lines.
+pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> Vec<Untrusted> {
+    let mut clients: Vec<Untrusted> = Vec::new();
+    for text in evidence.iter().map(|shown| shown.quote.excerpt().raw().replace('\\', "")) {
+        let names = behind(&text, NAMES);
+        // An address on the member itself tells nobody.
+        let addresses = behind(&text, ADDRESSES).into_iter().map(host_of).filter(|address| !is_local(address));
+        let mut of_line: Vec<&str> = if names.is_empty() { addresses.collect() } else { names };
+        if of_line.is_empty() {
+            of_line.extend(writer(&text));
+        }
+        for client in of_line.into_iter().map(Untrusted::from) {
+            if clients.len() < MOST && !clients.contains(&client) {
+                clients.push(client);
+            }
+        }
+    }
+    for client in further {
+        if clients.len() < MOST && !clients.contains(client) {
+            clients.push(client.clone());
+        }
+    }
+    clients
+}
+
+/// Flags of a typed command that say what was asked; others name servers and passwords.
+const TELLING: &[&str] = &["-f", "--filename", "--rev", "--prefix"];
+
+/// What a command does: no flag's value.
+const VERBS: &[&str] = &[
+    "get", "put", "del", "watch", "txn", "lease", "apply", "create", "replace", "patch", "edit", "delete", "install", "upgrade",
+];
+
+/// The command whose output the first quoted line is, where its words were typed above it in the same text.
+fn typed(facts: &Facts, evidence: &[Evidence]) -> Option<Untrusted> {
+    let at = evidence.first()?.quote.citation();
+    let above = facts.echoes.iter().filter(|echo| {
+        let typed = echo.quote.citation();
+        typed.path() == at.path() && typed.line() < at.line()
+    });
+    let command = above.max_by_key(|echo| echo.quote.citation().line())?.command.raw();
+    let is_client = ["etcdctl", "kubectl", "oc", "helm"].iter().any(|name| command.split(' ').any(|word| word == *name));
+    is_client.then(|| Untrusted::from(without_flags(command)))
+}
+
+/// A typed command without the flags that name servers, certificates and users, and without what sets variables for it.
+fn without_flags(command: &str) -> String {
+    let mut shown: Vec<&str> = Vec::new();
+    let mut words = command.split_whitespace().peekable();
+    while let Some(word) = words.next() {
+        let is_flag = word.starts_with('-');
+        let is_telling = TELLING.contains(&word.split('=').next().unwrap_or(word));
+        match word {
+            "|" | "<" | ">" | "&&" | ";" | "2>&1" => break,
+            _ if is_flag && !is_telling => {
+                // Its value stands behind it, unless another flag or the command's own words do.
+                if !word.contains('=') && !shown.is_empty() {
+                    words.next_if(|next| !next.starts_with('-') && !VERBS.contains(next));
+                }
+            }
+            _ if shown.is_empty() && (word.contains('=') || word == "sudo") => {}
+            _ => shown.push(word),
+        }
+    }
+    shown.join(" ")
+}
+
+/// The kind of objects that the first line with a key asks for: `/registry/pods` of `/registry/pods/default/web-1`.
+pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
+    let key = |text: &str| {
+        let text = text.replace('\\', "");
+        let key = behind(&text, KEYS).first().map(|key| (*key).to_owned());
+        // `\000` stands for the first possible key.
+        key.filter(|key| !key.starts_with("000") && !PROBES.contains(&key.as_str()))
+    };
+    let key = evidence.iter().find_map(|shown| key(shown.quote.excerpt().raw()))?;
+    // The objects of an extension stand below its group: `/registry/kyverno.io/reports`.
+    let has_group = key.split('/').nth(2).is_some_and(|part| part.contains('.'));
+    let end = key.match_indices('/').nth(if has_group { 3 } else { 2 }).map_or(key.len(), |(at, _)| at);
+    key.get(..end).map(|kind| crate::text::escape(kind).to_string())
+}
+
+/// A slow request of a member's log that tells for which keys it was.
+pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberAt>) -> Option<Evidence> {
+    let of_member = ["apply-too-long", "request-stats"].into_iter().flat_map(|id| facts.sightings(id));
+    let of_member = of_member.filter(|(log, _)| log.member == member);
+    let mut lines = of_member.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
+    lines.find(|line| keys(std::slice::from_ref(line)).is_some())
+}
+
+/// Whether a line asks for every key, as etcdctl's empty prefix and a list of everything do: from the first possible key on, without an end.
+pub(in crate::rules) fn reads_all(text: &str) -> bool {
+    text.replace('\\', "").contains(r#"key:"000" range_end:"000""#)
+}
+
+/// Whether one of the lines does.
+pub(in crate::rules) fn asks_for_all(evidence: &[Evidence]) -> bool {
+    evidence.iter().any(|shown| reads_all(shown.quote.excerpt().raw()))
+}
+
+/// What stands before a name that does not resolve, in Go's words and in those of etcd's starts.
+const UNRESOLVED: &[&str] =
+    &["lookup ", "could not resolve host ", "failed resolving host ", "failed to resolve http://", "failed to resolve https://"];
+
+/// The name that could not be resolved: `lookup db-1 on 10.0.0.1:53: no such host`, `"failed to resolve URL Host",…,"host":"db-1:2380"`.
+pub(in crate::rules) fn looked_up(error: &str) -> Option<&str> {
+    let is_of_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
+    let behind = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
+    let of_zap = || error.split_once("failed to resolve URL Host")?.1.split_once("\"host\":\"").map(|(_, rest)| rest);
+    let rest = UNRESOLVED.iter().find_map(behind).or_else(of_zap)?;
+    // What ends with the text may have been cut.
+    let (name, behind) = rest.split_at(rest.find(|c| !is_of_name(c))?);
+    let name = name.trim_end_matches('.');
+    (!name.is_empty() && behind.starts_with([' ', ':', '"', ','])).then_some(name)
+}
+
+/// Pod and namespace by a name in Kubernetes: `http://db-etcd-1.db-etcd-headless.db.svc:2379`; a service alone has no pod.
+pub(in crate::rules) fn in_cluster(text: &str) -> Option<(Option<&str>, &str)> {
+    let (before, _) = text.split_once(".svc")?;
+    let name = before.rsplit(|c: char| !(c.is_ascii_alphanumeric() || "-.".contains(c))).next()?;
+    match name.split('.').collect::<Vec<_>>().as_slice() {
+        [pod, _, namespace] => Some((Some(pod), namespace)),
+        [_, namespace] => Some((None, namespace)),
+        _ => None,
+    }
+}
+
+/// The same of a pod of a set: its name is there while the pod is ready.
+pub(in crate::rules) fn pod_of(name: &str) -> Option<(&str, &str)> {
+    let (pod, namespace) = in_cluster(name)?;
+    let pod = pod.filter(|pod| pod.rsplit_once('-').is_some_and(|(_, number)| is_number(number)))?;
+    Some((pod, namespace))
+}
+
+/// The host that somebody called in vain: `dial tcp 10.0.0.1:2380: connect: no route to host`.
+pub(in crate::rules) fn called_host(error: &str) -> Option<&str> {
+    let (_, behind) = error.split_once("dial tcp ")?;
+    let (address, _) = behind.split_once(": ")?;
+    let host = host_of(address);
+    let is_plain = host.chars().all(|c| c.is_ascii_alphanumeric() || "-._:[]".contains(c));
+    (!host.is_empty() && is_plain && !is_local(address)).then_some(host)
+}
+
+/// The host and the port that a client was told, by the first URL of its line: `"endpoints":["http://10.0.0.1:2379"]`.
+pub(in crate::rules) fn told_address(line: &str) -> Option<(&str, u16)> {
+    let (_, behind) = line.split_once("endpoint")?;
+    let url = behind.split(['"', ' ', '\\', '[', ']', ',', '=']).find(|word| word.contains("://"))?;
+    let (host, port) = address_of(url).rsplit_once(':')?;
+    let is_plain = host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
+    (is_plain && !is_local(host)).then_some((host, port.parse().ok()?))
+}
+
+/// What a client says of a certificate, in its own words; nothing where members speak of each other.
+pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
+    const BEGINS: &[&str] =
+        &["x509: ", "certificate host mismatch", "certificate verify failed", "unable to get local issuer certificate"];
+    const OF_PEERS: &[&str] = &["rafthttp", "remote-peer", "rejected connection", "to peer", ":2380"];
+    let from = BEGINS
+        .iter()
+        .filter_map(|begin| line.find(begin))
+        .min()
+        .filter(|_| !OF_PEERS.iter().any(|words| line.contains(words)))?;
+    let told = line.get(from..)?;
+    let end =
+        [", context", "，", "。", "\"", "\\", " (", "…"].iter().filter_map(|end| told.find(end)).min().unwrap_or(told.len());
+    told.get(..end).map(|told| told.trim_end_matches([' ', '.', ',']))
+}
+
+#[test]
+fn a_client_tells_where_it_asked() {
+    let of = |endpoint: &str| format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#);
+    assert_eq!(told_address(&of("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
+    assert_eq!([told_address(&of("127.0.0.1:2379")), told_address("see http://10.0.0.1:2379")], [None; 2]);
+}
+
+#[test]
+fn what_a_client_says_of_a_certificate_is_told_in_its_words() {
+    let of_lua = "sync_local_conf_to_etcd(): failed: https://10.0.0.1:2379: certificate host mismatch, context: ngx.timer";
+    assert_eq!(refused_certificate(of_lua), Some("certificate host mismatch"));
+    let of_go = r#"Get "https://10.0.0.1:2379/health": x509: certificate signed by unknown authority"#;
+    assert_eq!(refused_certificate(of_go), Some("x509: certificate signed by unknown authority"));
+    assert_eq!(refused_certificate(r#"rejected connection from "10.0.0.2:4" (error "x509: certificate has expired")"#), None);
+}
+
+/// The address on which a process was not let listen: `listen tcp 10.0.0.1:2380: bind: address already in use`.
+pub(in crate::rules) fn refused_address(evidence: &[Evidence]) -> Option<String> {
+    let mut texts = evidence.iter().map(|shown| shown.quote.excerpt().raw());
+    let address = texts.find_map(|text| text.split_once("listen tcp ")?.1.split_once(": bind")).map(|(address, _)| address)?;
+    let is_plain = address.chars().all(|c| c.is_ascii_alphanumeric() || ".:-_[]".contains(c));
+    is_plain.then(|| address.to_owned())
+}
+
+/// The request that most clients sent: between two samples, else since the start.
+pub(in crate::rules) fn busiest(facts: &Facts) -> Option<String> {
+    let mut all: Vec<(u64, String)> = Vec::new();
+    for measured in &facts.measured {
+        let Some(sample) = measured.last() else { continue };
+        for method in sample.label_values(Metric::GrpcHandled, "grpc_method") {
+            let is_it = |row: &Sample| row.label("grpc_method").is_some_and(|found| found.raw() == method.raw());
+            let count = measured.rise(Metric::GrpcHandled, &is_it).or_else(|| measured.since_start(Metric::GrpcHandled, &is_it));
+            all.push((count.unwrap_or_default() as u64, method.escaped().to_string()));
+        }
+    }
+    all.into_iter().filter(|(count, _)| *count > 0).max().map(|(_, method)| method)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bundle::Source;
+
+    fn shown(lines: &[&str]) -> Vec<Evidence> {
+        let source = Source::new("etcd.log");
+        (1..).zip(lines).map(|(number, line)| Evidence::of(source.line(number, line).quote())).collect()
+    }
+
+    #[test]
+    fn clients_are_called_by_their_names_and_else_by_their_addresses() {
+        let lines = shown(&[
+            r#"Trace[1]: "Update" url:/api/v1/x,user-agent:kube-controller-manager/v1.21.14 (linux/amd64),client:10.0.0.7,accept:x"#,
+            r#"{"msg":"request stats","remote":"10.0.0.9:5214"}"#,
+            r#"{"msg":"request stats","remote":"127.0.0.1:5214"}"#,
+            r#"{"request":"header:<ID:1 username:\"app\" > put:<key:\"a\" >"}"#,
+            "I | auth: authorized root, token is KcAX.569",
+            r#""MESSAGE":"{\"msg\":\"invalid password\",\"user-name\":\"backup\"}""#,
+            "2022-05-03T15:52:55.666572Z  WARN app_meta::store: status: InvalidArgument, message: \"etcdserver: request is too large\"",
+            "E0813 12:29:22.402217 12 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: request is too large",
+        ]);
+        let named =
+            |lines: &[Evidence]| -> Vec<String> { named(lines, &[]).iter().map(|client| client.raw().to_owned()).collect() };
+        assert_eq!(named(lines.get(3..6).unwrap()), ["app", "root", "backup"]);
+        assert_eq!(named(lines.get(6..).unwrap()), ["app_meta", "kube-apiserver"]);
+        let named = named(&lines);
+        assert_eq!(named, ["kube-controller-manager/v1.21.14", "10.0.0.9", "app"]);
+    }
+
+    #[test]
+    fn a_typed_command_is_told_without_passwords() {
+        assert_eq!(without_flags("sudo ETCDCTL_API=3 etcdctl --user root:secret put /app/blob0 < big"), "etcdctl put /app/blob0");
+        assert_eq!(without_flags("kubectl apply -f crd.yaml --server-side"), "kubectl apply -f crd.yaml");
+        assert_eq!(
+            without_flags("etcdctl get /registry/x --rev=2 --endpoints=https://a:2379"),
+            "etcdctl get /registry/x --rev=2"
+        );
+    }
+
+    #[test]
+    fn keys_are_told_by_the_kind_of_their_objects() {
+        let kind = |key: &str| keys(&shown(&[&format!(r#"read-only range request "key:\"{key}\" range_end:\"x\" ""#)]));
+        assert_eq!(kind("/registry/pods/default/web-1").as_deref(), Some("/registry/pods"));
+        assert_eq!(kind("/registry/kyverno.io/reports/a").as_deref(), Some("/registry/kyverno.io/reports"));
+        assert_eq!(kind("jobs").as_deref(), Some("jobs"));
+        assert_eq!(kind("health"), None);
+        assert_eq!(kind(r"\\000"), None);
+        // A line of a journal that was exported as JSON has its marks escaped once more.
+        assert_eq!(keys(&shown(&[r#""put:<key:\\\"/registry/pods/a/b\\\" >""#])).as_deref(), Some("/registry/pods"));
+        let listed = r#"msg="error while range on /registry/namespaces/ /registry/namespaces/: revision has been compact""#;
+        assert_eq!(keys(&shown(&[listed])).as_deref(), Some("/registry/namespaces"));
+        assert_eq!(looked_up("dial tcp: lookup db-1.example.org on 10.0.0.1:53: no such host"), Some("db-1.example.org"));
+        assert_eq!(looked_up("dial tcp: lookup db-1.exa"), None);
+        let of_start =
+            r#""msg":"failed to resolve URL Host","url":"http://db-1.db:2380","host":"db-1.db:2380","error":"i/o timeout"}"#;
+        assert_eq!([looked_up(of_start), looked_up("could not resolve host db-1.db:2380")], [Some("db-1.db"); 2]);
+        assert_eq!(pod_of("db-etcd-1.db-etcd-headless.db.svc.cluster.local"), Some(("db-etcd-1", "db")));
+        assert_eq!([pod_of("db-etcd.db.svc.cluster.local"), pod_of("db-1.example.org")], [None, None]);
+        assert!(asks_for_all(&shown(&[r#"request "key:\"\\000\" range_end:\"\\000\" " took too long"#])));
+        assert!(!asks_for_all(&shown(&[r#"request "key:\"a\" range_end:\"\\000\" " took too long"#])));
+    }
+}

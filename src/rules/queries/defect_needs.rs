@@ -1,0 +1,106 @@
+//! What published defects need, in the evidence: what a cluster uses, and what happened to it.
+
+use crate::{
+    catalog::{Event, Need, State},
+    diagnosis::Evidence,
+    facts::{Facts, Measured, MemberLog},
+    parse::{etcdctl::AlarmKind, logbook::Sighting, metrics::Metric},
+    rules::finding_builder::{line_of, told_of},
+};
+
+const CRASH: &[&str] = &["systemd-oom-killed", "systemd-main-sigkill", "go-panic", "go-out-of-memory", "db-fault"];
+const STOP: &[&str] = &["stop-signal", "stop-closing", "stop-closed"];
+const DEFRAG: &[&str] = &["db-defrag-started", "db-defrag-finished"];
+const SNAPSHOT: &[&str] = &["snap-receiving", "snap-received", "snap-applied"];
+const AUTH: &[&str] = &[
+    "auth-enabled",
+    "auth-authorized",
+    "auth-revision-old",
+    "client-invalid-token",
+    "client-permission",
+    "client-auth-failed",
+    "client-auth-invalid-request",
+];
+const LEARNER: &[&str] = &["learner-not-ready", "learner-refused", "learner-asked"];
+const DIFFER: &[&str] = &["corrupt-alarm-raised", "content-differs", "content-check-failed-at-start", "db-txn-failed-midway"];
+const DAMAGE: &[&str] =
+    &["db-page-freed", "db-page-damaged", "db-restore-failed", "db-revision-missing", "db-revision-backwards"];
+const BACKWARDS: &[&str] = &["content-revision-ahead", "db-revision-backwards"];
+
+/// The first of these messages that was seen.
+fn first(facts: &Facts, ids: &[&str]) -> Option<Evidence> {
+    ids.iter().find_map(|id| facts.sightings(id).next().map(|(log, seen)| line_of(facts, log, &seen.last)))
+}
+
+/// Whether a cluster uses what a defect needs. An event can hit any cluster.
+pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
+    let flags = || facts.flags.iter().map(|(_, known)| &known.value);
+    let members = || facts.expected().filter_map(|at| facts.member(at));
+    match need {
+        Need::Event(_) => true,
+        Need::Rare => false,
+        Need::Auth => first(facts, AUTH).is_some(),
+        Need::Learner => {
+            let is_demoted = facts.demoted_member().is_some();
+            is_demoted
+                || first(facts, LEARNER).is_some()
+                || members().any(|member| member.learner.as_ref().is_some_and(|known| known.value))
+        }
+        Need::Lease => {
+            let granted = |measured: &Measured| Some(measured.last()?.labelled(Metric::LeasesGranted).last()?.value());
+            facts.holds_kubernetes() || facts.measured.iter().filter_map(granted).any(|granted| granted > 0.0)
+        }
+        Need::Watch => facts.holds_kubernetes(),
+        Need::Tls => {
+            members().flat_map(|member| &member.endpoints).any(|url| url.raw().starts_with("https://"))
+                || flags().any(|flags| flags.value("cert-file").is_some())
+        }
+        Need::Single => facts.expected().count() == 1 && !facts.membership_by_asking,
+        // Usually it is gone again from the command line.
+        Need::Flag(name) if &**name == "force-new-cluster" && first(facts, &["member-forced-restart"]).is_some() => true,
+        // On the command line, or in a file of settings.
+        Need::Flag(name) => {
+            flags().any(|flags| flags.all.iter().any(|(flag, _)| flag.raw() == &**name))
+                || facts.setups.iter().any(|setup| setup.value(name).is_some())
+        }
+    }
+}
+
+/// The line of an event that a defect needs.
+pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evidence> {
+    match event {
+        Event::Crash => first(facts, CRASH).or_else(|| {
+            let is_etcd = |seen: &Sighting| seen.peer.as_ref().is_some_and(|process| process.raw().starts_with("etcd"));
+            let killed = facts.sightings("kernel-oom-killed").find(|(_, seen)| is_etcd(seen));
+            killed.map(|(log, seen): (&MemberLog, _)| line_of(facts, log, &seen.last))
+        }),
+        Event::Stop => first(facts, STOP),
+        Event::Defrag => first(facts, DEFRAG),
+        Event::Snapshot => first(facts, SNAPSHOT),
+        Event::Addition => first(facts, &["member-added"]),
+        Event::Removal => first(facts, &["member-removed"]),
+    }
+}
+
+/// The line that shows a state.
+pub(in crate::rules) fn line_of_state(facts: &Facts, state: State) -> Option<Evidence> {
+    let left = |learners| {
+        let (at, quote) = facts.left_by_force(learners).into_iter().next()?;
+        Some(told_of(facts, at, quote))
+    };
+    match state {
+        State::Differ => {
+            let hashes = facts.differing_hashes();
+            let by_hash = hashes.map(|(a, _)| told_of(facts, a.member, &a.quote));
+            let alarm = || facts.alarms.iter().find(|alarm| alarm.kind == AlarmKind::Corrupt);
+            let by_alarm = || alarm().map(|alarm| told_of(facts, alarm.member, &alarm.quote));
+            by_hash.or_else(by_alarm).or_else(|| first(facts, DIFFER))
+        }
+        State::Damage => first(facts, DAMAGE),
+        State::Backwards => first(facts, BACKWARDS),
+        State::VotersLeft => left(false),
+        State::LearnersLeft => left(true),
+        State::Demoted => facts.demoted_member().map(|quote| Evidence::of(quote.clone()).note("a voter in the list before")),
+        State::Doubled => facts.doubled_member().map(|(_, quote)| Evidence::of(quote.clone())),
+    }
+}

@@ -1,0 +1,53 @@
+//! How the process of a member that does not run ended, where no error says it: on request, or without a word, as one that is killed.
+
+use super::presence::last_end;
+use crate::{
+    catalog::messages::Class,
+    facts::{Facts, MemberAt, MemberLog},
+    parse::logbook::{Mark, Sighting},
+    rules::finding_builder::{Draft, line_of},
+};
+
+/// How a process ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    /// It was told to.
+    Asked,
+    /// Its log breaks off.
+    Silent,
+}
+
+/// Says how the members of a finding ended, with the lines that show it: `asked` or `cut`, where all ended in the same way.
+pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
+    let endings: Vec<_> = draft.members.iter().filter_map(|at| ending_of(facts, *at)).collect();
+    let Some((ending, ..)) = endings.first().filter(|_| endings.len() == draft.members.len()) else { return };
+    if endings.iter().any(|(other, ..)| other != ending) {
+        return;
+    }
+    let (value, note) = match ending {
+        Ending::Asked => ("asked", "it was told to stop"),
+        Ending::Silent => ("cut", "the last line of its log"),
+    };
+    draft.value(value, "").show(endings.iter().map(|(_, log, mark)| line_of(facts, log, mark).note(note)));
+}
+
+fn ending_of(facts: &Facts, at: MemberAt) -> Option<(Ending, &MemberLog, &Mark)> {
+    let member = facts.member(at).filter(|member| member.stands_still.is_some())?;
+    if last_end(facts, at).is_some() {
+        return None;
+    }
+    let mut own = facts.logs.iter().filter(|log| log.member == Some(at) && !log.is_prose);
+    let log = own.next().filter(|_| own.next().is_none())?;
+    let latest = |is_it: &dyn Fn(&Sighting) -> bool| Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last));
+    let lived = latest(&|s| matches!(s.message.class, Class::Start | Class::Serving));
+    let stop = latest(&|s| s.message.id == "stop-signal").filter(|stop| lived.is_none_or(|lived| lived.is_before(stop)));
+    if let Some(stop) = stop {
+        return Some((Ending::Asked, log, stop));
+    }
+    let lived = lived?;
+    // Only a log that was collected on the host is known to be there to its end.
+    let is_whole = facts.collections.iter().any(|of| member.host.as_ref() == Some(&of.host) && of.finished);
+    let ends = latest(&|s| s.message.class == Class::Stop).is_some_and(|end| lived.is_before(end));
+    let has_trouble = log.log.unknown.iter().any(|mark| lived.is_before(mark));
+    log.log.last.as_ref().filter(|_| is_whole && !ends && !has_trouble).map(|last| (Ending::Silent, log, last))
+}

@@ -1,0 +1,420 @@
+//! What members' logs say against other members, and which one of them is the odd one.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
+
+use jiff::SignedDuration;
+
+use crate::{
+    catalog::messages::{Class, Message, Reason},
+    diagnosis::{Evidence, Link},
+    facts::{Facts, Health, LostLink, MemberAt, MemberLog, address_of, host_of, is_local, sign_of_link},
+    parse::{
+        log::When,
+        logbook::{Mark, Sighting},
+    },
+    rules::finding_builder::{Draft, Harm, line_of, moment, told_of},
+    text::Untrusted,
+};
+
+/// Messages that say why a peer cannot be reached, or why a connection was refused.
+const LINK_MESSAGES: &[&str] = &[
+    "peer-unreachable",
+    "peer-inactive",
+    "peer-dial-failed",
+    "peer-link-failed",
+    "peer-post-failed",
+    "peer-stream-lost",
+    "peer-url-unreachable",
+    "peer-version-unknown",
+    "cluster-response-failed",
+    "peer-tls-rejected",
+    CLIENT_REJECTED,
+    "tls-handshake-failed",
+    "http2-bogus-greeting",
+];
+
+/// Said of the port for clients, where no peer connects.
+pub(super) const CLIENT_REJECTED: &str = "client-tls-rejected";
+
+/// Connections that were refused by the side that took them.
+pub(in crate::rules) const REFUSALS: &[&str] =
+    &["peer-tls-rejected", CLIENT_REJECTED, "tls-handshake-failed", "http2-bogus-greeting"];
+
+/// A member, or somebody of whom only a word is known.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::rules) enum Party {
+    Member(MemberAt),
+    Other(Untrusted),
+}
+
+/// One log's lines against one other.
+pub(in crate::rules) struct Complaint<'a> {
+    pub(in crate::rules) log: &'a MemberLog,
+    pub(in crate::rules) message: &'static Message,
+    pub(in crate::rules) by: Option<Party>,
+    pub(in crate::rules) of: Option<Party>,
+    /// The peer as the lines name it.
+    pub(in crate::rules) peer: Option<Untrusted>,
+    pub(in crate::rules) count: u64,
+    pub(in crate::rules) first: &'a Mark,
+    pub(in crate::rules) last: &'a Mark,
+    /// The last complaint about the same link, which may name no reason.
+    until: &'a Mark,
+}
+
+/// Lines that carry one of these reasons.
+pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) -> Vec<Complaint<'a>> {
+    let mut out = Vec::new();
+    for log in &facts.logs {
+        let sightings = log.log.sightings().filter(|s| LINK_MESSAGES.contains(&s.message.id));
+        for sighting in sightings {
+            for (_, seen) in sighting.reasons.iter().filter(|(reason, _)| reasons.contains(reason)) {
+                let whole = |of, count| Complaint {
+                    log,
+                    message: sighting.message,
+                    by: author(facts, log),
+                    of,
+                    peer: sighting.peer.clone(),
+                    count,
+                    first: &seen.first,
+                    last: &seen.last,
+                    until: goes_on(log, sighting, &seen.last).unwrap_or(&seen.last),
+                };
+                if seen.remotes.is_empty() {
+                    out.push(whole(blamed_peer(facts, sighting), seen.count));
+                }
+                // How many lines are whose, nobody counted: each of them counts once, at the first.
+                // A member does not connect to itself as a peer: that is a client on its host.
+                let party = |remote: &Untrusted| {
+                    by_address(facts, remote.raw()).filter(|party| Some(party) != author(facts, log).as_ref())
+                };
+                let parties: BTreeSet<Option<Party>> = seen.remotes.iter().map(party).collect();
+                let counts = std::iter::once(seen.count).chain(std::iter::repeat(0));
+                out.extend(parties.into_iter().zip(counts).map(|(party, count)| whole(party, count)));
+            }
+        }
+    }
+    out
+}
+
+/// The prober's last word on the same peer, where it names no reason and comes later: that of 2.2 to 3.0 says every 30 seconds that the link is still down,
+/// and what failed to connect is told once (`rafthttp/probing_status.go`, `peer_status.go`).
+fn goes_on<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
+    let is_silent = |s: &&Sighting| s.message.id == "peer-unreachable" && s.peer == failed.peer && s.reasons.is_empty();
+    log.log.sightings().find(is_silent).map(|probed| &probed.last).filter(|until| last.is_before(until))
+}
+
+/// How soon a client that goes on asks again: probes and applications do so within a minute.
+const ASKS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+
+/// Most refusals that a few commands get: one collection with the wrong certificates made fifteen.
+const FEW: usize = 30;
+
+/// Whether the last refusals of a message are those of a few commands, as somebody typed them: a short burst, and quiet before.
+pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
+    let newest: Vec<When> = sighting.pace.recent().rev().map(|beat| beat.when).collect();
+    let gap = |a: &When, b: &When| a.difference(b).map_or(SignedDuration::ZERO, |gap| gap.abs());
+    let pairs = newest.iter().zip(newest.iter().skip(1));
+    let length = 1 + pairs.take_while(|(late, early)| gap(late, early) <= ASKS_AGAIN).count();
+    let burst = newest.first().zip(newest.get(length - 1));
+    burst.is_some_and(|(last, first)| length <= FEW && gap(last, first) <= ASKS_AGAIN)
+}
+
+impl Complaint<'_> {
+    /// The address at which a member is looked for in vain, and the one that it has: its peers know it by a name, which still leads to the old one.
+    pub(in crate::rules) fn old_address(&self, facts: &Facts) -> Option<(String, String)> {
+        let Some(Party::Member(at)) = self.of else { return None };
+        let member = facts.member(at).filter(|_| facts.healthy_answer(at).is_some())?;
+        let (_, behind) = self.last.quote.excerpt().raw().split_once("dial tcp ")?;
+        let dialled = host_of(behind.split([' ', '"', '\\']).next()?.trim_end_matches(':')).parse::<IpAddr>().ok()?;
+        let hosts = |urls: &[Untrusted]| urls.iter().map(|url| host_of(address_of(url.raw())).to_owned()).collect::<Vec<_>>();
+        let is_named = hosts(&member.peers).iter().any(|host| host.parse::<IpAddr>().is_err());
+        let known: Vec<IpAddr> = hosts(&member.endpoints).iter().filter_map(|host| host.parse().ok()).collect();
+        let now = known.first().filter(|_| is_named && !known.contains(&dialled))?;
+        Some((dialled.to_string(), now.to_string()))
+    }
+
+    /// Whether it tells of a client that runs on a member's host and asked for a moment only: somebody's commands, this program's among them.
+    pub(in crate::rules) fn is_of_commands(&self, facts: &Facts) -> bool {
+        let mut seen = self.log.log.sightings().filter(|s| s.message.id == self.message.id && s.peer == self.peer);
+        let is_near = |remote: &Untrusted| is_local(remote.raw()) || by_address(facts, remote.raw()).is_some();
+        REFUSALS.contains(&self.message.id) && seen.all(|s| !s.remotes.is_empty() && s.remotes.iter().all(is_near) && is_brief(s))
+    }
+
+    /// Whether etcd refused itself: its gateway for JSON connects with the certificate of the server, which need not be one for clients (`embed/serve.go`).
+    /// Up to 3.3 it does so at each start; later it tries on and on, and says so in the same log. Other clients have nothing of it.
+    pub(in crate::rules) fn is_of_gateway(&self, facts: &Facts) -> bool {
+        const WORDS: &str = "incompatible key usage";
+        let own = author(facts, self.log);
+        let is_own = |remote: &Untrusted| is_local(remote.raw()) || own.is_some() && by_address(facts, remote.raw()) == own;
+        let is_one = |s: &Sighting| {
+            let is_of_usage = s.error.as_ref().is_some_and(|error| error.raw().contains(WORDS));
+            is_of_usage
+                && !s.remotes.is_empty()
+                && s.remotes.iter().all(is_own)
+                && (is_brief(s) || own_tries(self.log) * 2 > s.count)
+        };
+        REFUSALS.contains(&self.message.id) && self.log.log.sightings().filter(|s| s.message.id == self.message.id).all(is_one)
+    }
+
+    /// Whether a client was refused, and no peer: by the port, or since the links between the two are up.
+    pub(in crate::rules) fn is_of_client(&self, lost: &[LostLink]) -> bool {
+        let is_up = |of: &Party| {
+            let (Party::Member(of), Some(by)) = (of, self.log.member) else { return false };
+            !lost
+                .iter()
+                .any(|link| link.up_again.is_none() && ((link.from, link.to) == (by, *of) || (link.from, link.to) == (*of, by)))
+        };
+        self.message.id == CLIENT_REJECTED || REFUSALS.contains(&self.message.id) && self.of.as_ref().is_none_or(is_up)
+    }
+}
+
+/// Whether nobody's certificate is refused but that of etcd's own gateway.
+pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
+    let refused = with_reason(facts, &[Reason::CertRefused]);
+    !refused.is_empty() && refused.iter().all(|complaint| complaint.is_of_gateway(facts))
+}
+
+/// How often etcd's own client was refused for its certificate.
+fn own_tries(log: &MemberLog) -> u64 {
+    let tries = log.log.sightings().filter(|s| s.message.id == "grpc-reconnect");
+    tries.filter_map(|s| s.reasons.get(&Reason::CertEcho)).map(|refused| refused.count).sum()
+}
+
+/// Lines of one message.
+pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: &'a str) -> Vec<Complaint<'a>> {
+    let of = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
+        log,
+        message: sighting.message,
+        by: author(facts, log),
+        of: blamed_peer(facts, sighting),
+        peer: sighting.peer.clone(),
+        count: sighting.count,
+        first: &sighting.first,
+        last: &sighting.last,
+        until: &sighting.last,
+    };
+    facts.sightings(id).map(of).collect()
+}
+
+fn author(facts: &Facts, log: &MemberLog) -> Option<Party> {
+    log.member.map(Party::Member).or_else(|| {
+        let host = log.writer.host.as_ref()?;
+        Some(of_host(facts, host).map_or_else(|| Party::Other(host.clone()), Party::Member))
+    })
+}
+
+/// The member of a host, by the host's own name or address.
+pub(in crate::rules) fn of_host(facts: &Facts, host: &Untrusted) -> Option<MemberAt> {
+    facts.members.iter().position(|m| m.host.as_ref() == Some(host) || m.name.as_ref() == Some(host))
+}
+
+fn blamed_peer(facts: &Facts, sighting: &Sighting) -> Option<Party> {
+    let id = sighting.peer_id()?;
+    let at = facts.members.iter().position(|m| m.id == Some(id));
+    Some(at.map_or_else(|| Party::Other(sighting.peer.clone().unwrap_or_default()), Party::Member))
+}
+
+/// The member of an address; a client's address is nobody's.
+pub(in crate::rules) fn by_address(facts: &Facts, address: &str) -> Option<Party> {
+    let host = host_of(address);
+    if is_local(address) {
+        return None;
+    }
+    let is_it = |url: &Untrusted| host_of(crate::facts::address_of(url.raw())) == host;
+    facts.members.iter().position(|m| m.peers.iter().chain(&m.endpoints).any(is_it)).map(Party::Member)
+}
+
+/// The one whom most pairs have in common: of three clocks the fast one blames two, the slow one is blamed by two. Where several are
+/// even, those who are blamed most.
+pub(in crate::rules) fn odd_ones(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
+    let mut touched: BTreeMap<&Party, usize> = BTreeMap::new();
+    for party in pairs(complaints).into_iter().flat_map(<[&Party; 2]>::from) {
+        *touched.entry(party).or_default() += 1;
+    }
+    let most = touched.values().max().copied().unwrap_or(0);
+    let odd: BTreeSet<Party> = touched.iter().filter(|(_, n)| **n == most).map(|(party, _)| (*party).clone()).collect();
+    if odd.len() == 1 { odd } else { blamed(complaints) }
+}
+
+/// Those who are blamed by most.
+pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
+    let mut by: BTreeMap<&Party, BTreeSet<Option<&Party>>> = BTreeMap::new();
+    for complaint in complaints {
+        if let Some(of) = &complaint.of {
+            by.entry(of).or_default().insert(complaint.by.as_ref());
+        }
+    }
+    let most = by.values().map(BTreeSet::len).max().unwrap_or(0);
+    by.into_iter().filter(|(_, by)| by.len() == most).map(|(of, _)| of.clone()).collect()
+}
+
+/// Whether a log's last words on elections are calls for one: then a connection that is not answered is no lost packet.
+pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
+    let of = |ids: &[&str]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
+    let Some(called) = of(&["raft-election-started", "raft-became-candidate", "raft-vote-refused"]) else { return false };
+    of(&["raft-leader-elected", "raft-became-leader"]).is_none_or(|elected| elected.is_before(called))
+}
+
+/// The line with which another log says that nobody listens at a member's address, up to its end, where its own host does not show that it runs.
+pub(in crate::rules) fn refused(facts: &Facts, at: MemberAt) -> Option<Evidence> {
+    let member = facts.member(at).filter(|member| member.runs.is_none() && member.id.is_some())?;
+    facts.logs.iter().filter(|log| log.member != Some(at)).find_map(|log| {
+        let of_class = |class| log.log.sightings().filter(move |s| s.peer_id() == member.id && s.message.class == class);
+        let refused = of_class(Class::PeerDown).find(|s| s.refused > 0)?;
+        let is_back = of_class(Class::PeerUp).any(|up| refused.last_refused().is_before(&up.last));
+        (!is_back).then(|| line_of(facts, log, refused.last_refused()))
+    })
+}
+
+/// The sign that a link works again: a stream of the same peer in the same log came up later. Who was refused is known by its address alone.
+fn link_cure<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
+    let refused = match &complaint.of {
+        Some(Party::Member(at)) if complaint.peer.is_none() => facts.member(*at).and_then(|member| member.id),
+        _ => None,
+    };
+    let is_it = |s: &&Sighting| s.peer.is_some() && s.peer == complaint.peer || refused.is_some() && s.peer_id() == refused;
+    let of_peer = complaint.log.log.sightings().filter(is_it);
+    of_peer.filter_map(|s| sign_of_link(complaint.log, s, complaint.until)).next()
+}
+
+/// How often a link that fails shows: the prober and the streams try again every few seconds.
+const SHOWS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+
+/// Refusals that are no chance: a peer tries again several times a second.
+const FEWEST_REFUSALS: u64 = 10;
+
+/// The prober tells of a peer that it does not reach every five seconds (`statusErrorInterval`, rafthttp/probing_status.go, 3.1 to 3.7): where it has
+/// said nothing for three times as long, it reached that one.
+const PROBED_AGAIN: SignedDuration = SignedDuration::from_secs(15);
+
+/// Whether who is named has served since before the last complaint, and that one came just before the end of the evidence: then a
+/// healthy answer ends nothing, for the fault does not prevent it (`docs/contracts.md`). One side may still dial the other.
+fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
+    let collected = facts.collected.as_ref().map(|(when, _)| *when);
+    let is_present = |a: &Complaint<'_>| {
+        let shows_again = if a.message.id == "peer-unreachable" { PROBED_AGAIN } else { SHOWS_AGAIN };
+        let ends = [a.log.log.last.as_ref().and_then(|end| end.when), collected];
+        a.until.when.is_some_and(|last| {
+            ends.into_iter().flatten().all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
+        })
+    };
+    let serves_since_before = |last: &Mark| {
+        named.iter().any(|party| {
+            let logs = facts.logs.iter().filter(|log| matches!(party, Party::Member(at) if log.member == Some(*at)));
+            let serving = logs.flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Serving);
+            Mark::latest(serving.map(|s| &s.last)).is_some_and(|up| up.is_before(last))
+        })
+    };
+    // Its streams were up all the while: then it served, whatever the dials say.
+    let is_linked = |a: &Complaint<'_>| {
+        let of_peer = |class| {
+            a.log
+                .log
+                .sightings()
+                .filter(move |s| s.message.class == class && s.peer == a.peer && s.message.id != "peer-unreachable")
+        };
+        let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
+        let key = When::sort_key_among(&mut ups());
+        let up = ups().max_by_key(|when| key(*when));
+        let is_since = |up: When| a.last.when.and_then(|last| last.difference(&up)).is_some_and(|since| since >= PROBED_AGAIN);
+        let is_lost = |up: When| {
+            of_peer(Class::PeerDown)
+                .filter_map(|s| s.last.when)
+                .any(|down| down.difference(&up).is_none_or(|since| since.is_positive()))
+        };
+        a.message.id == "peer-unreachable" && up.is_some_and(|up| is_since(up) && !is_lost(up))
+    };
+    // Who refuses a connection knows the other by its address alone.
+    let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == "peer-tls-rejected";
+    let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_cure(facts, a).is_none() && is_present(a);
+    // Whom a member still refuses is no healthier for what it answers its clients.
+    let is_refused = |a: &Complaint<'_>| a.message.id == "peer-tls-rejected" && a.count >= FEWEST_REFUSALS;
+    complaints.iter().any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
+}
+
+/// The good signs that end all complaints, if they all ended: each link came up again, or who is named answered healthy later.
+pub(in crate::rules) fn cures(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> Option<Vec<Evidence>> {
+    let answered: Option<Vec<Evidence>> = named
+        .iter()
+        .map(|party| match party {
+            Party::Other(_) => None,
+            Party::Member(at) => healthy_since(facts, *at, complaints),
+        })
+        .collect();
+    if let Some(answered) = answered.filter(|a| !a.is_empty() && !go_on_beside_service(facts, complaints, named)) {
+        return Some(answered);
+    }
+    complaints.iter().map(|a| Some(line_of(facts, a.log, link_cure(facts, a)?).note("a later sign of health"))).collect()
+}
+
+fn healthy_since(facts: &Facts, at: MemberAt, complaints: &[Complaint<'_>]) -> Option<Evidence> {
+    if facts.answers_of(at).any(|answer| answer.health != Health::Healthy) {
+        return None;
+    }
+    let is_late = |answer: &&crate::facts::HealthAnswer| {
+        complaints.iter().all(|a| match (answer.when, a.until.when) {
+            (Some(answer), Some(last)) => answer.order_within(&last) != Some(std::cmp::Ordering::Less),
+            _ => true,
+        })
+    };
+    let answer = facts.answers_of(at).find(is_late)?;
+    Some(told_of(facts, at, &answer.quote))
+}
+
+/// The finding that complaints make. Its variants are `active` and `recovered`.
+pub(in crate::rules) fn draft(
+    facts: &Facts,
+    first: &Complaint<'_>,
+    complaints: &[Complaint<'_>],
+    named: &BTreeSet<Party>,
+    cures: Option<Vec<Evidence>>,
+) -> Draft {
+    let mut draft = describe(facts, first, complaints, named);
+    // The word of one log is one kind of evidence, a bad answer of who is named is another.
+    let is_missed = |at: &MemberAt| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
+    let are_missed = !draft.members.is_empty() && draft.members.iter().all(is_missed);
+    // Who alone complains of several may be the one whom they do without.
+    let is_one_view = named.len() > 1 && complaints.iter().all(|a| std::ptr::eq(a.log, first.log));
+    let is_untold = is_one_view && !are_missed && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
+    draft.harms(if is_untold { Harm::Untold } else { Harm::Missing }).agreed(are_missed && cures.is_none());
+    if let Some(cures) = cures {
+        draft.reword("recovered").over(true).show(cures.into_iter().take(8));
+    }
+    draft
+}
+
+/// The same without a word on how the members are: names, lines, counts and dates.
+pub(in crate::rules) fn describe(
+    facts: &Facts,
+    first: &Complaint<'_>,
+    complaints: &[Complaint<'_>],
+    named: &BTreeSet<Party>,
+) -> Draft {
+    let mut draft = Draft::new("active", line_of(facts, first.log, first.last));
+    for party in named {
+        match party {
+            Party::Member(at) => draft.members.push(*at),
+            Party::Other(word) => draft.others.push(word.clone()),
+        }
+    }
+    let key = |party: &Party| match party {
+        Party::Member(at) => facts.key(*at),
+        Party::Other(word) => word.clone(),
+    };
+    draft.links = pairs(complaints).into_iter().map(|(by, of)| Link { from: key(by), to: key(of) }).collect();
+    draft.seen_by = complaints.iter().filter_map(|a| a.log.member).collect::<BTreeSet<_>>().into_iter().collect();
+    let begin = complaints.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
+    let end = Mark::latest(complaints.iter().map(|a| a.last));
+    draft.seen(begin.and_then(moment), end.and_then(moment)).counted(complaints.iter().map(|a| a.count).sum());
+    draft.show(complaints.iter().take(8).map(|complaint| line_of(facts, complaint.log, complaint.last)));
+    draft
+}
+
+/// Who complains of whom.
+fn pairs<'a>(complaints: &'a [Complaint<'_>]) -> BTreeSet<(&'a Party, &'a Party)> {
+    complaints.iter().filter_map(|a| Some((a.by.as_ref()?, a.of.as_ref()?))).collect()
+}

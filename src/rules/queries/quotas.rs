@@ -1,0 +1,97 @@
+//! The quota of a member's database: by what etcd says itself, else by its settings.
+
+use crate::{
+    facts::{Facts, Known, MemberAt},
+    parse::{etcdctl::Status, metrics::Metric},
+    rules::finding_builder::Draft,
+};
+
+/// The quota where the flag is not set, in bytes (DefaultQuotaBytes, all 3.x: 2 GiB).
+pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
+
+/// A quarter of the default. A cluster that reaches such a quota has it set too low.
+pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
+
+/// The largest that etcd's documentation suggests, in bytes ("Storage size limit"); from a larger one on etcd warns at its start.
+const LARGEST: u64 = 8 << 30;
+
+/// The one to which a step raises it on OpenShift, in bytes.
+const LARGEST_OF_OPENSHIFT: u64 = 16 << 30;
+
+/// The share of a size that its printed form may lack: `25 MB` is rounded by up to half a digit.
+const ROUNDED: f64 = 0.98;
+
+/// The quota of a member, where the evidence names it.
+pub(in crate::rules) fn of(facts: &Facts, at: MemberAt, status: &Known<Status>) -> Option<u64> {
+    let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
+    let told = measured.map(|bytes| bytes as u64).or(status.value.quota.map(|size| size.bytes)).filter(|bytes| *bytes > 0);
+    told.or_else(|| by_flags(facts, at))
+}
+
+/// By the flags of a member, else by those that all others have in common: members of one cluster are mostly set up alike.
+pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberAt) -> Option<u64> {
+    let of = |at: MemberAt| facts.flags_of(Some(at))?.value.quota;
+    let common = || {
+        let mut all = facts.flags.iter().filter_map(|(_, known)| known.value.quota);
+        let first = all.next()?;
+        all.all(|other| other == first).then_some(first)
+    };
+    in_bytes(of(at).or_else(common)?)
+}
+
+/// Tells the steps what quota the other members have (`theirs`, and `their-bytes`), where these have a smaller one: their databases hold the same, so the
+/// smaller quota is what stops all of them.
+pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberAt], draft: &mut Draft) {
+    let own_flag = |at: MemberAt| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
+    let of = |at: MemberAt| {
+        let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
+        let told = facts.statuses.iter().rfind(|(of, _)| *of == at).and_then(|(_, status)| status.value.quota);
+        measured.map(|bytes| bytes as u64).or(told.map(|size| size.bytes)).filter(|bytes| *bytes > 0).or_else(|| own_flag(at))
+    };
+    let (own, others): (Vec<MemberAt>, Vec<MemberAt>) = facts.expected().partition(|at| members.contains(at));
+    let largest = own.into_iter().map(of).try_fold(0, |most, quota| Some(quota?.max(most)));
+    let theirs = others.into_iter().filter_map(of).min();
+    if let Some((own, theirs)) = largest.zip(theirs).filter(|(own, theirs)| *own > 0 && own < theirs) {
+        draft.value("theirs", in_words(theirs)).value("their-bytes", theirs).number("quota_bytes", own);
+    }
+}
+
+/// `2.1 GB`, as etcdctl prints sizes: decimal.
+pub(in crate::rules) fn in_words(bytes: u64) -> String {
+    const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
+    match UNITS.iter().find(|(size, _)| bytes >= *size) {
+        Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
+        None => format!("{bytes} B"),
+    }
+}
+
+/// Of a flag: 0 is the default, and a negative one switches the quota off.
+fn in_bytes(flag: i64) -> Option<u64> {
+    if flag == 0 { Some(DEFAULT) } else { u64::try_from(flag).ok() }
+}
+
+/// The smallest quota that anybody names, where no size is known.
+pub(in crate::rules) fn smallest(facts: &Facts) -> Option<u64> {
+    let measured = facts.measured.iter().filter_map(|m| m.gauge(Metric::QuotaBackendBytes)).map(|bytes| bytes as u64);
+    let told = facts.flags.iter().filter_map(|(_, known)| in_bytes(known.value.quota?));
+    measured.filter(|bytes| *bytes > 0).chain(told).min()
+}
+
+/// Whether a size reaches a quota.
+pub(in crate::rules) fn reaches(bytes: u64, quota: u64) -> bool {
+    bytes as f64 >= quota as f64 * ROUNDED
+}
+
+/// Whether a quota, or the size at which a database of an unknown one was full, is more than the default. A file can outgrow its quota a little:
+/// compactions and deletions are written while the alarm is on.
+pub(in crate::rules) fn is_raised(bytes: u64) -> bool {
+    bytes > DEFAULT + DEFAULT / 5
+}
+
+/// Tells the steps how large the quota is already, so that none advises what is there: `largest` where it is what etcd's documentation suggests at most, and
+/// `largest-of-openshift`.
+pub(in crate::rules) fn tell(draft: &mut Draft, quota: u64) {
+    for (name, size) in [("largest", LARGEST), ("largest-of-openshift", LARGEST_OF_OPENSHIFT)] {
+        draft.values.extend(reaches(quota, size).then(|| (name, "yes".to_owned())));
+    }
+}

@@ -1,0 +1,158 @@
+//! A diagnosis that rests on single lines and no figures, in its page's words: what the judge names, and the questions that it leaves open.
+
+use super::{
+    Rule, Trait,
+    checks::tls_bad_cert::UNKNOWN_CA,
+    exact_sentence::{Exact, exact},
+    finding_builder::{Draft, Harm, Ruling},
+    queries::{clients, setups},
+    row::{Sentence, ShownBy},
+};
+use crate::{
+    diagnosis::{Confidence, Evidence, Finding, Gap, Impact, Outcome, Severity},
+    facts::Facts,
+    parse::logbook::Mark,
+    text::{Untrusted, escape},
+    words::{Values, Words, fill},
+};
+
+/// The variant of a page's sentences that needs no figure.
+const LIKELY: &str = "likely";
+
+/// The only host in whose logs these lines stand.
+fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted> {
+    let is_among = |mark: &Mark| evidence.iter().any(|shown| shown.quote.citation().path() == mark.quote.citation().path());
+    let logs = facts.logs.iter().filter(|log| log.log.last.as_ref().is_some_and(is_among));
+    let mut hosts = logs.map(|log| log.writer.host.as_ref());
+    let first = hosts.next()??;
+    hosts.all(|host| host == Some(first)).then_some(first)
+}
+
+/// How people call the name of a host.
+const HOST_NAMES: &[&str] = &["hostname", "host name", "Hostname", "主机名", "ホスト名"];
+
+/// What the lines say, or the platform, asks for other steps than the usual ones.
+fn tell_circumstances(code: &str, sign: Option<&str>, facts: &Facts, draft: &mut Draft) {
+    let is_on = |id: &str| facts.platform.as_ref().is_some_and(|known| known.value.id == id);
+    let says = |draft: &Draft, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
+    let says_any = |draft: &Draft, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
+    match code {
+        // What one client does not trust, others may.
+        "tls.bad-cert" if draft.is_worded("distrusts") => draft.harms(Harm::Untold),
+        "config.invalid" if draft.is_worded("of-client") || draft.is_worded("flannel") => draft.harms(Harm::Untold),
+        "member.mismatch" if draft.is_worded("no-id") => draft.value("other-way", ""),
+        "member.mismatch" if sign == Some("added-again") && says(draft, &["luster ID mismatch"]) => {
+            draft.reword("returned").value("other-way", "")
+        }
+        // Talos names a member after its host.
+        "member.mismatch" if sign == Some("address-changed") && is_on("talos") && says_any(draft, HOST_NAMES) => {
+            draft.reword("renamed").value("other-way", "")
+        }
+        // Who joins asks all members that are listed, also those of hosts that were reset.
+        "member.down" if says(draft, &["phase check-etcd"]) && draft.is_worded("refused") => draft.value("joining", ""),
+        "version.skew" if says(draft, &["network config"]) && draft.is_worded("api") => draft.value("flannel", ""),
+        "client.lease" if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
+        _ => draft,
+    };
+}
+
+impl Rule {
+    /// A finding from these lines; none without any. The sign that shows it most may have a sentence of its own.
+    pub fn likely(
+        &self,
+        evidence: Vec<Evidence>,
+        (confidence, impact): (Confidence, Impact),
+        sign: Option<&str>,
+        facts: &Facts,
+        words: &Words,
+    ) -> Option<Finding> {
+        let code = self.code.as_str();
+        let host = speaker(&evidence, facts).filter(|_| self.is(Trait::OfAMachine));
+        let mut draft = Draft::of(LIKELY, evidence)?;
+        draft.agreed(confidence == Confidence::High).guess(confidence == Confidence::Low);
+        let told = exact(self, &draft.lines().collect::<Vec<_>>());
+        if let Some(Exact { variant, at, mut values }) = told {
+            if let Some(host) = values.remove("members").map(|host| Untrusted::from(host.as_str())) {
+                draft.on(facts.member_on(&host), Some(&host));
+            }
+            draft.put_first(at).reword(variant).values.append(&mut values);
+        }
+        if let Some(host) = host.filter(|_| draft.members.is_empty()) {
+            draft.on(facts.member_on(host), Some(host));
+        }
+        let is_of_sign = |sentence: &&Sentence| matches!(sentence.shown_by, ShownBy::Sign(name) if sign == Some(name));
+        if let Some(Sentence { variant, values, .. }) = self.sentences.iter().find(is_of_sign) {
+            draft.reword(variant).values.extend(values.iter().map(|(name, value)| (*name, (*value).to_owned())));
+        }
+        if code == "config.invalid" {
+            setups::tell_addresses(facts, &mut draft);
+        }
+        let name = draft.lines().find_map(clients::looked_up).map(str::to_owned);
+        if let Some(name) = name {
+            if let Some((pod, namespace)) = clients::pod_of(&name).filter(|_| code == "dns.failure") {
+                draft.reword("pod").value("pod", pod).value("namespace", namespace);
+            }
+            draft.value("host-name", name);
+        }
+        let called = draft.lines().find_map(clients::called_host).map(str::to_owned);
+        draft.values.extend(called.map(|host| ("peer", host)));
+        // What a client says of a certificate is about the one that etcd shows to clients.
+        let says = |words: &str| draft.lines().any(|line| line.contains(words));
+        // etcdctl 2 numbers what each address answered; its lines come torn.
+        let torn = (says("error #0: x509:") && says(UNKNOWN_CA)).then(|| format!("x509: {UNKNOWN_CA}"));
+        let refused = draft.lines().find_map(clients::refused_certificate).map(str::to_owned).or(torn);
+        if let Some(error) = refused.filter(|_| code.starts_with("tls.")) {
+            if code == "tls.bad-cert" && error.contains(UNKNOWN_CA) {
+                draft.reword("distrusts").value("clients", "");
+            } else {
+                draft.reword("clients");
+            }
+            draft.value("error", escape(&error));
+        }
+        // Whoever looks for a crash looks for its words.
+        let panic = draft.lines().find_map(|line| Some(line.split_once("panic: ")?.1.trim().to_owned()));
+        if let Some(panic) = panic.filter(|words| !words.is_empty() && code == "version.known-bug") {
+            draft.reword("crashed").value("panic", escape(&panic));
+        }
+        let is_listed = |line: &str| line.trim_end().ends_with(".wal");
+        let large = facts.large_entries().filter(|_| code == "load.large-request");
+        if let Some((size, _)) = large.filter(|_| draft.lines().any(is_listed)) {
+            draft.reword("written").value("figure", size / 1000);
+        }
+        draft.harms(match impact {
+            Impact::None => Harm::None,
+            Impact::Degraded => Harm::Slow,
+            Impact::Outage => Harm::All,
+            Impact::DataRisk => Harm::Data,
+            Impact::Unknown => Harm::Untold,
+        });
+        tell_circumstances(code, sign, facts, &mut draft);
+        match Ruling::Fail(vec![draft]).in_words(self, facts, words) {
+            // It is asked for where nothing else is named, so even what is a note elsewhere is worth a look.
+            Outcome::Fail(findings) => {
+                findings.into_iter().next().map(|f| Finding { severity: f.severity.max(Severity::Warning), ..f })
+            }
+            _ => None,
+        }
+    }
+
+    /// The question whether it is this, with the command that decides; `lines` raise it.
+    pub fn question(&self, lines: &[Evidence], facts: &Facts, words: &Words) -> Option<Gap> {
+        let asked = lines.iter().find_map(|line| clients::told_address(line.quote.excerpt().raw()));
+        let values = asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
+        self.doubt(words.may_be, values.into_iter().flatten().collect(), facts, words)
+    }
+
+    /// The same, where nothing shows it but the words of similar reports.
+    pub fn resemblance(&self, facts: &Facts, words: &Words) -> Option<Gap> {
+        self.doubt(words.alike, Values::new(), facts, words)
+    }
+
+    fn doubt(&self, sentence: &str, values: Values, facts: &Facts, words: &Words) -> Option<Gap> {
+        match Ruling::open(LIKELY, values, Vec::new()).in_words(self, facts, words) {
+            // The page says it as a fact, which nobody knows yet.
+            Outcome::Unknown(gap) => gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), ..gap }),
+            _ => None,
+        }
+    }
+}
