@@ -3,7 +3,7 @@
 use crate::{
     diagnosis::{Bucket, Measurement, Quantile, RoundTrip, Within},
     facts::{Facts, Window},
-    parse::{histogram::Histogram, metrics::Metric},
+    parse::metrics::{Metric, histogram::Histogram},
     text::Untrusted,
 };
 

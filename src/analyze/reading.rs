@@ -14,8 +14,8 @@ use crate::{
     parse::{
         extract::Extract,
         manifest,
-        screens::{Pods, Share},
         text::{Reader, Taken},
+        tool_output::{Pods, Share},
     },
     text::Untrusted,
 };

@@ -6,22 +6,23 @@ use encoding_rs::Encoding;
 use sha2::Digest as _;
 
 use super::{
-    bytes::Bytes,
-    encoding::{Utf8, wide},
-    kind::{Archive, Content, kind_behind_hole, kind_of},
+    archive::{compression::Packing, tarball::read_tar, zip_file::read_zip, zip_stream::read_stream},
+    decode::{
+        encoding::{Utf8, wide},
+        file_type::{Archive, Content, kind_behind_hole, kind_of},
+        html::{Page, is_page},
+        lines::Lines,
+        mail::{self, Mails},
+        spreadsheet::{Sheet, may_be_sheet},
+    },
     limits::Limits,
-    lines::Lines,
-    mail::{self, Mails},
-    packed::Packing,
-    page::{Page, is_page},
-    peek::{HOLE, Head, peek},
-    sheet::{Sheet, may_be_sheet},
     source::Source,
+    stream::{
+        peek::{HOLE, Head, peek},
+        random_access::Bytes,
+    },
     tally::{Counted, Tally},
-    tarball::read_tar,
     walk::{Contents, Each, Entry, Walk},
-    zipfile::read_zip,
-    zipstream::read_stream,
 };
 use crate::text::{escape, hex};
 

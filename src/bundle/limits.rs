@@ -1,6 +1,6 @@
 //! How much of an input is read. Sizes that an archive's headers claim are not believed; these are counted while reading.
 
-use super::metered::Meter;
+use super::stream::metered::Meter;
 
 /// Bounds under which inputs are read. What exceeds one is left out, and the report names it.
 #[derive(Clone, Debug)]

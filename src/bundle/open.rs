@@ -14,18 +14,20 @@ use std::{
 use rustix::fs::OFlags;
 
 use super::{
-    ahead::{ahead, here},
-    bytes::Bytes,
-    kind::{document, is_empty_tar, is_page, is_tar},
+    archive::{compression::Packing, tarball::read_tar, zip_file::read_zip},
+    decode::{
+        file_type::{document, is_empty_tar, is_page, is_tar},
+        lines::Lines,
+    },
     limits::Limits,
-    lines::Lines,
-    metered::Meter,
-    packed::Packing,
     parallel::{Opened, read_parallel},
-    peek::peek,
-    tarball::read_tar,
+    stream::{
+        metered::Meter,
+        peek::peek,
+        random_access::Bytes,
+        read_ahead::{ahead, here},
+    },
     walk::{Contents, Each, Walk},
-    zipfile::read_zip,
 };
 use crate::text::{shown, without_errno};
 

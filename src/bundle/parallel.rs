@@ -8,10 +8,10 @@ use std::{
 };
 
 use super::{
-    bytes::Bytes,
+    decode::lines::Lines,
     entry::{Claim, Given, Outcome, read_entry},
     limits::Limits,
-    lines::Lines,
+    stream::random_access::Bytes,
     tally::Tally,
     walk::Shared,
 };

@@ -12,7 +12,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{
     limits::Limits,
-    metered::{Meter, Metered},
+    stream::metered::{Meter, Metered},
 };
 
 /// What one input gave, and what was read of its files for that.

@@ -6,12 +6,11 @@ use std::{
 };
 
 use super::{
-    ambiguous::{Named, ambiguous},
+    archive::name_conflicts::{Named, ambiguous},
+    decode::{file_type::is_mute, lines::Lines},
     digest::{Digest, Sum},
     entry::{Claim, Found, Given, Outcome, read_entry},
-    kind::is_mute,
     limits::Limits,
-    lines::Lines,
     parallel::{Opened, ParallelEntry},
     path::{common_top, normalise},
     source::Source,

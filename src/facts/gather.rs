@@ -1,42 +1,48 @@
 //! From what each text said to what is known of the cluster: extracts come in any order and are entered in one that hangs on what they say.
 
 mod answers;
-mod bystanders;
 mod close;
+mod host_owner;
 mod hosts;
+mod logged_members;
 mod order;
 mod other_cluster;
+mod other_clusters;
+mod other_programs;
 mod present;
-mod strangers;
-mod told;
-mod whose;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hosts::Called;
 use order::put_in_order;
+use other_clusters::Listed;
 use present::Times;
-use strangers::Listed;
 
 use super::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Echo, Facts, HashOf, HealthAnswer, Known, MemberList,
     MemberSetup, Way,
-    copied_data::is_meant_otherwise,
-    filter::hides,
-    identity::{Claim, Ref, Registry},
-    machine::Readings,
-    platform::{Sign, Signs},
+    host::{
+        machine::Readings,
+        platform::{Sign, Signs},
+    },
+    members::{
+        copied_data::is_meant_otherwise,
+        identity::{Claim, Ref, Registry},
+    },
+    raft::timing::Timings,
+    requests::{
+        pipe_filter::hides,
+        wrong_endpoints::{wrong_ports, wrong_urls},
+    },
     times::times_of,
-    timing::Timings,
-    wrong_place::{wrong_ports, wrong_urls},
 };
 use crate::{
     bundle::{Quote, Row, RowState, STDERR},
     catalog::messages::Class,
     parse::{
-        cmdline::EtcdFlags,
         commands,
+        config::cmdline::EtcdFlags,
         etcdctl::{Answer, Status, hex_id},
         extract::{Extract, Passage},
         http::Body,
@@ -173,7 +179,7 @@ impl Gathering {
                     }
                 }
             }
-            all.registry.allow_local(&told::local_places(extract));
+            all.registry.allow_local(&logged_members::local_places(extract));
         }
         // What all members advertise, as `localhost` of a copied example, is nobody's place.
         all.registry.allow_local(listed.iter().filter(|(_, members)| members.len() == 1).map(|(url, _)| *url));
@@ -281,12 +287,12 @@ impl Gathering {
             if passage.typed.is_some() {
                 setting.command.clone_from(&passage.typed);
             }
-            setting.here = told::answers_here(&passage.answers).filter(|_| setting.host.is_none());
+            setting.here = logged_members::answers_here(&passage.answers).filter(|_| setting.host.is_none());
             self.enter_passage(passage, &setting);
         }
         self.quoted.extend(extract.prose.quoted().cloned());
         let mut logs: Vec<_> = extract.logbook.into_logs().collect();
-        bystanders::leave_out(&mut logs, extract.lines);
+        other_programs::leave_out(&mut logs, extract.lines);
         let mut of_etcd = logs.iter().filter(|(writer, _)| is_etcd(writer)).peekable();
         let is_strange = is_log_alone && of_etcd.peek().is_some() && of_etcd.all(|(_, log)| self.members.lacks(node, log));
         for (mut writer, log) in logs {

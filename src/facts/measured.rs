@@ -5,9 +5,11 @@ use jiff::SignedDuration;
 use super::{Facts, MemberAt};
 use crate::parse::{
     etcdctl::hex_id,
-    histogram::{Difference, Histogram},
     log::When,
-    metrics::{Exposition, Metric, Sample},
+    metrics::{
+        Exposition, Metric, Sample,
+        histogram::{Difference, Histogram},
+    },
 };
 
 /// Fewest operations between two samples that say anything about the present (`docs/contracts.md`).

@@ -1,83 +1,61 @@
 //! What is known of the cluster, its members and their time, and from where. Nothing here judges.
 
-mod alarms;
-mod asked;
-mod copied_data;
-mod crashes;
-mod cure;
 mod defects;
-mod directories;
 mod excerpts;
-mod failures;
-mod filter;
-mod forced;
+mod finalize;
 mod gather;
-mod hashes;
-mod health;
-mod history;
-mod identity;
-mod links;
-mod lists;
-mod machine;
+mod host;
 mod measured;
-mod mentions;
-mod neighbours;
-mod outages;
-mod platform;
-mod progress;
+mod members;
 mod quoted;
-mod screens;
-mod settle;
-mod setups;
-mod terms;
+mod raft;
+mod recovery;
+mod requests;
+mod storage;
 mod timeline;
 pub mod times;
-mod timing;
-mod wrong_place;
 
 use std::collections::BTreeMap;
 
 use crate::{
     bundle::{EndedBy, Quote, RowState},
     parse::{
-        cmdline::EtcdFlags,
-        df::FileSystem,
+        config::cmdline::EtcdFlags,
         etcdctl::{Status, hex_id},
-        listing::Listing,
+        host::{df::FileSystem, listing::Listing, ping::Ping},
         log::When,
         logbook::{Log, Sighting, Writer},
         metrics::Unread,
-        ping::Ping,
     },
     platform::Platform,
     text::Untrusted,
 };
 
 pub use crate::address::{address_of, host_of, is_local};
-pub use alarms::AlarmSeen;
-pub use asked::{Asked, Way};
-pub use copied_data::CopiedData;
-pub use crashes::Crash;
-pub use cure::Cure;
 pub use defects::{DefectLine, Defects};
-pub use failures::Failure;
-pub use forced::Forced;
 pub use gather::Gathering;
-pub use hashes::{BareHash, Dissent};
-pub use health::{Health, HealthAnswer};
-pub use links::{LostLink, sign_of_link};
-pub use lists::MemberList;
-pub use machine::{Machine, Retransmission, Steal, Throttling, Waited};
+pub use host::crashes::Crash;
+pub use host::machine::{Machine, Retransmission, Steal, Throttling, Waited};
+pub use host::platform_hints::Mentions;
+pub use host::tool_output::Shown;
 pub use measured::{Measured, Window};
-pub use mentions::Mentions;
-pub use outages::WithoutLeader;
-pub use progress::{Progress, RevisionAt, ToldBy};
-pub use screens::Shown;
-pub use setups::{KeyPair, MemberSetup};
-pub use terms::{ClockBehind, Term};
+pub use members::copied_data::CopiedData;
+pub use members::force_new_cluster::Forced;
+pub use members::lists::MemberList;
+pub use members::setups::{KeyPair, MemberSetup};
+pub use raft::links::{LostLink, sign_of_link};
+pub use raft::outages::WithoutLeader;
+pub use raft::progress::{Progress, RevisionAt, ToldBy};
+pub use raft::terms::{ClockBehind, Term};
+pub use raft::timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
+pub use recovery::Cure;
+pub use requests::connection::{Asked, Way};
+pub use requests::failures::Failure;
+pub use requests::health::{Health, HealthAnswer};
+pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
+pub use storage::alarms::AlarmSeen;
+pub use storage::hashes::{BareHash, Dissent};
 pub use timeline::Happening;
-pub use timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
-pub use wrong_place::{WrongPort, WrongUrl};
 
 /// A value with the line that says it.
 #[derive(Clone, Debug, PartialEq)]

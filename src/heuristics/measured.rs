@@ -6,7 +6,7 @@ use crate::{
     address::is_loopback,
     bundle::Quote,
     facts::{Facts, Known, Member, Window},
-    parse::{etcdctl::Status, metrics::Metric, screens::CpuShares},
+    parse::{etcdctl::Status, metrics::Metric, tool_output::CpuShares},
     text::Untrusted,
 };
 

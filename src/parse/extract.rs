@@ -3,23 +3,21 @@
 use std::ops::RangeInclusive;
 
 use super::{
-    cmdline::{EtcdFlags, Ps},
     commands,
-    df::Df,
+    config::{
+        cmdline::{EtcdFlags, Ps},
+        setup::Setup,
+        timeouts::RaftSetting,
+    },
     etcdctl::{Answer, Said},
+    host::{df::Df, kernel::Kernel, listing::Listing, ping::Pings, services::Services},
     http,
-    kernel::Kernel,
-    listing::Listing,
     log::When,
     logbook::Logbook,
     manifest::Planned,
     metrics::{Exposition, Instance},
-    ping::Pings,
     prose::Prose,
-    screens::Screen,
-    services::Services,
-    settings::RaftSetting,
-    setup::Setup,
+    tool_output::Screen,
 };
 use crate::{bundle::Quote, text::Untrusted};
 

@@ -3,7 +3,7 @@
 use super::{
     extract::{Extract, Passage},
     logbook::is_etcd,
-    screens::Screen,
+    tool_output::Screen,
 };
 
 /// The kinds, each once, in a fixed order.

@@ -5,8 +5,12 @@
 mod agents;
 mod asked;
 mod columns;
+pub(super) mod diagnosis_report;
 mod dressed;
+pub(super) mod exposition;
+pub mod histogram;
 mod influx;
+pub(super) mod names;
 mod queried;
 mod stored;
 
@@ -20,16 +24,18 @@ use columns::Columns;
 use influx::Shown;
 use stored::Stored;
 
-use super::exposition::{self, Before, Labels, Parsed, Plain};
-use super::histogram::{Histogram, Parts};
-use crate::bundle::{Citation, Line, Quote};
-use crate::text::Untrusted;
+use crate::{
+    bundle::{Citation, Line, Quote},
+    text::Untrusted,
+};
+use exposition::{Before, Labels, Parsed, Plain};
+use histogram::{Histogram, Parts};
 
 pub use queried::Unread;
 pub use stored::{Instance, OfMember};
 
-pub use super::exposition::{is_progress_meter, json_behind_meter};
-pub use super::metric::{Kind, Metric, MetricName};
+pub use super::metrics::exposition::{is_progress_meter, json_behind_meter};
+pub use super::metrics::names::{Kind, Metric, MetricName};
 
 /// Most samples kept of one text, of the metrics that are read: some 150 in a busy etcd 3.5.
 const MOST_SAMPLES: usize = 20_000;

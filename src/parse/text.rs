@@ -11,18 +11,19 @@ pub use run::Taken;
 use super::{
     alerts::Alerts,
     commands,
+    config::setup::Setups,
     etcdctl::{self, Place},
     extract::{Extract, Passage},
+    host::rows::{Opening, Row, row},
     journal,
-    log::{LogLine, Part, Span, Spread},
-    metrics::{OfMember, is_progress_meter, json_behind_meter},
+    log::{
+        LogLine, Part, Span, Spread,
+        container_runtime::{Unwrapped, Unwrapper},
+        stack_trace::is_stack,
+    },
+    metrics::{OfMember, diagnosis_report::Reported, is_progress_meter, json_behind_meter},
     repeated::RepeatedLines,
-    reported::Reported,
-    rows::{Opening, Row, row},
-    screens::{Pod, Screens},
-    setup::Setups,
-    stack::is_stack,
-    unwrap::{Unwrapped, Unwrapper},
+    tool_output::{Pod, Screens},
 };
 use crate::{bundle::Line, text::Untrusted};
 

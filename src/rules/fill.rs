@@ -14,7 +14,7 @@ use super::{
 use crate::{
     diagnosis::{Moment, Risk, Step},
     facts::{Facts, MemberAt, Shown, address_of, host_of},
-    parse::screens::Run,
+    parse::tool_output::Run,
     platform::{Kind, PLAIN, Platform, Situation, flags_in, word},
     text::{Untrusted, escape, is_masked},
     words::{EN, Words, append, fill, fill_by, sentence_by},

@@ -2,7 +2,7 @@
 
 use crate::{
     catalog::{Gone, boolean},
-    parse::cmdline::EtcdFlags,
+    parse::config::cmdline::EtcdFlags,
     text::Untrusted,
 };
 
@@ -25,7 +25,7 @@ pub(super) fn refused(flags: &EtcdFlags, to: (u64, u64)) -> Vec<Refused> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parse::cmdline::etcd_flags;
+    use crate::parse::config::cmdline::etcd_flags;
 
     fn refused_by(line: &str, to: (u64, u64)) -> Vec<(String, Option<String>)> {
         refused(&etcd_flags(line).unwrap(), to).into_iter().map(|refused| (refused.flag, refused.instead)).collect()

@@ -4,12 +4,10 @@ use super::{About, Gathering, Setting};
 use crate::{
     bundle::Quote,
     facts::{
-        AlarmSeen, BareHash, ClientError, ClientWarning, HashOf, Health, HealthAnswer, Known, address_of,
-        alarms::{alarm_in, alarmed_in},
-        asked::asked_endpoints,
-        host_of,
-        identity::{Claim, Ref},
-        is_local,
+        AlarmSeen, BareHash, ClientError, ClientWarning, HashOf, Health, HealthAnswer, Known, address_of, host_of, is_local,
+        members::identity::{Claim, Ref},
+        requests::connection::asked_endpoints,
+        storage::alarms::{alarm_in, alarmed_in},
     },
     parse::{
         etcdctl::{self, AlarmKind, Answer, Said, Status, Verdict, host_port},

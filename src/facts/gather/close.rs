@@ -3,14 +3,13 @@
 use super::{About, Gathering, zones};
 use crate::facts::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HashOf, HealthAnswer, Member, MemberLog, MemberSetup,
-    copied_data::part_clones,
     excerpts::drop_excerpts,
-    identity::Identity,
-    quoted,
-    settle::{
+    finalize::{
         add_own_answers, drop_bare, drop_before_end, drop_copies, drop_last_words, drop_mere_reads, drop_misasked, drop_shared,
         keep_latest, measured, note_maybe, note_membership, note_reach, part_by_ports, place_file_systems,
     },
+    members::{copied_data::part_clones, identity::Identity},
+    quoted,
 };
 
 impl Gathering {

@@ -8,19 +8,20 @@ use crate::{
     catalog::messages::Class,
     facts::{
         Collection, Known, MemberSetup,
-        identity::{Claim, Ref},
-        platform::Sign,
-        screens::Shown,
+        host::{platform::Sign, tool_output::Shown},
+        members::identity::{Claim, Ref},
     },
     parse::{
-        cmdline::{EtcdFlags, Origin},
+        config::{
+            cmdline::{EtcdFlags, Origin},
+            setup::Setup,
+            timeouts::RaftSetting,
+        },
         etcdctl::{Answer, Said},
         extract::Extract,
+        host::services::Service,
         logbook::{Log, Mark, Sighting, is_etcd},
-        screens::{Container, Run, Screen},
-        services::Service,
-        settings::RaftSetting,
-        setup::Setup,
+        tool_output::{Container, Run, Screen},
     },
     text::Untrusted,
 };

@@ -3,7 +3,7 @@
 
 use super::Gathering;
 use crate::{
-    facts::{Health, identity::Ref},
+    facts::{Health, members::identity::Ref},
     parse::{
         etcdctl::hex_id,
         logbook::{Log, Sighting},

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use super::{About, Gathering};
 use crate::{
-    facts::{identity::Ref, times::APART},
+    facts::{members::identity::Ref, times::APART},
     parse::log::When,
 };
 

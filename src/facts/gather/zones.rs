@@ -9,7 +9,7 @@ use crate::{
     parse::{
         log::When,
         logbook::{Log, Writer},
-        screens::Screen,
+        tool_output::Screen,
     },
     text::Untrusted,
 };

@@ -1,12 +1,17 @@
 //! One line of a log to what it says: when, where, who, how grave, and the message without its wrappers.
 
+pub(super) mod bracketed;
+pub mod container_runtime;
 mod date;
+pub(super) mod embedded;
 mod header;
 mod logrus;
 mod named;
 mod printed;
+pub(super) mod shipped;
 mod span;
 mod spread;
+pub mod stack_trace;
 mod stamp;
 mod wrapper;
 mod zap;

@@ -2,8 +2,12 @@
 
 mod carried;
 mod finish;
+pub mod leaderless;
 mod mark;
+pub mod membership;
 mod note;
+pub mod pace;
+pub mod raft;
 mod sighting;
 mod zone;
 
@@ -18,11 +22,9 @@ use std::{
 };
 
 use super::{
-    leaderless::Elections,
+    config::setup::Setup,
     log::{Form, LogLine, Stamp, When},
-    membership::Membership,
-    raft::Raft,
-    setup::Setup,
+    logbook::{leaderless::Elections, membership::Membership, raft::Raft},
 };
 use crate::{
     bundle::{Line, Quote},

@@ -7,15 +7,11 @@ use crate::{
     bundle::Quote,
     catalog::messages::{Automaton, Class, Hit, Message, Reason, Says},
     parse::{
-        cmdline::etcd_flags,
+        config::{cmdline::etcd_flags, setup::Setup},
         duration::go_duration,
         etcdctl::Said,
-        leaderless::Elections,
-        log::{Body, Form, Level, LogLine, When},
-        membership::Membership,
-        raft::Raft,
-        setup::Setup,
-        stack::is_stack,
+        log::{Body, Form, Level, LogLine, When, stack_trace::is_stack},
+        logbook::{leaderless::Elections, membership::Membership, raft::Raft},
     },
     text::Untrusted,
 };

@@ -15,7 +15,7 @@ use crate::{
     catalog::messages::{Hit, Message, Reason, Says, reason_of},
     parse::{
         etcdctl::hex_id,
-        pace::{self, Pace},
+        logbook::pace::{self, Pace},
     },
     text::Untrusted,
 };

@@ -1,8 +1,7 @@
 //! Whole expositions, and fragments of them.
 
 use super::*;
-use crate::bundle::Source;
-use crate::parse::histogram::Bounds;
+use crate::{bundle::Source, parse::metrics::histogram::Bounds};
 
 /// The terminal of the article "网络震荡导致一个节点etcd报错无法打开文件" (2018), as it was pasted.
 const ARTICLE: &str = r#"Etcd的wal\_fsync\_durations指标用于标识etcd对磁盘操作状态，官方给出的建议99%的延时应该少于8ms。

@@ -40,10 +40,10 @@ use shape::{Found, Shape, ShapeAt, ShapeSays, Tells};
 use varying_parts::{VaryingParts, of_frame, of_holes, of_words};
 
 use super::{
-    log::{Body, Form, Level, LogLine, Span, capnslog_level, others_line, package_of, unfit_says},
+    log::{
+        Body, Form, Level, LogLine, Span, capnslog_level, embedded, others_line, package_of, stack_trace::is_frame, unfit_says,
+    },
     logbook::{Again, Logbook, is_trouble, sounds_bad},
-    passed,
-    stack::is_frame,
 };
 use crate::{
     bundle::Block,
@@ -392,7 +392,7 @@ impl RepeatedLines {
             Own::Dated(_) => None,
             // Such a line counts for what the catalogue knows, and for nothing else.
             Own::Others => {
-                let rest = line.get(own..).filter(|rest| is_plain(line, rest, header) && passed::take(rest).is_none())?;
+                let rest = line.get(own..).filter(|rest| is_plain(line, rest, header) && embedded::take(rest).is_none())?;
                 others_line(rest).filter(|read| read.message().is_none()).map(|read| Beginning::of(read.words()))
             }
         }

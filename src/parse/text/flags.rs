@@ -3,7 +3,7 @@
 use crate::{
     bundle::Quote,
     parse::{
-        cmdline::{EtcdFlags, Origin},
+        config::cmdline::{EtcdFlags, Origin},
         etcdctl::Said,
     },
 };
@@ -36,7 +36,7 @@ pub(super) fn keep_flags_again(all: &mut Vec<Said<EtcdFlags>>, quote: Quote) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{bundle::Source, parse::cmdline::etcd_flags};
+    use crate::{bundle::Source, parse::config::cmdline::etcd_flags};
 
     #[test]
     fn a_member_that_ends_again_and_again_takes_no_more_room() {

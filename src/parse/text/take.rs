@@ -7,15 +7,16 @@ use super::{
 use crate::{
     bundle::Line,
     parse::{
-        cmdline::{Origin, etcd_flags},
+        config::{
+            cmdline::{Origin, etcd_flags},
+            timeouts::RaftSetting,
+        },
         etcdctl::{Place, Said},
+        host::rows::{Row, row},
         http::bodies,
-        log::{Body, LogLine, find_record, find_syslog},
+        log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
         metrics::Reading,
         repeated::Wrap,
-        rows::{Row, row},
-        settings::RaftSetting,
-        stack::is_stack,
     },
 };
 

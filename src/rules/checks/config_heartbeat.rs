@@ -9,7 +9,7 @@ use std::{
 use super::prelude::*;
 use crate::{
     facts::{DEFAULT_ELECTION, Known, Timing, address_of, host_of, is_local},
-    parse::ping::Ping,
+    parse::host::ping::Ping,
     rules::queries::late_heartbeats::Late,
 };
 

@@ -7,9 +7,11 @@ use crate::{
     address::{is_loopback, mentions_loopback},
     facts::{ClientError, Forced, address_of, host_of, is_local},
     parse::{
-        cmdline::{EtcdFlags, Origin},
-        screens::Listener,
-        setup::Setup,
+        config::{
+            cmdline::{EtcdFlags, Origin},
+            setup::Setup,
+        },
+        tool_output::Listener,
     },
     words::ITEM,
 };

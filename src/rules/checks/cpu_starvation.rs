@@ -8,8 +8,8 @@ use super::prelude::*;
 use crate::{
     facts::{ClientError, DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Machine},
     parse::{
-        kernel::{Amount, Resource},
-        screens::CpuShares,
+        host::kernel::{Amount, Resource},
+        tool_output::CpuShares,
     },
     rules::queries::{
         late_heartbeats::Late,

@@ -1,7 +1,7 @@
 //! `disk.full`: the file system under etcd's data directory has no space left.
 
 use super::prelude::*;
-use crate::parse::df::FileSystem;
+use crate::parse::host::df::FileSystem;
 
 /// Where etcd's data lie unless a flag says otherwise: packages, kubeadm, OpenShift.
 const USUAL: &str = "/var/lib/etcd";

@@ -1,7 +1,7 @@
 //! `disk.slow-commit`: committing to the database file is too slow, while the write-ahead log is synced in good time.
 
 use super::prelude::*;
-use crate::parse::histogram::Histogram;
+use crate::parse::metrics::histogram::Histogram;
 
 /// p99 above which the etcd mixin warns, in seconds (`etcdHighCommitDurations`, contrib/mixin of 3.4 to 3.7: 0.25). The bucket below
 /// it ends at 0.256; only one that begins there is surely slower.

@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::{
     facts::DEFAULT_ELECTION,
-    parse::kernel::{Amount, Resource},
+    parse::host::kernel::{Amount, Resource},
     rules::{
         health::is_gust,
         queries::{

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, net::IpAddr};
 use super::prelude::*;
 use crate::{
     facts::{Failure, address_of, host_of},
-    parse::screens::Run,
+    parse::tool_output::Run,
 };
 
 /// Messages of a start that failed, or waits, for a name.

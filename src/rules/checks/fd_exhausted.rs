@@ -1,7 +1,7 @@
 //! `fd.exhausted`: etcd may open no more files, and dies of it or does not start, or is about to.
 
 use super::prelude::*;
-use crate::parse::screens::Listener;
+use crate::parse::tool_output::Listener;
 
 /// The warning ahead of it, from four fifths of the limit on (`etcdserver/metrics.go`, 2.1 to 3.7; looked at every 5 s, later every 10 min).
 const NEAR: Lines = Lines { messages: &["fd-80-percent"], course: Course::StopsLater, ..LINES };

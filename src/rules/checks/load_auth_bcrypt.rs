@@ -3,7 +3,7 @@
 use jiff::SignedDuration;
 
 use super::prelude::*;
-use crate::parse::pace::Beat;
+use crate::parse::logbook::pace::Beat;
 
 /// What one check takes: bcrypt at etcd's default cost of 10 is 50 to 100 ms on a server (`--bcrypt-cost`, 3.3 to 3.7; fixed before); with room
 /// for slow and for busy machines.

@@ -3,7 +3,7 @@
 use super::prelude::*;
 use crate::{
     diagnosis::Moment,
-    parse::screens::{Container, Ended, Run, Usage},
+    parse::tool_output::{Container, Ended, Run, Usage},
 };
 
 /// The kernel's words with the process that it killed, that it looked for memory for, and Go's own end.

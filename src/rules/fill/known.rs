@@ -281,7 +281,7 @@ impl Filling<'_> {
     }
 
     /// The file system under the data directory of the member where to act.
-    pub(super) fn file_system(&self) -> Option<&crate::parse::df::FileSystem> {
+    pub(super) fn file_system(&self) -> Option<&crate::parse::host::df::FileSystem> {
         let at = *self.members.first()?;
         let (path, host) = (self.facts.data_dir_of(at)?, self.facts.member(at)?.host.clone());
         let holds = |mount: &str| path.raw() == mount || path.raw().starts_with(&format!("{}/", mount.trim_end_matches('/')));

@@ -3,10 +3,7 @@
 use super::unexplained::{Trouble, say};
 use crate::{
     facts::{Facts, Measured, Window},
-    parse::{
-        histogram::Histogram,
-        metrics::{Metric, Sample},
-    },
+    parse::metrics::{Metric, Sample, histogram::Histogram},
     rules::queries::{
         leader_changes::{MANY, are_logged},
         round_trips::is_of_past_stop,

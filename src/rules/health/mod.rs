@@ -20,10 +20,9 @@ use crate::{
     diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
     facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
     parse::{
-        histogram::Histogram,
         logbook::{Mark, Sighting},
-        metrics::{Exposition, Metric},
-        screens::{Container, Run},
+        metrics::{Exposition, Metric, histogram::Histogram},
+        tool_output::{Container, Run},
     },
     words::{Values, Words, fill},
 };

@@ -20,9 +20,8 @@ use crate::{
     parse::{
         etcdctl::{AlarmKind, Status},
         log::When,
-        logbook::{Mark, Sighting},
-        pace::Beat,
-        screens::{Run, Usage},
+        logbook::{Mark, Sighting, pace::Beat},
+        tool_output::{Run, Usage},
     },
     rules::{
         finding_builder::line_of,

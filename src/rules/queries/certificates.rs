@@ -9,7 +9,7 @@ use super::{
 use crate::{
     diagnosis::Severity,
     facts::{Facts, MemberAt, Shown, address_of, host_of},
-    parse::screens::Certificate,
+    parse::tool_output::Certificate,
     rules::finding_builder::{Draft, Harm, Ruling},
     text::Untrusted,
 };

@@ -5,7 +5,7 @@ use crate::{
     facts::{Facts, MemberAt, address_of, host_of, is_local},
     parse::{
         metrics::{Metric, Sample},
-        screens::Connected,
+        tool_output::Connected,
     },
     rules::finding_builder::line_of,
     text::{Untrusted, is_number},

@@ -7,10 +7,7 @@ use jiff::SignedDuration;
 use super::presence::is_long_over;
 use crate::{
     facts::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Facts, MemberLog},
-    parse::{
-        logbook::{Mark, Sighting},
-        pace::Beat,
-    },
+    parse::logbook::{Mark, Sighting, pace::Beat},
 };
 
 /// Late heartbeats of one log.

@@ -9,8 +9,7 @@ use crate::{
     facts::{Facts, MemberAt, MemberLog},
     parse::{
         log::When,
-        logbook::{Mark, Sighting},
-        pace::Beat,
+        logbook::{Mark, Sighting, pace::Beat},
     },
 };
 

@@ -6,7 +6,10 @@ use super::peer_complaints::{self, Complaint, Party};
 use crate::{
     diagnosis::Evidence,
     facts::{Facts, Health, HealthAnswer, MemberAt},
-    parse::{histogram::Histogram, metrics::Metric, ping::Ping},
+    parse::{
+        host::ping::Ping,
+        metrics::{Metric, histogram::Histogram},
+    },
     text::Untrusted,
 };
 

@@ -3,9 +3,11 @@
 use crate::{
     facts::{Facts, Measured, MemberAt, MemberLog, Waited, Window},
     parse::{
-        histogram::{Bounds, Histogram},
-        kernel::Resource,
-        metrics::Metric,
+        host::kernel::Resource,
+        metrics::{
+            Metric,
+            histogram::{Bounds, Histogram},
+        },
     },
 };
 

@@ -70,10 +70,10 @@ fn a_cut_stream_or_archive_is_unknown_and_the_whole_one_is_healthy() {
         ("tar in tar", beside("inner.tar", tar(&other)), beside("inner.tar", without_end(tar(&other), 1024))),
     ];
     for (name, packed) in [
-        ("rotated.gz", include_bytes!("../../../src/bundle/packed/etcd.gz").as_slice()),
-        ("rotated.xz", include_bytes!("../../../src/bundle/packed/etcd.xz")),
-        ("rotated.zst", include_bytes!("../../../src/bundle/packed/etcd.zst")),
-        ("rotated.bz2", include_bytes!("../../../src/bundle/packed/etcd.bz2")),
+        ("rotated.gz", include_bytes!("../../../src/bundle/archive/compression/etcd.gz").as_slice()),
+        ("rotated.xz", include_bytes!("../../../src/bundle/archive/compression/etcd.xz")),
+        ("rotated.zst", include_bytes!("../../../src/bundle/archive/compression/etcd.zst")),
+        ("rotated.bz2", include_bytes!("../../../src/bundle/archive/compression/etcd.bz2")),
     ] {
         forms.push((name, beside(name, packed.to_vec()), beside(name, without_end(packed.to_vec(), 3))));
     }

@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use crate::{
     diagnosis::Moment,
-    parse::screens::{Container, Run},
+    parse::tool_output::{Container, Run},
     rules::checks::prelude::*,
 };
 

@@ -1,0 +1,93 @@
+//! gzip streams with all their members (RFC 1952). `flate2` reads headers and unpacks; the checksum is held against crc32fast's, which takes half the time
+//! of the one that flate2 has with `zlib-rs`: a thirtieth of what a long log takes.
+
+use std::io::{self, BufRead, Read};
+
+use flate2::bufread::{DeflateDecoder, GzDecoder};
+
+/// Where in the stream the reading is.
+enum At<R> {
+    /// Before a member, or at the end.
+    Header(R),
+    Body(DeflateDecoder<R>, crc32fast::Hasher),
+    End,
+}
+
+/// What is in a stream, unpacked while it is read.
+pub(in crate::bundle) struct Members<R>(At<R>);
+
+impl<R: BufRead> Members<R> {
+    pub(in crate::bundle) fn new(from: R) -> Self {
+        Self(At::Header(from))
+    }
+
+    /// Goes on from the end of a member's body: what comes behind it, if its sums are right.
+    fn behind(mut body: DeflateDecoder<R>, crc: crc32fast::Hasher) -> io::Result<At<R>> {
+        let (mut sum, mut length) = ([0; 4], [0; 4]);
+        body.get_mut().read_exact(&mut sum)?;
+        body.get_mut().read_exact(&mut length)?;
+        // The length is kept modulo 2^32.
+        let is_long = body.total_out().to_le_bytes().starts_with(&length);
+        if !is_long || u32::from_le_bytes(sum) != crc.finalize() {
+            return Err(io::Error::other("the checksum of a gzip stream is wrong"));
+        }
+        let mut from = body.into_inner();
+        let is_end = from.fill_buf()?.is_empty();
+        Ok(if is_end { At::End } else { At::Header(from) })
+    }
+}
+
+/// Reads a member's header.
+fn begin<R: BufRead>(from: R) -> io::Result<At<R>> {
+    let mut header = GzDecoder::new(from);
+    if header.header().is_none() {
+        // The reason is told to who reads on.
+        header.read_exact(&mut [0])?;
+    }
+    Ok(At::Body(DeflateDecoder::new(header.into_inner()), crc32fast::Hasher::new()))
+}
+
+impl<R: BufRead> Read for Members<R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        if into.is_empty() {
+            return Ok(0);
+        }
+        loop {
+            if let At::Body(body, crc) = &mut self.0 {
+                let n = body.read(into)?;
+                if n > 0 {
+                    crc.update(into.get(..n).unwrap_or_default());
+                    return Ok(n);
+                }
+            }
+            // After an error nothing more comes.
+            self.0 = match std::mem::replace(&mut self.0, At::End) {
+                At::Header(from) => begin(from)?,
+                At::Body(body, crc) => Self::behind(body, crc)?,
+                At::End => return Ok(0),
+            };
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sums_and_lengths_are_held_against_what_came_out_in_each_member() {
+        let whole = include_bytes!("compression/etcd.gz");
+        let read = |bytes: &[u8]| {
+            let mut out = Vec::new();
+            Members::new(bytes).read_to_end(&mut out).map_err(|error| (error.to_string(), out.len()))
+        };
+        assert_eq!(read(&[whole.as_slice(), whole].concat()), Ok(10));
+        for at in whole.len() - 8..whole.len() {
+            let mut altered = whole.to_vec();
+            altered[at] ^= 1;
+            let wrong = "the checksum of a gzip stream is wrong".to_owned();
+            assert_eq!(read(&[whole, altered.as_slice()].concat()), Err((wrong, 10)), "{at}");
+        }
+        assert_eq!(read(&[whole.as_slice(), b"behind the end"].concat()), Err(("invalid gzip header".to_owned(), 5)));
+    }
+}

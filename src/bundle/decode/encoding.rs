@@ -1,0 +1,319 @@
+//! Which encoding a text is in: UTF-8, else UTF-16 by its mark or its shape, else line by line GBK or a code page of Windows. Lines in UTF-16 may follow
+//! others: PowerShell's `>>` adds such to any file.
+
+use std::borrow::Cow;
+use std::io::{self, Read};
+
+use encoding_rs::{Decoder, Encoding, GB18030, UTF_16BE, UTF_16LE, WINDOWS_1252};
+
+/// Bytes of UTF-16 that are decoded at once.
+const BLOCK: usize = 32 * 1024;
+
+/// Fewest characters from which on UTF-16 is believed without a byte order mark.
+const FEWEST_UNITS: usize = 16;
+
+/// The encoding of a text that has two bytes a character, by its first bytes. PowerShell's `>` writes such files.
+///
+/// Without a byte order mark half of the characters must be ASCII. A run of NULs that a power cut left in a log is not, nor is a first line in one byte a
+/// character, behind which others were added.
+pub(in crate::bundle) fn wide(head: &[u8]) -> Option<&'static Encoding> {
+    match head {
+        [0xff, 0xfe, 0, 0, ..] => None,
+        [0xff, 0xfe, ..] => Some(UTF_16LE),
+        [0xfe, 0xff, ..] => Some(UTF_16BE),
+        // An ASCII character has one.
+        _ if memchr::memchr(0, head).is_none() || is_narrow(head) == Some(true) => None,
+        _ if looks_wide(head, u16::from_le_bytes) => Some(UTF_16LE),
+        _ if looks_wide(head, u16::from_be_bytes) => Some(UTF_16BE),
+        _ => None,
+    }
+}
+
+fn looks_wide(head: &[u8], unit: fn([u8; 2]) -> u16) -> bool {
+    let units = || head.as_chunks::<2>().0.iter().map(|pair| unit(*pair));
+    let ascii = units().filter(|unit| matches!(unit, 9 | 10 | 13 | 27 | 32..=126)).count();
+    units().count() >= FEWEST_UNITS && ascii * 2 >= units().count() && units().all(|unit| unit < 0xfffe)
+}
+
+/// Printable bytes from which on the beginning of a line has one a character: as UTF-16 they would be as many rare signs.
+const NARROW: usize = 8;
+
+/// Whether a line that begins a text has one byte a character; none where the text ends before that shows.
+fn is_narrow(text: &[u8]) -> Option<bool> {
+    let printed = text.iter().take(NARROW).take_while(|byte| matches!(byte, b'\t' | b' '..=b'~')).count();
+    match text.get(printed..)? {
+        _ if printed == NARROW => Some(true),
+        // No character of UTF-16 is made of these two.
+        [b'\r', b'\n', ..] => Some(true),
+        [] | [b'\r'] => None,
+        _ => is_utf8(text),
+    }
+}
+
+/// Bytes of a line in which words in UTF-8 show: what is written in UTF-16 is hardly ever valid for so long.
+const WORDS: usize = 24;
+
+/// The same of a line with words that are not ASCII.
+fn is_utf8(text: &[u8]) -> Option<bool> {
+    let begin = text.get(..WORDS).unwrap_or(text);
+    let valid = begin.utf8_chunks().next()?.valid();
+    // The last character may be cut.
+    let is_whole = valid.len() + 3 >= begin.len();
+    let is_word = |c: char| !c.is_control() || matches!(c, '\t' | '\r' | '\n');
+    match valid.chars().all(is_word) && is_whole {
+        true if begin.len() < WORDS => None,
+        is_narrow => Some(is_narrow),
+    }
+}
+
+/// A stream in UTF-16 as UTF-8, in bounded memory. Lines that a program added in another encoding are handed on as they stand, with all behind them.
+pub(in crate::bundle) struct Utf8<'r> {
+    from: &'r mut dyn Read,
+    decoder: Decoder,
+    /// How a line ends.
+    line_end: [u8; 2],
+    raw: Vec<u8>,
+    /// Bytes of it that were not decoded.
+    kept: usize,
+    begins_line: bool,
+    is_narrow: bool,
+    text: Vec<u8>,
+    at: usize,
+    filled: usize,
+    ended: bool,
+}
+
+impl<'r> Utf8<'r> {
+    pub(in crate::bundle) fn new(from: &'r mut dyn Read, encoding: &'static Encoding) -> Self {
+        // One unit of two bytes becomes at most three.
+        let text = vec![0; BLOCK * 2];
+        let decoder = encoding.new_decoder_with_bom_removal();
+        let line_end = if encoding == UTF_16LE { [b'\n', 0] } else { [0, b'\n'] };
+        let raw = vec![0; BLOCK];
+        Self { from, decoder, line_end, raw, kept: 0, begins_line: false, is_narrow: false, text, at: 0, filled: 0, ended: false }
+    }
+
+    fn fill(&mut self) -> io::Result<()> {
+        while self.at == self.filled && !self.ended {
+            let n = self.from.read(self.raw.get_mut(self.kept..).unwrap_or_default())?;
+            self.ended = n == 0;
+            let read = self.kept + n;
+            let end = if self.is_narrow { 0 } else { self.end_of_wide(read) };
+            let (raw, rest) = self.raw.get(..read).unwrap_or_default().split_at(end);
+            let (_, _, mut written, _) = self.decoder.decode_to_utf8(raw, &mut self.text, self.ended && !self.is_narrow);
+            if let Some(room) = self.text.get_mut(written..written + rest.len()).filter(|_| self.is_narrow) {
+                room.copy_from_slice(rest);
+                written += rest.len();
+            }
+            self.kept = if self.is_narrow { 0 } else { rest.len() };
+            self.raw.copy_within(end..read, 0);
+            (self.at, self.filled) = (0, written);
+        }
+        Ok(())
+    }
+
+    /// Up to where so many bytes are in UTF-16; what may belong to a line in another encoding is left for the next time.
+    fn end_of_wide(&mut self, read: usize) -> usize {
+        let raw = self.raw.get(..read).unwrap_or_default();
+        let units = raw.as_chunks::<2>().0;
+        for (at, unit) in (0..).step_by(2).zip(units) {
+            if std::mem::replace(&mut self.begins_line, *unit == self.line_end) {
+                let is_narrow = raw.get(at..).and_then(is_narrow);
+                self.is_narrow = is_narrow == Some(true);
+                if self.is_narrow || (is_narrow.is_none() && !self.ended) {
+                    self.begins_line = true;
+                    return at;
+                }
+            }
+        }
+        if self.ended { read } else { units.len() * 2 }
+    }
+}
+
+impl Read for Utf8<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        self.fill()?;
+        let mut rest = self.text.get(self.at..self.filled).unwrap_or_default();
+        let n = rest.read(into)?;
+        self.at += n;
+        Ok(n)
+    }
+}
+
+/// Reads lines of one text, of which some may be GBK or in a code page: what consoles and editors of Windows save.
+#[derive(Debug, Default)]
+pub(in crate::bundle) struct Words {
+    is_gbk: bool,
+}
+
+impl Words {
+    /// The line's words. Bytes that are neither UTF-8, nor Chinese in GBK, nor signs of Windows become U+FFFD.
+    pub(in crate::bundle) fn of<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, str> {
+        if let Some(text) = added(bytes) {
+            return Cow::Owned(text);
+        }
+        if let Ok(text) = str::from_utf8(bytes) {
+            return Cow::Borrowed(text);
+        }
+        match chinese(bytes, self.is_gbk) {
+            Some(words) => {
+                self.is_gbk = true;
+                words
+            }
+            None => signs(bytes).map_or_else(|| String::from_utf8_lossy(bytes), Cow::Owned),
+        }
+    }
+}
+
+/// A line in UTF-16 behind others that are not. It was cut between the two bytes of its line end, so that the next one begins with the second.
+fn added(bytes: &[u8]) -> Option<String> {
+    let line = match bytes {
+        [0, rest @ ..] | [0xff, 0xfe, rest @ ..] => rest,
+        [_, 0, ..] => bytes,
+        _ => return None,
+    };
+    // PowerShell ends each line so, and a run of NULs that a power cut left does not.
+    let line = if line.is_empty() { line } else { line.strip_suffix(b"\r\0")? };
+    let (units, odd) = line.as_chunks::<2>();
+    let text = String::from_utf16(&units.iter().map(|unit| u16::from_le_bytes(*unit)).collect::<Vec<_>>()).ok()?;
+    odd.is_empty().then_some(text)
+}
+
+/// The line as GBK, if that gives Chinese words: most characters among the 3755 common ones of GB 2312, and two of them at least, or the
+/// month of a date. Latin and Cyrillic letters of Windows seldom come in such pairs.
+fn chinese(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
+    // Where most is UTF-8, a byte was damaged.
+    let wide = |text: &str| text.chars().filter(|c| !c.is_ascii()).map(char::len_utf8).filter(|n| *n > 2).sum::<usize>();
+    let utf8: usize = bytes.utf8_chunks().map(|chunk| wide(chunk.valid())).sum();
+    if utf8 * 2 >= bytes.iter().filter(|b| !b.is_ascii()).count() {
+        return None;
+    }
+    let words = GB18030.decode_without_bom_handling_and_without_replacement(bytes)?;
+    let (mut common, mut other) = (0_usize, 0_usize);
+    let mut rest = bytes.iter();
+    while let Some(lead) = rest.next().filter(|_| !is_gbk) {
+        match (lead, lead.is_ascii()) {
+            (_, true) => {}
+            (0xb0..=0xd7, _) => {
+                let is_common = rest.next().is_some_and(|trail| *trail >= 0xa1);
+                (common, other) = (common + usize::from(is_common), other + usize::from(!is_common));
+            }
+            // Rows of punctuation and full-width letters.
+            (0xa1..=0xa3, _) => drop(rest.next()),
+            _ => {
+                rest.next();
+                other += 1;
+            }
+        }
+    }
+    (is_gbk || (common > other && (common >= 2 || words.contains('月')))).then_some(words)
+}
+
+/// The line with the signs that all code pages of Windows have in common: quotation marks, dashes, `µ`, a space that does not break. Their letters
+/// differ, and become U+FFFD. Nothing where some of it is UTF-8: then a byte was damaged.
+fn signs(bytes: &[u8]) -> Option<String> {
+    let is_common = |byte: u8| {
+        matches!(byte, 0x82 | 0x84..=0x87 | 0x89 | 0x8b | 0x91..=0x97 | 0x99 | 0x9b)
+            || matches!(byte, 0xa6 | 0xa7 | 0xa9 | 0xab..=0xae | 0xb0 | 0xb1 | 0xb5..=0xb7 | 0xbb)
+    };
+    let is_code_page = bytes.utf8_chunks().all(|chunk| chunk.valid().is_ascii());
+    let sign = |byte: &u8| match *byte {
+        byte if byte.is_ascii() => char::from(byte),
+        // Word processors and web pages make such of each space that stands beside another, or of all.
+        0xa0 => ' ',
+        byte if is_common(byte) => WINDOWS_1252.decode_without_bom_handling(&[byte]).0.chars().next().unwrap_or_default(),
+        _ => char::REPLACEMENT_CHARACTER,
+    };
+    is_code_page.then(|| bytes.iter().map(sign).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn as_utf8(bytes: &[u8]) -> Option<String> {
+        let mut out = String::new();
+        Utf8::new(&mut &*bytes, wide(bytes)?).read_to_string(&mut out).unwrap();
+        Some(out)
+    }
+
+    #[test]
+    fn utf_16_is_known_by_its_mark_and_without_it_by_its_shape() {
+        let text = "2026-11-22 15:46:32 I | 报错: etcd \u{1f525}\r\n".repeat(5000);
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            let bytes: Vec<u8> = text.encode_utf16().flat_map(order).collect();
+            assert_eq!(as_utf8(&bytes).as_deref(), Some(text.as_str()));
+            let marked = [&order(0xfeff)[..], &bytes].concat();
+            assert_eq!(as_utf8(&marked).as_deref(), Some(text.as_str()));
+        }
+    }
+
+    #[test]
+    fn lines_that_powershell_added_to_a_file_are_read() {
+        let added: Vec<u8> = "second\r\n磁盘已满\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let file = [b"first\r\n", &*added].concat();
+        let lines: Vec<String> = file.split(|byte| *byte == b'\n').map(|line| Words::default().of(line).into_owned()).collect();
+        assert_eq!(lines, ["first\r", "second", "磁盘已满", ""]);
+    }
+
+    #[test]
+    fn lines_that_were_added_in_one_byte_a_character_are_read() {
+        let wide: Vec<u8> = "first 上中\r\n\r\nab\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for added in ["a line of a log\r\nmore\r\n", "df\r\n", "磁盘\n"] {
+            let text = as_utf8(&[b"\xff\xfe", &*wide, added.as_bytes()].concat()).unwrap();
+            assert!(text.starts_with("first 上中\r\n\r\nab\r\n"), "{text}");
+            assert_eq!(text.ends_with(added), added.is_ascii(), "{text}");
+        }
+        let chinese = "etcd 一直起不来, 请看日志\r\n";
+        assert!(as_utf8(&[b"\xff\xfe", &*wide, chinese.as_bytes()].concat()).unwrap().ends_with(chinese));
+        let long = "a line\r\n".repeat(BLOCK);
+        let wide: Vec<u8> = long.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        assert_eq!(as_utf8(&[&*wide, long.as_bytes()].concat()).unwrap(), long.repeat(2));
+        assert!(super::wide(&[b"today\r\n", &*wide].concat()).is_none(), "UTF-16 of the other order, by its shape");
+    }
+
+    #[test]
+    fn other_texts_are_not_taken_for_utf_16() {
+        for bytes in
+            [&b"2026-11-22 15:46:32.123456 I | etcdserver: a line of text"[..], &[0; 400], b"", b"a\0b\0", b"\xff\xfe\0\0a\0\0\0"]
+        {
+            assert_eq!(as_utf8(bytes), None, "{bytes:?}");
+        }
+        assert_eq!(as_utf8("报错信息：集群节点故障，请尽快检查网络和磁盘的状态".as_bytes()), None);
+    }
+
+    #[test]
+    fn gbk_is_read_where_it_gives_chinese_words() {
+        for text in ["报错信息: Aug 28 09:36:01 host etcd: t", "11月 22 15:46:32 node-1 etcd[9]: t", "磁盘已满，请检查"]
+        {
+            let (bytes, ..) = encoding_rs::GBK.encode(text);
+            assert_eq!(Words::default().of(&bytes), text);
+        }
+        let mut words = Words::default();
+        words.of(b"\xb4\xc5\xc5\xcc\xd2\xd1\xc2\xfa");
+        assert_eq!(words.of(b"x \x81\x40"), "x 丂", "a text that is known as GBK may have rare characters");
+    }
+
+    #[test]
+    fn signs_of_a_code_page_are_read() {
+        let (bytes, ..) =
+            WINDOWS_1252.encode("2018-12-08\u{a0}06:57:11.7\u{a0}W | a: “key” took 125.5µs – the pipeline’s buffer is full…");
+        assert_eq!(
+            Words::default().of(&bytes),
+            "2018-12-08 06:57:11.7 W | a: “key” took 125.5µs – the pipeline’s buffer is full…"
+        );
+        assert_eq!(Words::default().of(b"Z\xfcrich:\xa0ok"), "Z\u{fffd}rich: ok");
+        assert_eq!(Words::default().of(b"\xc3\xa4 a\xa0b"), "ä a\u{fffd}b", "a text in UTF-8 that was damaged");
+    }
+
+    #[test]
+    fn damaged_utf_8_and_other_languages_do_not_become_chinese() {
+        let mut damaged = "报错信息：集群节点故障".as_bytes().to_vec();
+        damaged[3] = b'x';
+        for bytes in
+            [&damaged[..], b"caf\xe9 d\xe9j\xe0 vu", b"a\xffb", b"\xee\xf8\xe8\xe1\xea\xe0", "报错".as_bytes().get(..5).unwrap()]
+        {
+            assert_eq!(Words::default().of(bytes), String::from_utf8_lossy(bytes), "{bytes:?}");
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! From the bytes of one entry to lines of text: file types, encodings, mails, web pages and spreadsheets.
+
+pub(super) mod encoding;
+pub(super) mod file_type;
+pub(super) mod html;
+pub(super) mod lines;
+pub(super) mod mail;
+pub(super) mod spreadsheet;

@@ -1,0 +1,360 @@
+//! Logs that somebody exported as a table, or saved in a spreadsheet: the column that has the records, as the text that it was.
+
+use std::{
+    borrow::Cow,
+    io::{self, Read},
+};
+
+use memchr::{memchr, memchr2, memrchr};
+
+/// Bytes of a table that tell what its columns are, and most of one row.
+const BLOCK: usize = 64 * 1024;
+
+/// What stands between the fields of a row.
+const DELIMITERS: [u8; 3] = [b'\t', b';', b','];
+
+/// Longest name of a column.
+const LONGEST_NAME: usize = 40;
+
+/// What the column is called that has the records.
+const RECORDS: &[&str] = &[
+    "message",
+    "@message",
+    "msg",
+    "log",
+    "line",
+    "_raw",
+    "text",
+    "textpayload",
+    "body",
+    "content",
+    "meldung",
+    "nachricht",
+    "消息",
+    "日志",
+    "日志内容",
+    "内容",
+];
+
+/// What a table's columns are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Form {
+    delimiter: u8,
+    columns: usize,
+    /// The place of the column that has the records.
+    records: usize,
+}
+
+/// Whether a text can be such a table, by its first bytes: they begin with the names of columns.
+pub(in crate::bundle) fn may_be_sheet(head: &[u8]) -> bool {
+    let head = head.get(title(head)..).unwrap_or_default();
+    DELIMITERS.iter().any(|delimiter| names(head, *delimiter).is_some())
+}
+
+/// Bytes of the line above the names of columns, if there is one: Excel's `sep=,`, or a title with nothing but delimiters behind it.
+fn title(head: &[u8]) -> usize {
+    let Some(end) = memchr2(b'\n', b'\r', head) else { return 0 };
+    let line = head.get(..end).unwrap_or_default();
+    let line = line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line);
+    let is_separator = |line: &[u8]| line.len() == 5 && line.get(..4).is_some_and(|word| word.eq_ignore_ascii_case(b"sep="));
+    let behind = DELIMITERS.iter().filter_map(|delimiter| memchr(*delimiter, line)).min().and_then(|at| line.get(at..));
+    let is_title = behind.is_some_and(|rest| rest.len() > 1 && rest.iter().all(|byte| Some(byte) == rest.first()));
+    if !is_separator(line.trim_ascii()) && !is_title {
+        return 0;
+    }
+    end + if head.get(end..).is_some_and(|rest| rest.starts_with(b"\r\n")) { 2 } else { 1 }
+}
+
+/// The names of columns, if the first line has nothing else. The last ones may have none.
+fn names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
+    let head = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head);
+    let line = head.get(..memchr2(b'\n', b'\r', head)?)?.trim_ascii_end();
+    memchr(delimiter, line)?;
+    let is_name = |name: &String| {
+        let is_part = |c: char| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-' | ' ' | '(' | ')');
+        (1..=LONGEST_NAME).contains(&name.len())
+            && name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
+            && name.chars().all(is_part)
+    };
+    let fields = fields(line, delimiter);
+    let named = fields.iter().rposition(|field| !field.is_empty())? + 1;
+    let names = fields.iter().take(named).map(|field| String::from_utf8(bare(field).into_owned()).ok());
+    let mut names: Vec<String> = names.map(|name| name.filter(is_name)).collect::<Option<_>>()?;
+    names.resize(fields.len(), String::new());
+    (named > 1 || fields.len() == 1).then_some(names)
+}
+
+/// The first columns of the list of commands in our own bundles, which is read as it stands.
+const OWN: [&str; 2] = ["file", "command"];
+
+/// Follows the marks around fields: a delimiter or a line end between two of them is the field's own.
+#[derive(Clone, Copy, Debug)]
+struct Marks {
+    is_quoted: bool,
+    /// Whether a mark here is one around a field. Behind the second one there may be another: a doubled one stands for itself.
+    may_quote: bool,
+}
+
+impl Marks {
+    const AT_A_FIELD: Self = Self { is_quoted: false, may_quote: true };
+
+    /// Whether a byte ends a field or a row, if it is one that does.
+    fn read(&mut self, byte: u8, delimiter: u8) -> bool {
+        if byte == b'"' && (self.is_quoted || self.may_quote) {
+            self.is_quoted = !self.is_quoted;
+            self.may_quote = !self.is_quoted;
+            return false;
+        }
+        self.may_quote = !self.is_quoted && byte == delimiter;
+        !self.is_quoted
+    }
+}
+
+/// The fields of a row, as they stand in it.
+fn fields(row: &[u8], delimiter: u8) -> Vec<&[u8]> {
+    let mut marks = Marks::AT_A_FIELD;
+    row.split(|byte| marks.read(*byte, delimiter) && *byte == delimiter).collect()
+}
+
+/// A field without the marks around it.
+fn bare(field: &[u8]) -> Cow<'_, [u8]> {
+    let Some(inner) = field.strip_prefix(b"\"").and_then(|field| field.strip_suffix(b"\"")) else { return field.into() };
+    let mut is_second = false;
+    let mut is_kept = |byte: &u8| {
+        is_second = *byte == b'"' && !is_second;
+        *byte != b'"' || !is_second
+    };
+    inner.iter().copied().filter(|byte| is_kept(byte)).collect::<Vec<u8>>().into()
+}
+
+/// Where the row ends that begins a text, its line end with it; none where the text ends before.
+fn end_of_row(text: &[u8], delimiter: u8) -> Option<usize> {
+    let mut marks = Marks::AT_A_FIELD;
+    text.iter().position(|byte| marks.read(*byte, delimiter) && *byte == b'\n').map(|at| at + 1)
+}
+
+/// Whether a field begins with a time, or is a number of one.
+fn is_time(field: &[u8]) -> bool {
+    field.len() <= LONGEST_NAME
+        && field.iter().filter(|byte| byte.is_ascii_digit()).count() >= 4
+        && field.iter().any(|byte| matches!(byte, b':' | b'-' | b'/' | b'.'))
+}
+
+impl Form {
+    /// The columns of a table by its first rows: one is named as the records are; or there is a time, and one has sentences.
+    fn of(text: &[u8]) -> Option<Self> {
+        DELIMITERS.iter().find_map(|delimiter| Self::with(text, *delimiter))
+    }
+
+    fn with(text: &[u8], delimiter: u8) -> Option<Self> {
+        let names = names(text, delimiter).filter(|names| !names.iter().take(OWN.len()).eq(&OWN))?;
+        let mut rest = text.get(memchr(b'\n', text)? + 1..)?;
+        let mut rows = Vec::new();
+        while let Some((row, behind)) = end_of_row(rest, delimiter).and_then(|end| rest.split_at_checked(end)) {
+            rows.push(fields(row.trim_ascii_end(), delimiter));
+            rest = behind;
+        }
+        if rows.is_empty() {
+            rows.push(fields(rest, delimiter));
+        }
+        rows.retain(|row| row.iter().any(|field| !field.is_empty()));
+        let columns = names.len();
+        let is_sentence = |field: &[u8]| field.split(|byte| *byte == b' ').filter(|word| !word.is_empty()).count() > 2;
+        let sentences = |at: usize| rows.iter().filter(|row| row.get(at).is_some_and(|field| is_sentence(field))).count();
+        let named = names.iter().position(|name| RECORDS.contains(&name.to_lowercase().as_str()));
+        // What a panel of Grafana shows has a value in each row, and no records.
+        let has_values = names.iter().any(|name| name == "Value");
+        let by_content = || {
+            let has_time = (0..columns).any(|at| rows.iter().all(|row| row.get(at).is_some_and(|field| is_time(field))));
+            (0..columns).max_by_key(|at| sentences(*at)).filter(|_| has_time && !has_values)
+        };
+        let records = named.or_else(by_content)?;
+        let form = Self { delimiter, columns, records };
+        let fitting = rows.iter().filter(|row| form.fits(row.len())).count();
+        (sentences(records) * 3 >= rows.len() && fitting + 1 + rows.len() / 10 >= rows.len() && fitting > 0).then_some(form)
+    }
+
+    /// Whether a row may have so many fields. Who puts no marks around them may have delimiters in the last one.
+    fn fits(self, fields: usize) -> bool {
+        fields == self.columns || (fields > self.columns && self.records + 1 == self.columns)
+    }
+
+    /// Writes the record of a row, or the row as it stands where it is none of the table.
+    fn write(self, row: &[u8], out: &mut Vec<u8>) {
+        let whole = row.trim_ascii_end();
+        let fields = fields(whole, self.delimiter);
+        let Some(record) = fields.get(self.records).filter(|_| self.fits(fields.len())) else {
+            return out.extend_from_slice(row);
+        };
+        // The journal's columns are one line: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
+        let before = fields.get(..self.records).unwrap_or_default();
+        if let Some((unit, before)) = before.split_last().filter(|(unit, _)| is_unit(unit)) {
+            before.iter().for_each(|field| out.extend(bare(field).iter().chain(b" ")));
+            out.extend(unit.iter().chain(b": "));
+        }
+        if fields.len() > self.columns {
+            let length: usize = fields.iter().skip(self.records).map(|field| field.len() + 1).sum();
+            out.extend_from_slice(whole.get(whole.len() + 1 - length..).unwrap_or_default());
+        } else {
+            out.extend_from_slice(&bare(record));
+        }
+        out.extend(row.ends_with(b"\n").then_some(b'\n'));
+    }
+}
+
+/// `etcd[18129]`.
+fn is_unit(field: &[u8]) -> bool {
+    let id = field.strip_suffix(b"]").and_then(|field| field.rsplit(|byte| *byte == b'[').next());
+    id.is_some_and(|id| !id.is_empty() && id.len() + 2 < field.len() && id.iter().all(u8::is_ascii_digit))
+}
+
+/// The records of such a table, in bounded memory. They are on the lines on which they stand in it.
+pub(in crate::bundle) struct Sheet<R> {
+    from: R,
+    form: Option<Form>,
+    is_begun: bool,
+    /// Whether lines end with a return alone, as those of Excel for the Mac.
+    has_returns: bool,
+    /// Whether what comes next is the end of a line that was too long.
+    is_cut: bool,
+    /// What was read, and not yet written.
+    raw: Vec<u8>,
+    text: Vec<u8>,
+    at: usize,
+    is_over: bool,
+}
+
+impl<R: Read> Sheet<R> {
+    pub(in crate::bundle) fn new(from: R) -> Self {
+        Self {
+            from,
+            form: None,
+            is_begun: false,
+            has_returns: false,
+            is_cut: false,
+            raw: Vec::new(),
+            text: Vec::new(),
+            at: 0,
+            is_over: false,
+        }
+    }
+
+    /// Reads the next rows, and writes those that are whole.
+    fn fill(&mut self) -> io::Result<()> {
+        let more = BLOCK.saturating_sub(self.raw.len()).max(1);
+        let old = self.raw.len();
+        self.is_over = self.from.by_ref().take(more as u64).read_to_end(&mut self.raw)? == 0;
+        self.has_returns |= !self.is_begun && memchr(b'\n', &self.raw).is_none();
+        if self.has_returns {
+            self.raw.iter_mut().skip(old).filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
+        }
+        self.at = 0;
+        self.text.clear();
+        let mut written = 0;
+        if !std::mem::replace(&mut self.is_begun, true) {
+            let title = title(&self.raw);
+            let table = self.raw.get(title..).unwrap_or_default();
+            self.form = Form::of(table);
+            // The names of the columns leave an empty line, and so does what stands above them.
+            if let Some(end) = self.form.and_then(|_| memchr(b'\n', table)) {
+                written = title + end;
+                self.text.extend((title > 0).then_some(b'\n'));
+            }
+        }
+        let Some(form) = self.form else {
+            std::mem::swap(&mut self.raw, &mut self.text);
+            return Ok(());
+        };
+        while let Some(rest) = self.raw.get(written..).filter(|rest| !rest.is_empty()) {
+            let end = if self.is_cut { memchr(b'\n', rest).map(|end| end + 1) } else { end_of_row(rest, form.delimiter) };
+            if end.is_none() && rest.len() < BLOCK && !self.is_over {
+                break;
+            }
+            // Where marks do not close each line is a row. One that is too long is read as it stands from there on.
+            let lines = || memrchr(b'\n', rest).filter(|_| !self.is_over).map_or(rest.len(), |end| end + 1);
+            let rows = rest.get(..end.unwrap_or_else(lines)).unwrap_or_default();
+            if self.is_cut {
+                self.text.extend_from_slice(rows);
+            } else if end.is_some() {
+                form.write(rows, &mut self.text);
+            } else {
+                rows.split_inclusive(|byte| *byte == b'\n').for_each(|row| form.write(row, &mut self.text));
+            }
+            self.is_cut = !rows.ends_with(b"\n");
+            written += rows.len();
+        }
+        self.raw.drain(..written);
+        Ok(())
+    }
+}
+
+impl<R: Read> Read for Sheet<R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        while self.at == self.text.len() && !self.is_over {
+            self.fill()?;
+        }
+        let mut rest = self.text.get(self.at..).unwrap_or_default();
+        let n = rest.read(into)?;
+        self.at += n;
+        Ok(n)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn records(table: &str) -> String {
+        let mut text = String::new();
+        assert!(may_be_sheet(table.as_bytes()), "{table}");
+        Sheet::new(table.as_bytes()).read_to_string(&mut text).unwrap();
+        text
+    }
+
+    #[test]
+    fn a_table_is_read_as_the_records_in_it_on_their_lines() {
+        for (table, text) in [
+            (
+                "@timestamp,@message,@logStream\r\n2026-12-23 10:26:00.123,\"a \"\"b\"\", c d\ne\",x\r\n2026-12-23 10:26:00.123,f,x\r\n",
+                "\na \"b\", c d\ne\nf\n",
+            ),
+            ("\u{feff}Zeit;Host;Ereignis\n23.12.2026 10:26;m1;W | a: b\n23.12.2026 10:26;m1;I | c", "\nW | a: b\nI | c"),
+            ("Time\tHost\tUnit\tMessage\nJul 23 11:26:15\tdb-1\tetcd[18]\ta b c\n", "\nJul 23 11:26:15 db-1 etcd[18]: a b c\n"),
+            ("time,msg\n10:26:00.123,{\"a\":\"b c d\",\"e\":\"f\"}\n", "\n{\"a\":\"b c d\",\"e\":\"f\"}\n"),
+            ("sep=,\r\ntime,msg\r\n10:26:00.123,a b c\r\n", "\n\na b c\n"),
+            ("errors of etcd,,\ntime,pod,msg\n10:26:00.123,a,b c d\n", "\n\nb c d\n"),
+            ("time,pod,msg,\n10:26:00.123,a,b c d,\n", "\nb c d\n"),
+            ("time,msg\r10:26:00.123,a b c\r10:26:00.124,\"d, e f\"\r", "\na b c\nd, e f\n"),
+            ("time,msg,host\n10:26:00.123,a b c,d\nof another, kind of line\n", "\na b c\nof another, kind of line\n"),
+        ] {
+            assert_eq!(records(table), text, "{table}");
+        }
+    }
+
+    #[test]
+    fn other_texts_stay_as_they_are() {
+        for text in [
+            "Hi,team\nsince today, etcd is slow\n",
+            "name,value\netcd_a,1\netcd_b,2\n",
+            "time,value\n10:26:00.123,17\n",
+            "Time,Metric,Value\n1780999700000,a b c,0.796\n",
+        ] {
+            assert_eq!(records(text), text);
+        }
+        for text in
+            ["8e9e05c52164694d, started, db-1, http://10.0.0.1:2380\n", "\"Time\",\"etcd_a{b=\"\"c\"\"}\"\n", "a b c\nd,e\n", ""]
+        {
+            assert!(!may_be_sheet(text.as_bytes()), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_mark_that_does_not_close_hides_nothing() {
+        let begin = "time,msg,host\n10:26:00.123,a b c,d\n";
+        let rows = "10:26:00.123,e f g,d\n".repeat(3 * BLOCK / 20);
+        let read = records(&format!("{begin}10:26:00.123,\"a b c,d\n{rows}"));
+        assert_eq!(read.lines().filter(|line| *line == "e f g").count(), rows.lines().count());
+        let long = "x".repeat(3 * BLOCK);
+        assert_eq!(records(&format!("{begin}10:26:00.123,\"a {long}\",d\n{begin}")).lines().last(), Some("a b c"));
+    }
+}

@@ -1,0 +1,352 @@
+//! What can be settled only when everything was read: who belongs, which answer is the last, which log is a copy of another.
+
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use jiff::SignedDuration;
+
+use super::{
+    Facts, Health, HealthAnswer, Member, MemberAt, MemberLog, address_of, host_of, measured::Measured, members::identity::Ref,
+};
+use crate::{
+    bundle::Quote,
+    catalog::messages::Class,
+    parse::{
+        log::When,
+        metrics::{Exposition, Metric},
+    },
+    text::Untrusted,
+};
+
+/// Who belongs to the cluster, by the strongest evidence there is.
+///
+/// Endpoints that were merely asked count from two on: one endpoint says nothing about who else there is. With a majority of at least
+/// three asked and all well, or all gone, the verdict holds for any five members that they could be of.
+pub(super) fn note_membership(
+    facts: &mut Facts,
+    listed: [Vec<(Ref, Quote)>; 4],
+    asked: &[(Ref, Quote, bool)],
+    place: &impl Fn(Ref) -> usize,
+) {
+    let of = |wanted: bool| -> Vec<(Ref, Quote)> {
+        let rows = asked.iter().filter(|(_, _, of_cluster)| *of_cluster == wanted);
+        rows.map(|(member, quote, _)| (*member, quote.clone())).collect()
+    };
+    let merely = of(false);
+    let mut distinct: Vec<usize> = merely.iter().map(|(member, _)| place(*member)).collect();
+    distinct.sort_unstable();
+    distinct.dedup();
+    let merely = if distinct.len() < 2 { Vec::new() } else { merely };
+    let lists = listed.into_iter().chain([of(true), merely]);
+    let Some((rank, list)) = lists.enumerate().find(|(_, list)| !list.is_empty()) else { return };
+    facts.membership_by_asking = rank == 5;
+    for (member, quote) in list {
+        facts.membership.get_or_insert(quote);
+        if let Some(member) = facts.members.get_mut(place(member)) {
+            member.expected = true;
+        }
+    }
+}
+
+/// Of answers about one member that one host got in one text the last ones count: a later good answer replaces bad ones, and the other way round. Gives
+/// those that a good one replaced.
+pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
+    let key = |a: &HealthAnswer| (a.member, a.asked_by, a.quote.citation().path().to_owned());
+    let mut last: BTreeMap<(MemberAt, Option<MemberAt>, String), (u64, bool)> = BTreeMap::new();
+    for answer in health.iter() {
+        let newest = (answer.quote.citation().line(), answer.health == Health::Healthy);
+        last.entry(key(answer)).and_modify(|old| *old = (*old).max(newest)).or_insert(newest);
+    }
+    let is_latest =
+        |answer: &HealthAnswer| last.get(&key(answer)).is_none_or(|(_, good)| *good == (answer.health == Health::Healthy));
+    let mut replaced: Vec<HealthAnswer> = health.extract_if(.., |answer| !is_latest(answer)).collect();
+    // While somebody collects, a member can come back from a restart: its answer to the next command tells. That it stopped answering is not known so
+    // surely, for another command can have the wrong certificate.
+    let key = |a: &HealthAnswer| (a.member, a.asked_by);
+    let mut good: BTreeMap<(MemberAt, Option<MemberAt>), When> = BTreeMap::new();
+    for answer in health.iter().filter(|answer| answer.health == Health::Healthy) {
+        if let Some(when) = answer.when {
+            good.entry(key(answer)).and_modify(|old| *old = later(*old, when)).or_insert(when);
+        }
+    }
+    let is_outdated = |answer: &mut HealthAnswer| {
+        let back = good.get(&key(answer)).zip(answer.when).and_then(|(good, bad)| good.difference(&bad));
+        answer.health != Health::Healthy && answer.is_refused() && back.is_some_and(|back| back > SignedDuration::ZERO)
+    };
+    replaced.extend(health.extract_if(.., is_outdated));
+    replaced.retain(|answer| answer.health != Health::Healthy);
+    replaced
+}
+
+/// What etcdctl says of a member that answered its read, and not the write behind it: `endpoint health` of 3.5 and later lists the alarms, on which raft has
+/// to agree (`Alarm`, `v3_server.go`).
+const WRITE_FAILED: &[&str] = &["Unable to fetch the alarm list", "etcdserver: request timed out"];
+
+/// Drops what `/health` says of members that etcdctl found unable to write at the same time or later: it only reads, and a disk that is too slow for any write
+/// is fast enough for that.
+pub(super) fn drop_mere_reads(facts: &mut Facts) {
+    let has_timed_out = |bad: &HealthAnswer| {
+        let is_well_asked = || {
+            let is_other =
+                |good: &HealthAnswer| good.member != bad.member && good.asked_by == bad.asked_by && good.took.is_some();
+            // Without TLS, or where another member answered it, etcdctl was told all that it needs.
+            let serves_tls =
+                facts.member(bad.member).is_some_and(|m| m.endpoints.iter().any(|url| url.raw().starts_with("https://")));
+            !serves_tls && bad.quote.excerpt().raw().contains("http://") || facts.health.iter().any(is_other)
+        };
+        let is_late = bad.error.as_ref().is_some_and(|error| error.raw().contains("context deadline exceeded"));
+        is_late && bad.asked_by == Some(bad.member) && is_well_asked()
+    };
+    let has_failed = |bad: &&HealthAnswer| {
+        let is_write = |error: &Untrusted| WRITE_FAILED.iter().any(|words| error.raw().contains(words));
+        bad.health != Health::Healthy && (bad.error.as_ref().is_some_and(is_write) || has_timed_out(bad))
+    };
+    let failed: Vec<&HealthAnswer> = facts.health.iter().filter(has_failed).collect();
+    let is_outdone = |good: &HealthAnswer| {
+        let is_later = |bad: &HealthAnswer| good.when.zip(bad.when).is_some_and(|(good, bad)| good.is_surely_after(&bad));
+        good.is_mere_read() && failed.iter().any(|bad| bad.member == good.member && !is_later(bad))
+    };
+    facts.health = facts.health.iter().filter(|good| !is_outdone(good)).cloned().collect();
+}
+
+/// Drops answers that were got at an address of the local host which several members tell their clients: all of them are of one member.
+pub(super) fn drop_shared(facts: &mut Facts) {
+    let Some(shared) = facts.shared_address().map(|(url, _)| url.raw().to_owned()) else { return };
+    let is_shared = |answer: &mut HealthAnswer| {
+        answer.quote.excerpt().raw().contains(&shared) && (answer.asked_by.is_none() || answer.asked_by != Some(answer.member))
+    };
+    facts.of_whoever.extend(facts.health.extract_if(.., is_shared).map(|answer| answer.quote));
+}
+
+/// Drops bad answers that were asked with TLS of a member that serves there without it: they tell of the asker.
+pub(super) fn drop_misasked(facts: &mut Facts) {
+    let is_misasked = |answer: &HealthAnswer| {
+        answer.health != Health::Healthy && !answer.is_refused() && facts.serves_plainly(answer).is_some()
+    };
+    let (misasked, health): (Vec<HealthAnswer>, _) = facts.health.iter().cloned().partition(is_misasked);
+    facts.health = health;
+    facts.outdated.extend(misasked);
+}
+
+/// How etcdctl says that the other side, which speaks TLS, closed its connection.
+const CLOSED: &str = "error reading server preface: EOF";
+
+/// Drops all answers where each is one to an etcdctl that was run without certificates, and no command names any.
+pub(super) fn drop_bare(facts: &mut Facts) {
+    if facts.asked.files().iter().any(Option::is_some) {
+        return;
+    }
+    let is_closed = |path: &str| {
+        let mut same = facts.warnings.iter().filter(|warning| warning.quote.citation().path() == path);
+        same.any(|warning| warning.error.raw().contains(CLOSED) || warning.quote.excerpt().raw().contains(CLOSED))
+    };
+    let is_bare = |answer: &HealthAnswer| {
+        answer.health != Health::Healthy && !answer.is_refused() && is_closed(answer.quote.citation().path())
+    };
+    if facts.health.iter().all(is_bare) {
+        facts.asked_bare = facts.health.drain(..).next().map(|answer| answer.quote);
+    }
+}
+
+/// Adds what members told whoever probes them, as they logged it (`/health`, 3.2 to 3.4): it takes a read on which a majority agrees. It has to be the last word
+/// of each member, in the last minute of all logs. The log of one member alone is no answer of the cluster.
+pub(super) fn add_own_answers(facts: &mut Facts) {
+    const ASKED_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+    let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
+    let told = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
+        let (member, last) = (log.member?, log.log.sightings().find(|s| s.message.id == "health-ok").map(|s| &s.last)?);
+        let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > ASKED_AGAIN);
+        let is_fine = |class| matches!(class, Class::Serving | Class::PeerUp | Class::Harmless | Class::Context);
+        let trouble = log.log.sightings().filter(|s| !is_fine(s.message.class)).map(|s| &s.last);
+        // Of lines that nobody knows only the first are kept.
+        let is_read = log.log.unknown_count == log.log.unknown.len() as u64;
+        let is_last = is_read && trouble.chain(&log.log.unknown).all(|mark| mark.is_before(last)) && !ends().any(is_late);
+        let answer = HealthAnswer {
+            member,
+            health: Health::Healthy,
+            error: None,
+            asked_by: None,
+            when: last.when,
+            took: None,
+            quote: last.quote.clone(),
+        };
+        (is_last && facts.answers_of(member).next().is_none()).then_some(answer)
+    });
+    let told: Vec<HealthAnswer> = told.collect();
+    let is_heard = |at| facts.answers_of(at).next().is_some() || told.iter().any(|answer| answer.member == at);
+    // Who was asked in vain since, for whatever reason, is not known to be well.
+    if facts.asked_bare.is_none() && facts.expected().all(is_heard) {
+        facts.health.extend(told);
+    }
+}
+
+/// Takes a `df` of which nothing tells where it was typed for that of the only host that is known.
+pub(super) fn place_file_systems(facts: &mut Facts) {
+    let known = facts.echoes.iter().map(|echo| &echo.host).chain(facts.logs.iter().map(|log| &log.writer.host));
+    let known: BTreeSet<Untrusted> = known.chain(facts.members.iter().map(|member| &member.host)).flatten().cloned().collect();
+    if let Some(host) = known.first().filter(|_| known.len() == 1 && facts.members.len() < 2) {
+        facts.file_systems.iter_mut().for_each(|(of, _)| *of = of.take().or_else(|| Some(host.clone())));
+    }
+}
+
+/// Drops good answers of members whose hosts show them as stopped by a signal, and who answered nobody later: that happened while somebody collected.
+pub(super) fn drop_last_words(facts: &mut Facts) {
+    let newest = |at: MemberAt, is_good: bool| {
+        let answers = facts.health.iter().filter(|answer| answer.member == at && (answer.health == Health::Healthy) == is_good);
+        answers.filter_map(|answer| answer.when).reduce(later)
+    };
+    let fell_silent = |(at, member): (MemberAt, &Member)| {
+        let (good, bad) = (newest(at, true)?, newest(at, false)?);
+        (member.halted.is_some() && bad.difference(&good)? > SignedDuration::ZERO).then_some(at)
+    };
+    let silent: Vec<MemberAt> = facts.members.iter().enumerate().filter_map(fell_silent).collect();
+    facts.health.retain(|answer| answer.health != Health::Healthy || !silent.contains(&answer.member));
+}
+
+/// Forgets that a member ran where another one lost it afterwards, did not find it again, and somebody asked it in vain: who collects on one host after the
+/// other can have its end between them.
+pub(super) fn drop_before_end(facts: &mut Facts) {
+    let has_ended = |at: &MemberAt| {
+        let newest = |is_good: bool| {
+            let answers = facts.answers_of(*at).filter(|answer| (answer.health == Health::Healthy) == is_good);
+            answers.filter_map(|answer| answer.when).reduce(later)
+        };
+        let own = facts.logs.iter().filter(|log| log.member == Some(*at)).filter_map(|log| log.until);
+        let alive = own.chain(newest(true)).reduce(later);
+        let (Some(alive), Some(bad), Some(id)) = (alive, newest(false), facts.member(*at).and_then(|m| m.id)) else {
+            return false;
+        };
+        let is_lost = |log: &MemberLog| absent_since(log, id).is_some_and(|since| since.is_surely_after(&alive));
+        bad.is_surely_after(&alive) && facts.logs.iter().any(|log| log.member != Some(*at) && is_lost(log))
+    };
+    let ended: Vec<MemberAt> = (0..facts.members.len()).filter(has_ended).collect();
+    facts.health.retain(|answer| answer.health != Health::Healthy || !ended.contains(&answer.member));
+    facts.statuses.retain(|(member, _)| !ended.contains(member));
+    for at in ended {
+        if let Some(member) = facts.members.get_mut(at) {
+            member.runs = None;
+        }
+    }
+}
+
+/// Since when a member has missed a peer that has not come back, where its log tells all of that absence.
+fn absent_since(log: &MemberLog, peer: u64) -> Option<When> {
+    let of_peer = || log.log.sightings().filter(|sighting| sighting.peer_id() == Some(peer));
+    let lost = of_peer().find(|sighting| sighting.message.id == "peer-inactive")?;
+    let back = of_peer().filter(|s| s.message.class == Class::PeerUp).filter_map(|s| s.last.when).reduce(later);
+    let is_before = |when: &When| back.is_some_and(|back| back.is_surely_after(when));
+    let beats: Vec<When> = lost.pace.recent().map(|beat| beat.when).collect();
+    let is_whole = beats.first().is_some_and(is_before) || lost.pace.moments == beats.len() as u64;
+    beats.into_iter().find(|when| !is_before(when)).filter(|_| is_whole)
+}
+
+fn later(a: When, b: When) -> When {
+    if a.order_within(&b) == Some(Ordering::Less) { b } else { a }
+}
+
+/// One row a member, its samples in order of time; where no time is known, a counter that only rises tells which came first.
+pub(super) fn measured(
+    mut samples: Vec<(Option<Ref>, Option<When>, Exposition)>,
+    place: &impl Fn(Ref) -> usize,
+) -> Vec<Measured> {
+    let risen = |sample: &Exposition| {
+        let gauge = |metric| sample.gauge(metric).map_or(0, |(value, _)| value as u64);
+        (gauge(Metric::ProcessStartTime), gauge(Metric::Applied))
+    };
+    // Those of which no time is known stand behind those with a time.
+    samples.sort_by_key(|(_, when, sample)| {
+        (when.is_none(), when.map(|when| when.sort_key()), when.is_none().then(|| risen(sample)))
+    });
+    let mut rows: BTreeMap<Option<MemberAt>, (Option<When>, Measured)> = BTreeMap::new();
+    for (member, when, sample) in samples {
+        let member = member.map(place);
+        let new = || (when, Measured { member, samples: Vec::new(), between: None, until: None });
+        let (first, row) = rows.entry(member).or_insert_with(new);
+        row.samples.push(sample);
+        row.until = when;
+        row.between = first.zip(when).and_then(|(first, last)| last.difference(&first));
+    }
+    rows.into_values().map(|(_, row)| row).collect()
+}
+
+/// The same log sent in two forms, as text and as JSON, is one log: the form with the better clock stays, else the first.
+pub(super) fn drop_copies(logs: &mut Vec<MemberLog>) {
+    let is_copy = |a: &MemberLog, b: &MemberLog| {
+        let counts =
+            |log: &MemberLog| -> Vec<_> { log.log.sightings().map(|s| (s.message.id, s.peer.clone(), s.count)).collect() };
+        a.member == b.member && a.writer == b.writer && a.log.lines == b.log.lines && a.log.lines > 1 && counts(a) == counts(b)
+    };
+    let has_instants =
+        |log: &MemberLog| log.log.last.as_ref().is_some_and(|m| m.when.is_some_and(|when| when.instant().is_some()));
+    let mut kept: Vec<MemberLog> = Vec::with_capacity(logs.len());
+    for log in std::mem::take(logs) {
+        match kept.iter_mut().find(|other| is_copy(other, &log)) {
+            Some(other) if has_instants(&log) && !has_instants(other) => *other = log,
+            Some(_) => {}
+            None => kept.push(log),
+        }
+    }
+    *logs = kept;
+}
+
+/// Whose log it is: a member's, or that of a container, whose earlier runs have other ids and may tell nothing of the member.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Owner {
+    Container(Option<Untrusted>, Box<str>),
+    Member(MemberAt),
+}
+
+impl Owner {
+    fn of(log: &MemberLog) -> Option<Self> {
+        let container = log.writer.process.as_ref().and_then(|process| process.raw().split_once(" ["));
+        container.map(|(name, _)| Self::Container(log.writer.host.clone(), name.into())).or_else(|| log.member.map(Self::Member))
+    }
+}
+
+/// Notes with each log until when the logs of its member reach.
+pub(super) fn note_reach(logs: &mut [MemberLog]) {
+    let end = |log: &MemberLog| log.log.last.as_ref().and_then(|mark| mark.when);
+    let mut ends: BTreeMap<Owner, When> = BTreeMap::new();
+    for (owner, end) in logs.iter().filter_map(|log| Some((Owner::of(log)?, end(log)?))) {
+        ends.entry(owner).and_modify(|known| *known = later(*known, end)).or_insert(end);
+    }
+    for log in logs {
+        let own = end(log);
+        let all = Owner::of(log).and_then(|owner| ends.get(&owner).copied());
+        log.until = own.map(|own| all.map_or(own, |all| later(own, all))).or(all);
+    }
+}
+
+/// Members without a name on a machine that others are on too are called by their ports: the machine's address is everybody's.
+pub(super) fn part_by_ports(members: &mut [Member]) {
+    let addresses = |member: &Member| -> Vec<String> {
+        member.endpoints.iter().chain(&member.peers).map(|url| address_of(url.raw()).to_owned()).collect()
+    };
+    let all: Vec<Vec<String>> = members.iter().map(addresses).collect();
+    for (at, member) in members.iter_mut().enumerate().filter(|(_, member)| member.name.is_none() && member.host.is_none()) {
+        let is_on_it = |address: &String| host_of(address) == member.key.raw();
+        let is_shared = all.iter().enumerate().any(|(other, addresses)| other != at && addresses.iter().any(is_on_it));
+        if let Some(own) = all.get(at).and_then(|own| own.iter().find(|own| is_on_it(own))).filter(|_| is_shared) {
+            member.key = own.as_str().into();
+        }
+    }
+}
+
+/// A host without name and id, and a listed member without host, may be the same one; nothing tells which.
+pub(super) fn note_maybe(members: &mut [Member]) {
+    let is_host_only = |m: &Member| m.host.is_some() && !m.expected && m.id.is_none() && m.name.is_none();
+    let is_without_host = |m: &Member| m.expected && m.host.is_none();
+    let at = |wanted: &dyn Fn(&Member) -> bool| -> Vec<usize> {
+        members.iter().enumerate().filter(|(_, m)| wanted(m)).map(|(at, _)| at).collect()
+    };
+    let (hosts, listed) = (at(&is_host_only), at(&is_without_host));
+    for (these, those) in [(&hosts, &listed), (&listed, &hosts)] {
+        for at in these {
+            if let Some(member) = members.get_mut(*at) {
+                member.maybe.clone_from(those);
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! Who belongs to the cluster by a member's own log, where nobody could list the members: without a leader no such question is answered.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use super::{About, Gathering};
+use crate::{
+    bundle::Quote,
+    catalog::messages::Class,
+    facts::{
+        Known, address_of, is_local,
+        members::identity::{Claim, Ref},
+    },
+    parse::{
+        etcdctl::{Answer, Said, hex_id},
+        extract::Extract,
+        logbook::Log,
+    },
+    text::Untrusted,
+};
+
+/// What a member logs that the cluster removed.
+const REMOVED: &[&str] = &["peer-says-removed", "data-dir-must-go"];
+
+/// Loopback addresses that tell members apart: where one initial cluster or one log names several of them, all members share a machine. Where a
+/// single one is named, it is each host's own.
+pub(super) fn local_places(extract: &Extract) -> Vec<Untrusted> {
+    let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|said| &said.what);
+    let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|said| &said.what));
+    let mut places = Vec::new();
+    for flags in flags {
+        let cluster = among_several(flags.initial_cluster.iter().map(|(_, url)| url));
+        if !cluster.is_empty() {
+            places.extend(cluster);
+            places.extend(flags.client_urls.iter().chain(&flags.peer_urls).cloned());
+        }
+    }
+    for (_, log) in extract.logbook.logs() {
+        let pairs = log.start.initial_cluster.iter().flat_map(|(cluster, _)| cluster.raw().split(','));
+        let urls: Vec<Untrusted> = pairs.filter_map(|pair| pair.split_once('=')).map(|(_, url)| url.into()).collect();
+        places.extend(among_several(urls.iter()));
+        places.extend(among_several(log.membership.members().flat_map(|(_, urls, _)| urls)));
+    }
+    places
+}
+
+/// The loopback addresses among URLs, if there are several.
+fn among_several<'a>(urls: impl Iterator<Item = &'a Untrusted>) -> Vec<Untrusted> {
+    let mut local: Vec<Untrusted> = urls.filter(|url| is_local(address_of(url.raw()))).cloned().collect();
+    local.sort();
+    local.dedup();
+    if local.len() > 1 { local } else { Vec::new() }
+}
+
+/// The loopback address at which a member answers, and its id, where answers that tell the id name one of each.
+pub(super) fn answers_here(answers: &[Said<Answer>]) -> Option<(Untrusted, u64)> {
+    let told = answers.iter().filter_map(|said| match &said.what {
+        Answer::EndpointStatus(status) => Some((address_of(status.endpoint.raw()), status.member_id?)),
+        _ => None,
+    });
+    let told: BTreeSet<(&str, u64)> = told.filter(|(address, _)| is_local(address)).collect();
+    told.first().filter(|_| told.len() == 1).map(|(address, id)| ((*address).into(), *id))
+}
+
+impl Gathering {
+    /// Enters the members that the newest log of a member counts, where no list and no answer of the cluster names them.
+    pub(super) fn enter_told_members(&mut self) {
+        let is_listed =
+            self.listed.iter().take(2).any(|list| !list.is_empty()) || self.endpoints_asked.iter().any(|(.., of_all)| *of_all);
+        if is_listed {
+            return;
+        }
+        let end = |log: &Log| {
+            let (vague, date) = log.last.as_ref()?.when?.sort_key();
+            Some((Reverse(vague), date))
+        };
+        let tells = self.logs.iter().filter_map(|(member, _, log)| Some(((*member)?, log)));
+        // Whoever was removed counts itself and others as they were before.
+        let is_removed = |log: &Log| log.sightings().any(|sighting| REMOVED.contains(&sighting.message.id));
+        let tells = tells.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
+        let Some((own, log)) = tells.max_by_key(|(_, log)| end(log)) else { return };
+        let (own_ids, told, never) = (log.ids.clone(), members_of(log), never_there(log));
+        let mut list: Vec<(Ref, Quote)> = Vec::new();
+        let mut awaited: Vec<(Ref, Quote)> = Vec::new();
+        for Counted { id, urls, quote } in told {
+            let peers = urls.into_iter().filter(|url| self.registry.is_place(url.raw())).collect();
+            let member = self.registry.claim(Claim { id: hex_id(id.raw()), peers, ..Claim::default() });
+            if own_ids.contains(&id) {
+                list.push((own, quote));
+                continue;
+            }
+            awaited.extend(member.zip(never.iter().find(|(of, _)| *of == id).map(|(_, added)| added.clone())));
+            list.extend(member.map(|member| (member, quote)));
+        }
+        // As many endpoints were asked: what they answered counts, whether or not an id tells whose it is. The members of the first start would count
+        // before them, and one that came since is none of those.
+        let asked: Vec<(Ref, ())> = self.endpoints_asked.iter().map(|(member, ..)| (*member, ())).collect();
+        let has_grown = (1..list.len()).contains(&self.registry.distinct(&self.listed[3]));
+        if self.registry.distinct(&asked) >= list.len() && !has_grown {
+            return;
+        }
+        // One that came later than the first members, has no log, and was never reached, has not started yet.
+        let first = self.registry.distinct(&self.listed[3]);
+        for (member, quote) in awaited.into_iter().filter(|_| has_grown) {
+            let with_it: Vec<(Ref, Quote)> = self.listed[3].iter().cloned().chain([(member, quote.clone())]).collect();
+            if self.registry.distinct(&with_it) > first {
+                self.about.push((member, About::Started(Known { value: false, quote })));
+            }
+        }
+        // Ids alone say no more than the names of as many members at the start.
+        let has_names = list.iter().all(|(member, _)| self.registry.has_place(*member));
+        if has_names || self.registry.distinct(&list) != self.registry.distinct(&self.listed[3]) {
+            self.listed[2] = list;
+        }
+    }
+}
+
+/// A member as a log counts it.
+struct Counted {
+    id: Untrusted,
+    urls: Vec<Untrusted>,
+    quote: Quote,
+}
+
+/// The members to which a log shows no connection, each with the line that added it.
+fn never_there(log: &Log) -> Vec<(Untrusted, Quote)> {
+    let met: Vec<&Untrusted> =
+        log.sightings().filter(|s| s.message.class == Class::PeerUp).filter_map(|s| s.peer.as_ref()).collect();
+    let members = log.membership.members().filter(|(id, ..)| !met.contains(id));
+    members.map(|(id, _, mark)| (id.clone(), mark.quote.clone())).collect()
+}
+
+/// The voters by a log's last elections, itself among them; else the members that it tells of.
+fn members_of(log: &Log) -> Vec<Counted> {
+    let urls = |id: &Untrusted| log.membership.urls_of(id).to_vec();
+    let mut voters: Vec<Counted> =
+        log.membership.voters().map(|(id, mark)| Counted { id: id.clone(), urls: urls(id), quote: mark.quote.clone() }).collect();
+    if let (Some(first), Some(own)) = (voters.first(), log.ids.first()) {
+        let quote = first.quote.clone();
+        voters.push(Counted { id: own.clone(), urls: urls(own), quote });
+        return voters;
+    }
+    let members = log.membership.members();
+    members.map(|(id, urls, mark)| Counted { id: id.clone(), urls: urls.to_vec(), quote: mark.quote.clone() }).collect()
+}

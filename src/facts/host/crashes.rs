@@ -1,0 +1,69 @@
+//! Ends of etcd without a word of its own: it was killed, or its host failed. The lines of its next start show it.
+
+use jiff::SignedDuration;
+
+use crate::{
+    catalog::messages::Class,
+    facts::{Facts, MemberAt, MemberLog},
+    parse::{
+        log::When,
+        logbook::{Mark, Sighting},
+    },
+};
+
+/// A member that ended without a word, and was started again.
+#[derive(Clone, Debug)]
+pub struct Crash<'a> {
+    /// The member.
+    pub member: MemberAt,
+    /// Its log.
+    pub log: &'a MemberLog,
+    /// The start.
+    pub start: &'a Mark,
+}
+
+/// What each start says once: zap's line, and that of older releases.
+const STARTS: &[&str] = &["start-server", "start-version"];
+
+impl Facts {
+    /// The last start of each member, where it served before and nothing says why that ended.
+    pub fn crashes(&self) -> impl Iterator<Item = Crash<'_>> {
+        self.logs.iter().filter_map(|log| Some(Crash { member: log.member?, log, start: start_after_crash(log)? }))
+    }
+}
+
+/// So long before the end of a collection a start belongs to what people ask about.
+const LATELY: SignedDuration = SignedDuration::from_mins(10);
+
+impl Facts {
+    /// The last start of all, where every member was told to stop and was started again just before the evidence was collected.
+    pub fn restart_of_all(&self) -> Option<&Mark> {
+        let again = |at: MemberAt| {
+            let own = || self.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| log.log.sightings());
+            let stop = Mark::latest(own().filter(|s| s.message.id == "stop-signal").map(|s| &s.last))?;
+            let start = Mark::latest(own().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last))?;
+            stop.is_before(start).then_some(start)
+        };
+        let starts: Option<Vec<&Mark>> = self.expected().map(again).collect();
+        let last = Mark::latest(starts.filter(|starts| starts.len() > 1)?)?;
+        let (end, _) = self.collected.as_ref()?;
+        last.when.and_then(|when| end.difference(&when)).is_some_and(|since| since.abs() <= LATELY).then_some(last)
+    }
+}
+
+fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
+    // What has etcd within it ends otherwise, and members that write into one log end each for itself.
+    let is_etcd = log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"));
+    if !is_etcd || log.is_prose || log.log.ids.len() > 1 || log.log.names.len() > 1 {
+        return None;
+    }
+    let sightings = || log.log.sightings();
+    let started = STARTS.iter().find_map(|id| sightings().find(|s| s.message.id == *id))?;
+    let mut starts = started.pace.recent().rev().map(|beat| beat.when);
+    let (last, before) = (starts.next()?, starts.next()?);
+    let is_after = |mark: &Mark, when: &When| mark.when.and_then(|of| of.difference(when)).is_some_and(|gap| gap.is_positive());
+    let has_served = |s: &Sighting| s.message.class == Class::Serving && !is_after(&s.first, &last) && is_after(&s.last, &last);
+    let ends = |s: &Sighting| s.message.class == Class::Stop || s.message.fatal;
+    let is_told = sightings().filter(|s| ends(s)).map(|s| &s.last).chain(&log.log.unknown).any(|mark| is_after(mark, &before));
+    (sightings().any(has_served) && !is_told).then_some(&started.last)
+}

@@ -1,0 +1,189 @@
+//! On which platform etcd runs, with the line that shows it, and with which flags and data one member does.
+
+use crate::{
+    bundle::Quote,
+    catalog::{Release, release},
+    facts::{Facts, Known, MemberAt},
+    parse::{
+        config::cmdline::{EtcdFlags, Origin},
+        logbook::Mark,
+    },
+    platform::{PLAIN, Platform},
+    text::Untrusted,
+};
+
+/// How a sign was seen: the first is the surest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::facts) enum Sign {
+    /// In a flag of etcd.
+    Flag,
+    /// In a command that was run or typed.
+    Command,
+    /// In the path of a file.
+    Path,
+    /// In a line of a log.
+    Log,
+}
+
+/// How little a sign of a platform says: a plain service is what stays where no other is seen, and the folders of a package are taken over by others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Doubt {
+    None,
+    Package,
+    Plain,
+}
+
+/// The best sign so far.
+#[derive(Default)]
+pub(in crate::facts) struct Signs(Option<((Doubt, Sign, usize), &'static Platform, Quote)>);
+
+impl Signs {
+    /// Takes a text that may hold a sign, and the line that it comes from.
+    pub(in crate::facts) fn take(&mut self, sign: Sign, text: &str, quote: &Quote) {
+        let Some(platform) = Platform::by_sign(text) else { return };
+        let doubt = match platform {
+            platform if platform.is_plain() => Doubt::Plain,
+            platform if platform.is_package() || platform.is_any_pod() => Doubt::Package,
+            _ => Doubt::None,
+        };
+        let order = (doubt, sign, platform.rank());
+        if self.0.as_ref().is_none_or(|(known, ..)| order < *known) {
+            self.0 = Some((order, platform, quote.clone()));
+        }
+    }
+
+    pub(in crate::facts) fn close(self) -> Option<Known<&'static Platform>> {
+        self.0.map(|(_, value, quote)| Known { value, quote })
+    }
+}
+
+impl Facts {
+    /// Whether etcd holds the data of Kubernetes.
+    pub fn holds_kubernetes(&self) -> bool {
+        let names_it = |text: &Untrusted| text.raw().contains("/registry/");
+        let mut marks = self.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| &sighting.last);
+        self.platform.as_ref().is_some_and(|known| known.value.is_kubernetes())
+            || self.platform.as_ref().is_some_and(|known| known.quote.excerpt().raw().contains("/etc/kubernetes/"))
+            || marks.any(|mark| names_it(mark.quote.excerpt()))
+    }
+
+    /// A distribution's package keeps settings in a file of variables. Where the command line has flags that its unit does not pass, somebody wrote a unit
+    /// of his own, and a variable in that file would keep etcd from starting, or be passed over.
+    pub(in crate::facts) fn leave_package(&mut self) {
+        const OF_UNIT: &[&str] = &["name", "data-dir", "listen-client-urls"];
+        let is_own = |flags: &EtcdFlags| flags.all.iter().any(|(name, _)| !OF_UNIT.contains(&name.raw()));
+        let is_left = self.flags.iter().any(|(_, flags)| is_own(&flags.value));
+        if let Some(known) = self.platform.as_mut().filter(|known| known.value.is_package() && is_left) {
+            known.value = &PLAIN;
+        }
+    }
+
+    /// Where every collection was told that its host has no systemd, etcd is no service of one, whatever was asked about a unit.
+    pub fn leave_systemd(&mut self) {
+        let is_refused = !self.collections.is_empty() && self.collections.iter().all(|collection| collection.has_no_systemd);
+        let is_service = self.platform.as_ref().is_none_or(|known| known.value.is_plain() || known.value.is_package());
+        let shown = self.platform.as_ref().map(|known| &known.quote);
+        let shown =
+            shown.or_else(|| self.members.iter().find_map(|member| member.runs.as_ref().or(member.stands_still.as_ref())));
+        let unmanaged = Platform::of_id("unmanaged").zip(shown.cloned()).filter(|_| is_refused && is_service);
+        if let Some((value, quote)) = unmanaged {
+            self.platform = Some(Known { value, quote });
+        }
+    }
+
+    /// Whether all members are known to be of etcd 2, which has no API 3 that is switched on.
+    pub fn is_api_2(&self) -> bool {
+        let mut versions = self.members.iter().filter_map(|member| member.version.as_ref()).peekable();
+        let is_old = |version: &Untrusted| ["0.", "2."].iter().any(|major| version.raw().starts_with(major));
+        match versions.peek() {
+            // Builds between 2.3 and 3.0 still call themselves 2.3. The quota and its alarm are those of API 3.
+            Some(_) => versions.all(is_old) && self.sightings("quota-alarm-raised").next().is_none(),
+            None => self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2"),
+        }
+    }
+
+    /// Whether a member is of a release with API 3, which came with 2.3, and older than this one.
+    pub fn has_older(&self, than: Release) -> bool {
+        let mut versions = self.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
+        versions.any(|version| ([2, 3, 0]..than).contains(&version))
+    }
+
+    /// Whether a member is older than `--cluster`, which etcdctl has from 3.3 on.
+    pub fn is_before_cluster_flag(&self) -> bool {
+        self.has_older([3, 3, 0])
+    }
+
+    /// The command line of a member, or of one that is not known: that of its process goes before that of a log, and of starts the last one counts.
+    pub fn flags_of(&self, at: Option<MemberAt>) -> Option<&Known<EtcdFlags>> {
+        let of_member = || self.flags.iter().rev().filter(|(of, _)| *of == at).map(|(_, known)| known);
+        of_member().find(|known| known.value.origin != Origin::Log).or_else(|| of_member().next())
+    }
+
+    /// The value of a flag that a member was started with.
+    pub fn flag_of(&self, at: MemberAt, name: &str) -> Option<&Untrusted> {
+        self.flags_of(Some(at))?.value.value(name)
+    }
+
+    /// A member's certificate for peers and the authority for it, as its log names them: flags are not told where variables set them.
+    pub fn peer_file_of(&self, at: MemberAt, flag: &str) -> Option<Untrusted> {
+        let before = if flag == "peer-cert-file" { "cert = " } else { "trusted-ca = " };
+        let (_, seen) = self.sightings("identity-peer-tls").filter(|(log, _)| log.member == Some(at)).last()?;
+        let (_, path) = seen.last.quote.excerpt().raw().split_once(before)?;
+        path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
+    }
+
+    /// A member's data directory: by its flags, else by a listing of its folders or by the files that its log names.
+    pub fn data_dir_of(&self, at: MemberAt) -> Option<Untrusted> {
+        let listed = || {
+            let host = self.member(at)?.host.as_ref()?;
+            let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
+            let folders = of_host.flat_map(|(_, listing)| listing.wal_folder.iter().chain(&listing.snap_folder));
+            let folder = |quote: &Quote| {
+                let words = quote.excerpt().raw().trim().trim_end_matches(':');
+                words.strip_suffix("/member/wal").or_else(|| words.strip_suffix("/member/snap")).map(Untrusted::from)
+            };
+            folders.filter_map(folder).next()
+        };
+        let logged = || {
+            let of_member = self.logs.iter().filter(|log| log.member == Some(at));
+            let mut lines = of_member.flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
+            lines.find_map(named_in)
+        };
+        self.flag_of(at, "data-dir").cloned().or_else(listed).or_else(logged)
+    }
+
+    /// The data directory with which a member was started before, if its newest start has another one.
+    pub fn earlier_data_dir_of(&self, at: MemberAt) -> Option<Untrusted> {
+        let own = self.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
+        own.filter(|s| matches!(s.message.id, "start-server" | "identity-data-dir")).find_map(|start| {
+            let told = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
+            told(&start.first).filter(|before| told(&start.last).is_some_and(|now| now != *before))
+        })
+    }
+}
+
+/// The data directory that a start names: `"data-dir":"/var/lib/etcd"`, `data dir = /var/lib/etcd`.
+fn start_dir_in(line: &str) -> Option<&str> {
+    let (_, behind) = line.split_once("\"data-dir\":\"").or_else(|| line.split_once("data dir = "))?;
+    behind.split(['"', ' ']).next().filter(|path| path.starts_with('/'))
+}
+
+/// The data directory of which a line of a log tells: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
+fn named_in(line: &str) -> Option<Untrusted> {
+    let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
+    let told = || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());
+    let of_file = || {
+        let (before, _) = line.split_once("/member/wal").or_else(|| line.split_once("/member/snap"))?;
+        before.rsplit(is_end).next()
+    };
+    told().or_else(of_file).filter(|path| path.starts_with('/')).map(Untrusted::from)
+}
+
+#[test]
+fn a_log_tells_of_the_data_directory() {
+    let named = |line| named_in(line).map(|path| path.raw().to_owned());
+    assert_eq!(named("embed: data dir = /srv/db.etcd").as_deref(), Some("/srv/db.etcd"));
+    assert_eq!(named(r#"{"MESSAGE":"data dir = /srv/db.etcd","_PID":"1"}"#).as_deref(), Some("/srv/db.etcd"));
+    assert_eq!(named("cannot commit tx (write /srv/db.etcd/member/snap/db: no space left)").as_deref(), Some("/srv/db.etcd"));
+    assert_eq!(named("ls: member/wal is empty"), None);
+}

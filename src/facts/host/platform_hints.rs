@@ -1,0 +1,224 @@
+//! What all lines say of how etcd is run, for evidence whose flags, commands, paths and logs do not show it.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    bundle::{Line, Quote},
+    facts::Known,
+    platform::{PLAIN, Platform},
+    text::Untrusted,
+};
+
+/// Lines of a text that are looked at: how etcd is run stands at the beginning of a log, and in what people paste.
+const MOST_LINES: u32 = 20_000;
+
+/// Lines that say something of how etcd is run.
+#[derive(Clone, Debug, Default)]
+pub struct Mentions {
+    lines: u32,
+    /// The first line in which etcd is a pod that the kubelet starts.
+    pod: Option<Quote>,
+    /// By the rank of a platform the first line with a part that only this one has.
+    marks: BTreeMap<usize, (&'static Platform, Quote)>,
+    /// By the id of a platform the first line that calls it by its name.
+    names: BTreeMap<&'static str, Quote>,
+    /// The first line that speaks of a unit called etcd.
+    unit: Option<Quote>,
+    /// Whether a line names the file by which the kubelet starts etcd.
+    has_manifest: bool,
+    /// The program of etcd, where its user may not execute it.
+    pub program: Option<Untrusted>,
+    /// Where k3s or RKE2 keeps its data, if that is no usual place.
+    pub data_root: Option<Untrusted>,
+}
+
+impl Mentions {
+    /// Passes a line that says what an earlier one says.
+    pub fn pass(&mut self) {
+        self.lines = self.lines.saturating_add(1);
+    }
+
+    /// Takes a line in, whatever it is of.
+    pub fn line(&mut self, line: Line<'_>) {
+        self.lines = self.lines.saturating_add(1);
+        if self.lines > MOST_LINES {
+            return;
+        }
+        let text = line.text();
+        // Only kubectl keeps the log of the container before.
+        let is_kept =
+            || line.path().rsplit('/').next().is_some_and(|name| name.starts_with("etcd-") && name.contains("previous"));
+        if self.program.is_none() {
+            self.program = refused_program(text).map(Untrusted::from);
+        }
+        if self.data_root.is_none() {
+            self.data_root = moved_root(text).map(Untrusted::from);
+        }
+        self.has_manifest |= text.contains("/manifests/etcd.yaml");
+        if self.pod.is_none() && (Platform::names_member_pod(text) || self.lines == 1 && is_kept()) {
+            self.pod = Some(line.quote());
+        }
+        if self.unit.is_none() && Platform::is_unit_in(text) {
+            self.unit = Some(line.quote());
+        }
+        let sign = Platform::by_sign(text).filter(|platform| !platform.is_plain());
+        if let Some(platform) = sign.or_else(|| Platform::prefixed_in(text)) {
+            self.marks.entry(platform.rank()).or_insert_with(|| (platform, line.quote()));
+        }
+        for name in Platform::named_in(text) {
+            self.names.entry(name).or_insert_with(|| line.quote());
+        }
+    }
+
+    /// Takes in what another text says. In which order they come changes nothing.
+    pub fn add(&mut self, other: Self) {
+        self.pod = self.pod.take().into_iter().chain(other.pod).min();
+        self.unit = self.unit.take().into_iter().chain(other.unit).min();
+        self.program = self.program.take().into_iter().chain(other.program).min();
+        self.data_root = self.data_root.take().into_iter().chain(other.data_root).min();
+        self.has_manifest |= other.has_manifest;
+        for (rank, (platform, quote)) in other.marks {
+            let known = self.marks.entry(rank).or_insert_with(|| (platform, quote.clone()));
+            known.1 = quote.min(known.1.clone());
+        }
+        for (name, quote) in other.names {
+            let known = self.names.entry(name).or_insert_with(|| quote.clone());
+            *known = quote.min(known.clone());
+        }
+    }
+
+    /// The platform, with what surer signs say of it. Certificates in kubeadm's folder can serve an etcd that systemd runs: its journal tells so, and
+    /// kubeadm would reset the node, and leave that etcd as it is.
+    pub fn settle(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
+        let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
+        let settled = self.settle_pod(known);
+        settled.map(|known| if is_service && known.value.id == "kubeadm" { Known { value: &PLAIN, ..known } } else { known })
+    }
+
+    /// Whether a line of a journal is of a unit called etcd. Who asks for a unit may be told that there is none.
+    fn has_journal(&self) -> bool {
+        self.unit.as_ref().is_some_and(|line| !line.excerpt().raw().contains("systemctl "))
+    }
+
+    /// A package's folder, or a plain service, yields to a pod that is seen.
+    fn settle_pod(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
+        let is_sure =
+            |known: &Known<&'static Platform>| !known.value.is_plain() && !known.value.is_package() && !known.value.is_any_pod();
+        if known.as_ref().is_some_and(is_sure) {
+            return known;
+        }
+        let of_name = || {
+            // Who names two speaks of one of them, and nobody knows of which.
+            let mut names = self.names.iter();
+            let (id, quote) = names.next().filter(|_| self.names.len() == 1)?;
+            Some((Platform::of_id(id)?, quote.clone()))
+        };
+        let marks = || self.marks.values().filter(|(platform, _)| !platform.is_unmanaged()).cloned();
+        let of_pod = || {
+            let pod = self.pod.clone()?;
+            let named = marks().map(|(platform, _)| platform).chain(of_name().map(|(platform, _)| platform));
+            Some((named.into_iter().find(|platform| platform.has_static_pod()).or_else(|| Platform::of_id("kubeadm"))?, pod))
+        };
+        let known_by = |(value, quote)| Known { value, quote };
+        let is_any_pod = known.as_ref().is_some_and(|known| known.value.is_any_pod());
+        let owner = || marks().find(|(platform, _)| is_any_pod && !platform.is_any_pod());
+        let of_unit = || Some((&PLAIN, self.unit.clone()?));
+        // Who asks for a unit where no systemd runs is told so. A journal of etcd's is of a host that has one.
+        let is_alone = !self.has_journal() && !is_any_pod && marks().next().is_none() && self.names.is_empty();
+        let unmanaged = || self.marks.values().find(|(platform, _)| platform.is_unmanaged() && is_alone).cloned();
+        let by_lines = || marks().next().or_else(of_name).or_else(of_unit).map(known_by);
+        of_pod().or_else(owner).or_else(unmanaged).map(known_by).or(known).or_else(by_lines)
+    }
+}
+
+/// `/opt/rke2` in `/opt/rke2/server/db/etcd/.touch`.
+fn moved_root(text: &str) -> Option<&str> {
+    const USUAL: &[&str] = &["/var/lib/rancher/", "/.rancher/"];
+    let (before, _) = text.split_once("/server/db/etcd")?;
+    let begin = before.rfind(|c: char| !(c.is_ascii_alphanumeric() || "/._-".contains(c))).map_or(0, |at| at + 1);
+    before.get(begin..).filter(|root| root.starts_with('/') && !USUAL.iter().any(|usual| root.contains(usual)))
+}
+
+/// The path in `fork/exec /usr/local/bin/etcd: permission denied` and `Failed at step EXEC spawning /usr/local/bin/etcd: Permission denied`.
+fn refused_program(text: &str) -> Option<&str> {
+    let (_, behind) = ["fork/exec ", "EXEC spawning "].iter().find_map(|before| text.split_once(before))?;
+    let (path, error) = behind.split_once(": ")?;
+    let is_refused = error.get(..17).is_some_and(|error| error.eq_ignore_ascii_case("permission denied"));
+    (is_refused && path.ends_with("/etcd") && path.starts_with('/')).then_some(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bundle::Source;
+
+    fn platform(text: &str, known: Option<&'static Platform>) -> Option<&'static str> {
+        let source = Source::new("issue.txt");
+        let mut all = Mentions::default();
+        let mut mentions = Mentions::default();
+        (1..).zip(text.lines()).for_each(|(number, text)| mentions.line(source.line(number, text)));
+        all.add(mentions);
+        let known = known.map(|value| Known { value, quote: source.line(1, "etcd").quote() });
+        all.settle(known).map(|known| known.value.id)
+    }
+
+    #[test]
+    fn a_mark_goes_before_a_name_and_two_names_say_nothing() {
+        assert_eq!(platform("Verifying binary download\nStarting k3s\n", None), Some("k3s"));
+        assert_eq!(platform("we moved from kubeadm to k3s", None), None);
+        assert_eq!(platform("we moved from kubeadm to k3s\nk3s-1   Ready   v1.32.4+k3s1", None), Some("k3s"));
+        assert_eq!(platform("karmada brings its etcd, the host cluster is k3s", None), None);
+        assert_eq!(platform("etcd does not start", None), None);
+        assert_eq!(platform("Oct 19 17:26:29 localhost systemd[1]: Starting etcd...", None), Some("systemd"));
+        assert_eq!(platform("Unit etcd.service not found.", None), None);
+        assert_eq!(platform("milvus-etcd   | 2021-08-15 00:00:37.196013 W | wal: sync duration", None), Some("docker-compose"));
+        assert_eq!(platform("| etcd | 3.5 | 2021-08-15 |", None), None);
+        assert_eq!(platform("OKD 1.5 on RHEL 7.5", None), Some("openshift3"));
+        assert_eq!(platform("Rancher 2.0 on RancherOS", None), Some("rke1"));
+        assert_eq!(platform("the etcd of our apisix", None), None);
+        let pod = "kube-system   etcd-master-1   0/1   CrashLoopBackOff";
+        let refused = "System has not been booted with systemd as init system (PID 1). Can't operate.";
+        assert_eq!(platform(refused, Some(&PLAIN)), Some("unmanaged"));
+        assert_eq!(platform(&format!("# systemctl start etcd\n{refused}"), None), Some("unmanaged"));
+        assert_eq!(platform(&format!("Nov 22 16:09:10 db-1 etcd[15024]: starting\n{refused}"), Some(&PLAIN)), Some("systemd"));
+        assert_eq!(platform(&format!("our k3s\n{refused}"), None), Some("k3s"));
+        let by_certificates = "etcd[18129]: peerTLS: cert = /etc/kubernetes/pki/etcd/peer.crt";
+        assert_eq!(platform(by_certificates, Platform::of_id("kubeadm")), Some("kubeadm"));
+        assert_eq!(platform(&format!("Jul 23 11:26:15 db-1 {by_certificates}"), Platform::of_id("kubeadm")), Some("systemd"));
+        assert_eq!(
+            platform(&format!("Jul 23 11:26:15 db-1 {by_certificates}\n{pod}"), Platform::of_id("kubeadm")),
+            Some("kubeadm")
+        );
+        let pods = "http://shop-etcd-0.shop-etcd.shop.svc.cluster.local:2379 is unhealthy";
+        assert_eq!(platform(pods, None), Some("kubernetes-pods"));
+        assert_eq!(platform("Welcome to the Bitnami etcd container", Platform::of_id("kubernetes-pods")), Some("bitnami"));
+    }
+
+    #[test]
+    fn a_program_that_may_not_run_is_told_by_its_path() {
+        assert_eq!(
+            refused_program("Failed to start: fork/exec /opt/bin/etcd: permission denied  component=etcd"),
+            Some("/opt/bin/etcd")
+        );
+        assert_eq!(refused_program("fork/exec /opt/bin/etcd: no such file or directory"), None);
+        assert_eq!(refused_program("open /var/lib/etcd: permission denied"), None);
+    }
+
+    #[test]
+    fn a_data_directory_of_ones_own_is_told_by_the_paths_in_it() {
+        assert_eq!(moved_root("open /opt/rke2/server/db/etcd/.touch: permission denied"), Some("/opt/rke2"));
+        assert_eq!(moved_root("\"data-dir\":\"/var/lib/rancher/k3s/server/db/etcd\""), None);
+        assert_eq!(moved_root("cd server/db/etcd"), None);
+    }
+
+    #[test]
+    fn a_pod_goes_before_a_package_and_a_plain_service_and_a_name_does_not() {
+        let pod = "kube-system   etcd-master-1   0/1   CrashLoopBackOff";
+        let package = Platform::of_id("systemd-fedora");
+        assert_eq!(platform(pod, package), Some("kubeadm"));
+        assert_eq!(platform(pod, Some(&PLAIN)), Some("kubeadm"));
+        assert_eq!(platform(&format!("rke2 v1.21\n{pod}"), None), Some("rke2"));
+        assert_eq!(platform("for our k3s", Some(&PLAIN)), Some("systemd"));
+        assert_eq!(platform(pod, Platform::of_id("openshift")), Some("openshift"));
+    }
+}

@@ -1,0 +1,52 @@
+//! A second etcd on a member's host, of a cluster of its own, such as a store for events: it is no member of the cluster, and its health says nothing of it.
+
+use crate::{
+    bundle::Quote,
+    facts::{Facts, MemberAt, MemberSetup},
+};
+
+impl Facts {
+    /// Takes the smaller clusters on members' hosts out of the cluster that is judged.
+    pub(in crate::facts) fn part_neighbours(&mut self) {
+        let beside: Vec<MemberAt> = (0..self.members.len()).filter(|at| self.larger_beside(*at).is_some()).collect();
+        for at in &beside {
+            if let Some(member) = self.members.get_mut(*at) {
+                member.expected = false;
+            }
+        }
+        if !beside.is_empty() && self.expected().next().is_none() {
+            (self.membership, self.listed) = (None, false);
+        }
+    }
+
+    /// The member on the same host whose cluster is the larger one, if an etcd is of another cluster than that.
+    pub fn larger_beside(&self, at: MemberAt) -> Option<MemberAt> {
+        let host = self.member(at)?.host.as_ref()?;
+        let own = self.setup_of(at)?;
+        self.setups.iter().find_map(|other| {
+            let of = other.member.filter(|of| *of != at)?;
+            let is_here = self.member(of).is_some_and(|member| member.host.as_ref() == Some(host));
+            let have_own_data = self.data_dir_of(at).zip(self.data_dir_of(of)).is_some_and(|(one, other)| one != other);
+            (is_here && have_own_data && is_smaller_and_apart(own, other)).then_some(of)
+        })
+    }
+
+    /// The only etcd that runs on the host of a member, where that is a neighbour of it.
+    pub fn runs_instead_of(&self, at: MemberAt) -> Option<&Quote> {
+        // A process that has its name from a file could be any.
+        let is_named = self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
+        let beside = (0..self.members.len()).filter(|other| self.larger_beside(*other) == Some(at));
+        beside.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
+    }
+
+    fn setup_of(&self, at: MemberAt) -> Option<&MemberSetup> {
+        self.setups.iter().find(|setup| setup.member == Some(at))
+    }
+}
+
+/// Whether a cluster has fewer members than another one, and none of its names and addresses.
+fn is_smaller_and_apart(one: &MemberSetup, other: &MemberSetup) -> bool {
+    let Some((one, other)) = one.cluster().zip(other.cluster()) else { return false };
+    let has = |url: &&str| other.values().any(|urls| urls.contains(url));
+    one.len() < other.len() && one.iter().all(|(name, urls)| !other.contains_key(name) && !urls.iter().any(has))
+}

@@ -1,0 +1,95 @@
+//! Members that run with another's identity: a data directory that was copied, as with a cloned machine.
+
+use super::identity::is_home;
+use crate::{
+    facts::{Facts, Member, MemberAt, MemberLog},
+    parse::logbook::{Log, Sighting, is_etcd},
+    text::Untrusted,
+};
+
+/// What peers say to whoever answers at an address with another id than they mean.
+const MEANT: &str = "peer-id-mismatch";
+/// What etcd says of `--initial-cluster`, which it reads only where it finds no data.
+const WITHOUT_DATA: &str = "start-name-unknown";
+
+/// Whether peers mean another member than the one of this id, by its own log.
+pub(in crate::facts) fn is_meant_otherwise(log: &Log, id: &Untrusted) -> bool {
+    let meant = log.sightings().filter(|s| s.message.id == MEANT);
+    meant.flat_map(|s| &s.unequal).any(|(own, meant)| own == id && meant != id)
+}
+
+/// Gives logs back to the hosts that wrote them, where etcd has the name of another member, and that one's own host is known: a machine was cloned with its
+/// data, or the setting was copied.
+pub(in crate::facts) fn part_clones(facts: &mut Facts) {
+    let is_at_home = |log: &MemberLog| {
+        let member = log.member.and_then(|at| facts.members.get(at));
+        log.writer.host.as_ref().zip(member).is_some_and(|(host, member)| {
+            let urls: Vec<Untrusted> = member.endpoints.iter().chain(&member.peers).cloned().collect();
+            is_home(host, member.name.as_ref(), &urls)
+        })
+    };
+    let homes: Vec<MemberAt> =
+        facts.logs.iter().filter(|log| is_etcd(&log.writer) && is_at_home(log)).filter_map(|log| log.member).collect();
+    // One host can have two names, and be asked by both: its log is the same.
+    let is_seen_at_home =
+        |log: &MemberLog| facts.logs.iter().any(|home| home.member == log.member && is_at_home(home) && begins_alike(home, log));
+    let clone = |log: &MemberLog| {
+        let of = log.member.filter(|at| homes.contains(at) && is_etcd(&log.writer) && !is_at_home(log))?;
+        if is_seen_at_home(log) {
+            return None;
+        }
+        Some((log.writer.host.clone()?, of))
+    };
+    let clones: Vec<(usize, (Untrusted, MemberAt))> =
+        facts.logs.iter().enumerate().filter_map(|(at, log)| Some((at, clone(log)?))).collect();
+    for (log, (host, of)) in clones {
+        let has_data =
+            facts.logs.get(log).is_some_and(|log| log.log.sightings().all(|sighting| sighting.message.id != WITHOUT_DATA));
+        let is_its = |member: &Member| member.host.as_ref() == Some(&host) && member.name.is_none() && !member.expected;
+        let listed = facts.member_on(&host).filter(|at| !has_data && *at != of);
+        let at = listed.or_else(|| facts.members.iter().position(is_its)).unwrap_or_else(|| {
+            facts.members.push(Member { key: host.clone(), host: Some(host.clone()), ..Member::default() });
+            facts.members.len() - 1
+        });
+        if let Some(log) = facts.logs.get_mut(log) {
+            (log.member, log.copy_of) = (Some(at), has_data.then_some(of));
+        }
+    }
+}
+
+/// Whether two logs have the same first line, with its time.
+fn begins_alike(a: &MemberLog, b: &MemberLog) -> bool {
+    let first = |log: &MemberLog| log.log.first.as_ref().map(|mark| (mark.when, mark.quote.excerpt().clone()));
+    first(a).is_some() && first(a) == first(b)
+}
+
+/// A member that calls itself by the id of another.
+#[derive(Clone, Copy, Debug)]
+pub struct CopiedData<'a> {
+    /// Who runs with a copy.
+    pub member: MemberAt,
+    /// Whose data it is.
+    pub of: MemberAt,
+    /// The log that says so, and where.
+    pub log: &'a MemberLog,
+    /// The message.
+    pub sighting: &'a Sighting,
+}
+
+impl Facts {
+    /// Members whose logs show them under the id of another member, while their peers mean them by their own.
+    pub fn copied_data(&self) -> impl Iterator<Item = CopiedData<'_>> {
+        let clones = self.logs.iter().filter_map(|log| {
+            let last = log.log.sightings().reduce(|a, b| if a.last.is_before(&b.last) || b.message.fatal { b } else { a })?;
+            Some(CopiedData { member: log.member?, of: log.copy_of?, log, sighting: last })
+        });
+        clones.chain(self.sightings(MEANT).filter_map(|(log, sighting)| {
+            let member = log.member?;
+            let of = sighting.unequal.iter().find_map(|(own, meant)| {
+                let (own, meant) = (self.member_of_id(own.raw())?, self.member_of_id(meant.raw())?);
+                (own != member && meant == member).then_some(own)
+            })?;
+            Some(CopiedData { member, of, log, sighting })
+        }))
+    }
+}

@@ -1,0 +1,29 @@
+//! Members that run with `--force-new-cluster`: at each start it removes all others from the cluster.
+
+use crate::{
+    facts::{Facts, Known, MemberAt, MemberLog},
+    parse::{config::cmdline::EtcdFlags, logbook::Mark},
+    text::Untrusted,
+};
+
+/// Such a member.
+#[derive(Clone, Debug)]
+pub struct Forced<'a> {
+    /// Who it is.
+    pub member: MemberAt,
+    /// How it was started.
+    pub flags: &'a Known<EtcdFlags>,
+    /// Whom its log shows as removed, with the line.
+    pub removed: Vec<(&'a MemberLog, &'a Untrusted, &'a Mark)>,
+}
+
+impl Facts {
+    /// The first member that was started so.
+    pub fn forced(&self) -> Option<Forced<'_>> {
+        let is_forced = |flags: &Known<EtcdFlags>| flags.value.is_on("force-new-cluster");
+        let member = (0..self.members.len()).find(|at| self.flags_of(Some(*at)).is_some_and(is_forced))?;
+        let logs = self.logs.iter().filter(|log| log.member == Some(member));
+        let removed = logs.flat_map(|log| log.log.membership.removed().map(move |(id, mark)| (log, id, mark))).collect();
+        Some(Forced { member, flags: self.flags_of(Some(member))?, removed })
+    }
+}

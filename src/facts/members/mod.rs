@@ -1,0 +1,8 @@
+//! Facts about who the members are: identities, member lists and settings.
+
+pub(super) mod colocated;
+pub(super) mod copied_data;
+pub(super) mod force_new_cluster;
+pub(super) mod identity;
+pub(super) mod lists;
+pub(super) mod setups;

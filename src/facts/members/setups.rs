@@ -1,0 +1,164 @@
+//! What each member was told of the others where it was set up, joined from its log, its command line and the files of its host.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{
+    bundle::Quote,
+    facts::{Facts, MemberAt, address_of, host_of},
+    parse::config::setup::Setup,
+    text::Untrusted,
+};
+
+/// The token of who is told none (`embed.NewConfig`).
+const DEFAULT_TOKEN: &str = "etcd-cluster";
+
+/// What one member was told.
+#[derive(Clone, Debug)]
+pub struct MemberSetup {
+    /// Its place among the members, where it is known.
+    pub member: Option<MemberAt>,
+    /// Its host.
+    pub host: Option<Untrusted>,
+    /// Whether its own log says it: then it took part in forming a cluster with this. Files may have been changed since.
+    pub is_logged: bool,
+    /// What it was told.
+    pub told: Setup,
+}
+
+impl MemberSetup {
+    /// Joins what is said of one member, its log first.
+    pub(in crate::facts) fn join(all: impl Iterator<Item = Self>) -> Vec<Self> {
+        let (logged, filed): (Vec<Self>, Vec<Self>) = all.partition(|setup| setup.is_logged);
+        let mut joined: Vec<Self> = Vec::new();
+        for setup in logged.into_iter().chain(filed) {
+            match joined.iter_mut().find(|other| other.is_of_same(&setup)) {
+                Some(other) => {
+                    other.member = other.member.or(setup.member);
+                    other.host = other.host.take().or(setup.host);
+                    other.told = std::mem::take(&mut other.told).or(setup.told);
+                }
+                None => joined.push(setup),
+            }
+        }
+        joined
+    }
+
+    /// Two of one name can still be two members: on two hosts, or with two addresses.
+    fn is_of_same(&self, other: &Self) -> bool {
+        let differ = |a: Option<&str>, b: Option<&str>| a.zip(b).is_some_and(|(a, b)| a != b);
+        let host = |setup: &Self| setup.host.as_ref().map(|host| host.raw().to_owned());
+        let are_apart = differ(host(self).as_deref(), host(other).as_deref())
+            || differ(self.told.value("name"), other.told.value("name"))
+            || differ(self.told.value("initial-advertise-peer-urls"), other.told.value("initial-advertise-peer-urls"));
+        let is_known = |a: Option<&str>, b: Option<&str>| a.is_some() && a == b;
+        let are_one = is_known(host(self).as_deref(), host(other).as_deref())
+            || is_known(self.told.value("name"), other.told.value("name"))
+            || self.member.is_some() && self.member == other.member;
+        are_one && !are_apart
+    }
+
+    /// The value of a flag; one that a variable or a template fills in later is not known.
+    pub fn value(&self, flag: &str) -> Option<&str> {
+        self.told.value(flag).filter(|value| !value.contains(['$', '{', '<', '%']))
+    }
+
+    /// The line with a flag.
+    pub fn quote(&self, flag: &str) -> Option<&Quote> {
+        self.told.0.get(flag).map(|said| &said.quote)
+    }
+
+    /// How people call it: by its host, else by its name; of two with one name, by its address.
+    pub fn called(&self, is_twin: bool) -> Option<Untrusted> {
+        let place = || Some(host_of(address_of(self.advertised()?.into_iter().next()?)).into());
+        let by_name = || self.value("name").map(Untrusted::from);
+        self.host.clone().or_else(|| if is_twin { place() } else { None }).or_else(by_name)
+    }
+
+    /// The members that it was told of, with their URLs: out of these etcd makes the ids.
+    pub fn cluster(&self) -> Option<BTreeMap<&str, BTreeSet<&str>>> {
+        let mut members: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (name, url) in self.value("initial-cluster")?.split(',').filter_map(|pair| pair.trim().split_once('=')) {
+            members.entry(name).or_default().insert(url);
+        }
+        Some(members).filter(|members| !members.is_empty())
+    }
+
+    /// Where it tells the others to reach it.
+    pub fn advertised(&self) -> Option<BTreeSet<&str>> {
+        Some(self.value("initial-advertise-peer-urls")?.split(',').map(str::trim).collect())
+    }
+
+    /// The token of its cluster; a log that does not print it tells nothing.
+    pub fn token(&self) -> Option<&str> {
+        let is_untold = !self.is_logged && self.quote("initial-cluster-token").is_none();
+        self.value("initial-cluster-token").or_else(|| is_untold.then_some(DEFAULT_TOKEN))
+    }
+
+    /// Whether it is to join a cluster that is there: then its list is longer than those of the others.
+    pub fn joins(&self) -> bool {
+        self.value("initial-cluster-state") == Some("existing")
+    }
+}
+
+/// A certificate and its private key, as a member was told them.
+#[derive(Clone, Debug)]
+pub struct KeyPair {
+    /// The certificate's file.
+    pub cert: Untrusted,
+    /// The key's file.
+    pub key: Untrusted,
+    /// The flags that name them.
+    pub flags: [&'static str; 2],
+    /// The line.
+    pub quote: Quote,
+}
+
+/// The flags for peers, and those for clients.
+const PAIRS: [[&str; 2]; 2] = [["peer-cert-file", "peer-key-file"], ["cert-file", "key-file"]];
+
+/// Lines in which a member names its certificates, each right before it opens the listener for which they are.
+const NAMED: [&str; 2] = ["identity-peer-tls", "identity-client-tls"];
+
+impl Facts {
+    /// The pair that a member of these logs, or of any where it is not known, read last; without such a line all that it was told.
+    pub fn key_pairs_of(&self, at: Option<MemberAt>) -> Vec<KeyPair> {
+        let is_its = |of: Option<MemberAt>| at.is_none() || of == at;
+        let own = self.logs.iter().filter(|log| is_its(log.member)).flat_map(|log| log.log.sightings());
+        let named = own.filter_map(|seen| {
+            let (_, flags) = NAMED.iter().zip(PAIRS).find(|(id, _)| **id == seen.message.id)?;
+            Some((&seen.last, flags))
+        });
+        let last = named.reduce(|a, b| if a.0.is_before(b.0) { b } else { a });
+        if let Some(pair) = last.and_then(|(mark, flags)| KeyPair::read(&mark.quote, flags)) {
+            return vec![pair];
+        }
+        let of_flags =
+            self.flags.iter().rev().filter(|(of, _)| is_its(*of)).map(|(_, flags)| Setup::of(&flags.value, &flags.quote));
+        let told = of_flags.chain(self.setups.iter().filter(|setup| is_its(setup.member)).map(|setup| setup.told.clone()));
+        let pairs = told.flat_map(|told| PAIRS.map(|flags| KeyPair::told(&told, flags)));
+        let mut found: Vec<KeyPair> = Vec::new();
+        for pair in pairs.flatten() {
+            if !found.iter().any(|known| (&known.cert, &known.key) == (&pair.cert, &pair.key)) {
+                found.push(pair);
+            }
+        }
+        found
+    }
+}
+
+impl KeyPair {
+    /// `cert = /a.crt, key = /a.key, …`, in text and in the field of a record.
+    fn read(quote: &Quote, flags: [&'static str; 2]) -> Option<Self> {
+        let file = |before: &str| {
+            let (_, path) = quote.excerpt().raw().split_once(before)?;
+            path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
+        };
+        Some(Self { cert: file("cert = ")?, key: file(", key = ")?, flags, quote: quote.clone() })
+    }
+
+    fn told(told: &Setup, flags: [&'static str; 2]) -> Option<Self> {
+        let [cert, key] = flags.map(|flag| told.0.get(flag));
+        let (cert, key) = cert.zip(key)?;
+        Some(Self { cert: cert.what.clone(), key: key.what.clone(), flags, quote: key.quote.clone() })
+    }
+}

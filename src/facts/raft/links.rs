@@ -1,0 +1,107 @@
+//! Who cannot reach whom: the links between members by what their logs say, since when and why, and whether they came up again.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::SignedDuration;
+
+use crate::{
+    catalog::messages::{Class, Reason},
+    facts::{Facts, Member, MemberAt, MemberLog},
+    parse::logbook::{Mark, Sighting},
+};
+
+/// What one member's log says of its way to another.
+#[derive(Clone, Debug)]
+pub struct LostLink {
+    /// Whose log.
+    pub from: MemberAt,
+    /// Whom it does not reach.
+    pub to: MemberAt,
+    /// Why, where the lines say it.
+    pub reasons: BTreeSet<Reason>,
+    /// How many lines.
+    pub count: u64,
+    /// The first line.
+    pub first: Mark,
+    /// The last line.
+    pub last: Mark,
+    /// The later line that says that it is there again.
+    pub up_again: Option<Mark>,
+}
+
+impl LostLink {
+    fn merge(&mut self, other: LostLink) {
+        self.reasons.extend(other.reasons);
+        self.count += other.count;
+        if other.first.is_before(&self.first) {
+            self.first = other.first;
+        }
+        if self.last.is_before(&other.last) {
+            self.last = other.last;
+            self.up_again = other.up_again;
+        } else if self.up_again.is_none() {
+            self.up_again = other.up_again.filter(|up| self.last.is_before(up));
+        }
+    }
+}
+
+/// The prober says at the same time that a peer does not answer and by how much its clock differed before; where it speaks of the clock alone, and
+/// a whole look later than the last complaint, the peer answered.
+const NEXT_LOOK: SignedDuration = SignedDuration::from_secs(1);
+
+/// The last line of a log, if this sighting is one, that is written of a peer only while it answers.
+pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) -> Option<&'a Mark> {
+    let mark = &sighting.last;
+    let is_sign = match sighting.message.class {
+        Class::PeerUp => true,
+        _ if sighting.message.id == "peer-clock-difference" => {
+            let complaints = log.log.sightings().filter(|s| s.message.id == "peer-unreachable" && s.peer == sighting.peer);
+            complaints.map(|s| &s.last).all(|complaint| mark.since(complaint).is_some_and(|gap| gap >= NEXT_LOOK))
+        }
+        _ => false,
+    };
+    let is_up = sighting.message.class == Class::PeerUp;
+    (is_sign && (last.is_before(mark) || (is_up && is_stale(log, sighting, mark, last)))).then_some(mark)
+}
+
+/// How old what the prober tells may be: it probes every 4 s and tells every 5 s (`proberInterval` and `statusErrorInterval`, 3.1 to 3.6).
+const PROBED_BEFORE: SignedDuration = SignedDuration::from_secs(5);
+
+/// Whether a complaint is the prober's of a probe from before the peer came up: nothing but the prober has complained since.
+fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
+    let of_peer = || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
+    let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == "peer-unreachable");
+    probes.iter().any(|s| s.last.quote == complaint.quote)
+        && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= PROBED_BEFORE)
+        && !others.iter().any(|s| sign.is_before(&s.last))
+}
+
+impl Facts {
+    /// The links that were lost at some time, sorted by the two members.
+    pub fn lost_links(&self) -> Vec<LostLink> {
+        let mut links: BTreeMap<(MemberAt, MemberAt), LostLink> = BTreeMap::new();
+        for log in &self.logs {
+            for sighting in log.log.sightings().filter(|s| s.message.class == Class::PeerDown) {
+                let Some(link) = self.lost_link(log, sighting) else { continue };
+                match links.get_mut(&(link.from, link.to)) {
+                    Some(known) => known.merge(link),
+                    None => drop(links.insert((link.from, link.to), link)),
+                }
+            }
+        }
+        links.into_values().collect()
+    }
+
+    fn lost_link(&self, log: &MemberLog, sighting: &Sighting) -> Option<LostLink> {
+        let from = log.member?;
+        let id = sighting.peer_id()?;
+        // Who was added to the list and never started has lost no link.
+        let is_there = |member: &Member| member.id == Some(id) && member.started.as_ref().is_none_or(|started| started.value);
+        let to = self.members.iter().position(is_there).filter(|to| *to != from)?;
+        let (first, last) = (sighting.first.clone(), sighting.last.clone());
+        let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id));
+        let up_again = of_peer.filter_map(|s| sign_of_link(log, s, &last)).next().cloned();
+        let reasons = sighting.reasons.keys().copied().collect();
+        Some(LostLink { from, to, reasons, count: sighting.count, first, last, up_again })
+    }
+}

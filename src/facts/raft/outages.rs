@@ -1,0 +1,131 @@
+//! Times in which a member found no leader and that are over: whose outage each was.
+
+use jiff::SignedDuration;
+
+use crate::{
+    catalog::messages::Class,
+    facts::{Facts, MemberAt, MemberLog},
+    parse::{
+        log::When,
+        logbook::{Mark, leaderless::Leaderless},
+    },
+};
+
+/// A time without a leader that ended.
+#[derive(Clone, Debug)]
+pub struct WithoutLeader<'a> {
+    /// The log that tells it.
+    pub log: &'a MemberLog,
+    /// The first election in vain.
+    pub from: &'a Mark,
+    /// When somebody was elected.
+    pub until: &'a Mark,
+    /// How many elections were called.
+    pub elections: u64,
+    /// Whether the others had no leader either: else the member may have been cut off.
+    pub of_all: bool,
+    /// Lines that show it of the others.
+    pub shown: Vec<(&'a MemberLog, &'a Mark)>,
+}
+
+/// What is shorter is a change of leaders that took some tries.
+const SHORTEST: SignedDuration = SignedDuration::from_secs(10);
+
+/// Entries that the first start of a cluster writes: one for each member and its settings. Before them there was no leader that could be lost.
+const FIRST_ENTRIES: u64 = 16;
+
+/// So far apart two members notice the same change.
+const TOGETHER: SignedDuration = SignedDuration::from_secs(5);
+
+impl Facts {
+    /// The times without a leader that are over, the longest one of those that several logs tell, in the order of time.
+    pub fn times_without_leader(&self) -> Vec<WithoutLeader<'_>> {
+        let told = |log| self.told_by(log);
+        let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(told).collect();
+        // Who tells most of an outage comes first; the others tell of the same.
+        times.sort_by_key(|time| (std::cmp::Reverse(time.of_all), std::cmp::Reverse(time.elections), time.from.quote.clone()));
+        let mut kept: Vec<WithoutLeader<'_>> = Vec::new();
+        for time in times {
+            if !kept.iter().any(|other| overlap((time.from, time.until), (other.from, other.until))) {
+                kept.push(time);
+            }
+        }
+        let key = When::sort_key_among(&mut kept.iter().filter_map(|time| time.from.when));
+        kept.sort_by_key(|time| time.from.when.map(key));
+        kept
+    }
+
+    fn told_by<'a>(&'a self, log: &'a MemberLog) -> Vec<WithoutLeader<'a>> {
+        let of_log = log.log.elections.leaderless();
+        of_log.filter(|time| is_after_a_leader(log, time)).filter_map(|time| self.judged(log, time)).collect()
+    }
+
+    fn judged<'a>(&'a self, log: &'a MemberLog, time: &'a Leaderless) -> Option<WithoutLeader<'a>> {
+        let (from, until) = (&time.from, time.until.as_ref()?);
+        if until.since(from).is_none_or(|lasted| lasted < SHORTEST) {
+            return None;
+        }
+        let others = || self.logs.iter().filter(|other| other.member.is_some() && other.member != log.member);
+        // The election that ends it is noticed by all, by some a moment earlier.
+        let is_within = |mark: &Mark| between(mark, from, until) && until.since(mark).is_some_and(|left| left >= TOGETHER);
+        let has_leader = others().any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
+        let shown: Vec<(&MemberLog, &Mark)> = others()
+            .filter_map(|other| Some((other, sign_of_outage(other, from, until)?)))
+            .chain(self.refusals(log, from, until).into_iter().map(|(_, mark)| (log, mark)))
+            .collect();
+        let of_all = !has_leader && !shown.is_empty();
+        // Their logs tell of that time too, and nothing of an outage: this one was cut off, which is another matter.
+        let is_covered = |other: &MemberLog| {
+            [&other.log.first, &other.log.last]
+                .into_iter()
+                .flatten()
+                .any(|mark| from.since(mark).is_some_and(|gap| gap.is_positive()))
+        };
+        if !of_all && others().any(is_covered) {
+            return None;
+        }
+        Some(WithoutLeader {
+            log,
+            from,
+            until,
+            elections: time.elections,
+            of_all,
+            shown: if of_all { shown } else { Vec::new() },
+        })
+    }
+
+    /// Members at whose addresses nobody listened meanwhile.
+    fn refusals<'a>(&self, log: &'a MemberLog, from: &Mark, until: &Mark) -> Vec<(Option<MemberAt>, &'a Mark)> {
+        let down = log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
+        let met = down.filter_map(|s| {
+            let mark = [&s.first, &s.last].into_iter().find(|mark| between(mark, from, until))?;
+            Some((self.members.iter().position(|member| member.id.is_some() && member.id == s.peer_id()), mark))
+        });
+        met.collect()
+    }
+}
+
+/// Whether there was a leader before: at the first start of a cluster its members wait for each other.
+fn is_after_a_leader(log: &MemberLog, time: &Leaderless) -> bool {
+    let starts = || log.log.sightings().filter(|s| s.message.class == Class::Start).flat_map(|s| [&s.first, &s.last]);
+    let has_data = || log.log.raft.newest_end().is_some_and(|end| end.index > FIRST_ENTRIES);
+    time.before.is_some() || starts().next().is_none() || has_data()
+}
+
+/// A line of another member which shows that it had no leader in that time: it found none itself, or was started then.
+fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&'a Mark> {
+    let mut times = log.log.elections.leaderless();
+    let vain = times.find(|time| time.until.as_ref().is_some_and(|end| overlap((&time.from, end), (from, until))));
+    let starts = log.log.sightings().filter(|s| s.message.class == Class::Start).flat_map(|s| [&s.first, &s.last]);
+    vain.map(|time| &time.from).or_else(|| starts.into_iter().find(|mark| between(mark, from, until)))
+}
+
+/// Whether a line was written in a time, and not at its bounds: the end of it is noticed by all.
+fn between(mark: &Mark, from: &Mark, until: &Mark) -> bool {
+    mark.since(from).is_some_and(|since| since >= TOGETHER) && until.since(mark).is_some_and(|left| left >= SignedDuration::ZERO)
+}
+
+fn overlap((from, until): (&Mark, &Mark), (other_from, other_until): (&Mark, &Mark)) -> bool {
+    let is_before = |a: &Mark, b: &Mark| b.since(a).is_some_and(|gap| gap.is_positive());
+    is_before(from, other_until) && is_before(other_from, until)
+}

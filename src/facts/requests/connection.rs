@@ -1,0 +1,337 @@
+//! How this cluster is asked: where etcdctl lies, and the certificates and the URLs that it was given, or that etcd itself was started with.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    parse::{
+        config::cmdline::{EtcdFlags, split},
+        etcdctl::host_port,
+    },
+    text::{Untrusted, is_masked},
+};
+
+/// Flags for the authority, the certificate and its key: of API 3, of API 2, and etcd's own.
+const FILES: [[&str; 3]; 3] =
+    [["cacert", "cert", "key"], ["ca-file", "cert-file", "key-file"], ["trusted-ca-file", "cert-file", "key-file"]];
+
+/// Programs that run etcdctl elsewhere: what it is told there holds there alone.
+const ELSEWHERE: &[&str] = &["exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter", "chroot"];
+
+/// Folders in which every login's shell looks for programs.
+const SEARCHED: &[&str] = &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+
+/// Most folders that are kept: hosts of one cluster are mostly set up alike, but for an upgrade on its way.
+const MOST_FOLDERS: usize = 3;
+
+/// Where a listening etcd is reached without telling etcdctl a URL.
+const LOCAL: &[&str] = &["//127.0.0.1:2379", "//localhost:2379", "//0.0.0.0:2379", "//[::]:2379"];
+
+/// What stands in a manifest for the URLs of members that could not be listed.
+const NOBODY: &str = "//MEMBERS";
+
+/// How well it is known that this is a way to ask.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Way {
+    /// etcdctl was given it, and an answer came.
+    Answered,
+    /// etcdctl was given it.
+    Tried,
+    /// etcd was started with it, which clients may use as well.
+    OfServer,
+}
+
+/// How the cluster is asked, as far as the evidence tells.
+#[derive(Clone, Debug, Default)]
+pub struct Asked {
+    /// Authority, certificate and key.
+    files: Option<(Way, [Option<String>; 3])>,
+    /// The URLs.
+    endpoints: Option<(Way, String)>,
+    /// The first URL by its letters that an etcd tells its clients and that needs TLS.
+    with_tls: Option<String>,
+    /// Whether etcd also listens where etcdctl asks by itself.
+    is_local: bool,
+    /// Folders in which a shell does not find etcdctl by itself.
+    folders: BTreeSet<String>,
+    /// Ports at which nobody listens.
+    wrong: Vec<u16>,
+    /// How another program runs etcdctl in its container, with what it is told there.
+    elsewhere: Option<(Way, String)>,
+}
+
+impl Asked {
+    /// Takes no URL with one of these ports.
+    pub(in crate::facts) fn leave_out(&mut self, ports: impl Iterator<Item = u16>) {
+        self.wrong.extend(ports);
+    }
+
+    /// Paths of the authority, of the certificate and of its key.
+    pub fn files(&self) -> [Option<&str>; 3] {
+        self.files.as_ref().map_or([None; 3], |(_, files)| files.each_ref().map(Option::as_deref))
+    }
+
+    /// The URLs, where etcdctl has to be told them. A certificate need not be made out to the host's own address.
+    pub fn endpoints(&self) -> Option<&str> {
+        let (way, urls) = self.endpoints.as_ref().map(|(way, urls)| (*way, urls.as_str()))?;
+        // Asked in vain without TLS, and etcd speaks nothing else.
+        let is_in_vain = way != Way::Answered && urls.starts_with("http://");
+        let urls = self.with_tls.as_deref().filter(|_| is_in_vain).unwrap_or(urls);
+        let has_tls = urls.contains("https://") || self.files.is_some();
+        let is_default = urls.split("//").last() == Some("127.0.0.1:2379") || self.is_local;
+        (has_tls || !is_default).then_some(urls)
+    }
+
+    /// Folders from which etcdctl was run, where a shell has to be told them.
+    pub fn folders(&self) -> impl Iterator<Item = &str> {
+        self.folders.iter().map(String::as_str)
+    }
+
+    /// How another program runs etcdctl where etcd is.
+    pub fn elsewhere(&self) -> Option<&str> {
+        self.elsewhere.as_ref().map(|(_, command)| command.as_str())
+    }
+
+    /// Whether etcdctl got an answer on the host itself.
+    pub fn is_answered(&self) -> bool {
+        let by_files = self.files.as_ref().is_some_and(|(way, _)| *way == Way::Answered);
+        by_files || self.endpoints.as_ref().is_some_and(|(way, _)| *way == Way::Answered)
+    }
+
+    /// Whether etcd is known to serve its clients without TLS.
+    pub fn is_plain_http(&self) -> bool {
+        self.endpoints.as_ref().is_some_and(|(_, urls)| urls.starts_with("http://"))
+    }
+
+    /// Takes a command line, which may be one of etcdctl.
+    pub(in crate::facts) fn take_command(&mut self, command: &Untrusted, way: Way) {
+        let words = words(command);
+        let Some(at) = etcdctl(&words) else {
+            return if let Some(command) = run_elsewhere(&words) {
+                take_better(&mut self.elsewhere, (way, command));
+            };
+        };
+        let value = |name: &str| told(&words, at, name);
+        for names in FILES.iter().take(2) {
+            self.take_files(way, names.map(value));
+        }
+        self.take_endpoints(way, value("endpoints"));
+    }
+
+    /// Takes from a command line that ran where etcdctl lies.
+    pub(in crate::facts) fn take_program(&mut self, command: &Untrusted) {
+        let words = words(command);
+        let program = etcdctl(&words).and_then(|at| words.get(at));
+        // Whoever types a path from where he stands says nothing to a shell elsewhere.
+        let Some((folder, _)) = program.and_then(|program| program.rsplit_once('/')).filter(|(it, _)| it.starts_with('/')) else {
+            return;
+        };
+        if is_plain(folder, "/._@+-") && !SEARCHED.contains(&folder) {
+            self.folders.insert(folder.to_owned());
+            // By its letters: in which order they were read says nothing.
+            if self.folders.len() > MOST_FOLDERS {
+                self.folders.pop_last();
+            }
+        }
+    }
+
+    /// Takes what etcd was started with.
+    pub(in crate::facts) fn take_flags(&mut self, flags: &EtcdFlags) {
+        let value = |name: &str| flags.value(name).map(Untrusted::raw);
+        let listens = value("listen-client-urls").unwrap_or_default();
+        self.is_local |= listens.split(',').any(|url| LOCAL.iter().any(|local| url.trim_end_matches('/').ends_with(local)));
+        let urls = value("advertise-client-urls");
+        if urls.is_some_and(|urls| urls.starts_with("https://")) {
+            self.take_files(Way::OfServer, FILES[2].map(value));
+            let first = urls.and_then(|urls| urls.split(',').next()).filter(|url| self.is_good(url));
+            self.with_tls = self.with_tls.take().into_iter().chain(first.map(str::to_owned)).min();
+        }
+        self.take_endpoints(Way::OfServer, urls);
+    }
+
+    fn take_files(&mut self, way: Way, files: [Option<&str>; 3]) {
+        if files.iter().any(Option::is_some) && files.iter().flatten().all(|file| is_plain(file, "/._@+-")) {
+            take_better(&mut self.files, (way, files.map(|file| file.map(str::to_owned))));
+        }
+    }
+
+    fn take_endpoints(&mut self, way: Way, urls: Option<&str>) {
+        if let Some(urls) = urls.filter(|urls| urls.split(',').all(|url| self.is_good(url))) {
+            take_better(&mut self.endpoints, (way, urls.to_owned()));
+        }
+    }
+
+    /// Whether somebody can be told to ask this URL.
+    fn is_good(&self, url: &str) -> bool {
+        let is_wrong = host_port(url).is_some_and(|(_, port)| self.wrong.contains(&port));
+        is_plain(url, ":/._-") && !is_masked(url) && !is_wrong && !url.ends_with(NOBODY)
+    }
+}
+
+/// What etcdctl, which stands at `at`, is told by a flag or by its variable.
+fn told<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
+    let (before, behind) = words.split_at_checked(at)?;
+    // Another command may follow.
+    let behind = || behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"));
+    let flag = format!("--{name}");
+    let variable = format!("ETCDCTL_{}=", name.to_ascii_uppercase().replace('-', "_"));
+    let joined = behind().find_map(|word| word.strip_prefix(&flag)?.strip_prefix('='));
+    let apart = || behind().skip_while(|word| **word != flag).nth(1).map(String::as_str);
+    joined.or_else(apart).or_else(|| before.iter().find_map(|word| word.strip_prefix(&variable)))
+}
+
+/// The endpoints that a command was to ask how they are, each with its port.
+pub(in crate::facts) fn asked_endpoints(command: &Untrusted) -> Vec<Untrusted> {
+    let words = words(command);
+    let is_question = words.windows(2).any(|pair| matches!(pair, [a, b] if a == "endpoint" && (b == "status" || b == "health")));
+    let at = place_of_etcdctl(&words).filter(|_| is_question);
+    let all = at.and_then(|at| told(&words, at, "endpoints")).unwrap_or_default();
+    let is_one = |url: &&str| is_plain(url, ":/._-") && host_port(url).is_some() && !url.ends_with(NOBODY);
+    all.split(',').filter(is_one).map(Untrusted::from).collect()
+}
+
+/// The words of a command line; none where it does not speak of etcdctl.
+fn words(command: &Untrusted) -> Vec<String> {
+    if command.raw().contains("etcdctl") { split(command.raw()) } else { Vec::new() }
+}
+
+/// Which word runs etcdctl, wherever.
+fn place_of_etcdctl(words: &[String]) -> Option<usize> {
+    words.iter().position(|word| word.rsplit('/').next() == Some("etcdctl"))
+}
+
+/// Which word runs etcdctl on the host itself.
+fn etcdctl(words: &[String]) -> Option<usize> {
+    let at = place_of_etcdctl(words)?;
+    (!words.iter().take(at).any(|word| ELSEWHERE.contains(&word.as_str()))).then_some(at)
+}
+
+/// Flags of a program that runs another one, for a terminal that a script does not have.
+const OF_TERMINAL: &[&str] = &["-i", "-t", "-it", "-ti", "--stdin", "--tty", "--interactive"];
+
+/// `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list` without its terminal and its question.
+fn run_elsewhere(words: &[String]) -> Option<String> {
+    const RUN: &[&str] = &["kubectl", "oc", "docker", "podman", "nerdctl", "crictl"];
+    let at = place_of_etcdctl(words)?;
+    let before = words.get(..at)?;
+    let is_run =
+        before.first().is_some_and(|program| RUN.contains(&program.as_str())) && before.iter().any(|word| word == "exec");
+    let names = ["endpoints"].iter().chain(&FILES[0]);
+    // Where etcdctl asks by itself, with TLS or without it.
+    let is_usual = |value: &&str| matches!(value.trim_start_matches("http://"), "127.0.0.1:2379" | "localhost:2379");
+    let value = |name: &str| told(words, at, name).filter(|value| !is_usual(value));
+    let flags: Vec<String> = names.filter_map(|name| Some(format!("--{name}={}", value(name)?))).collect();
+    let kept = before.iter().filter(|word| !OF_TERMINAL.contains(&word.as_str())).chain(words.get(at)).chain(&flags);
+    let kept: Vec<&str> = kept.map(String::as_str).collect();
+    let is_safe = |word: &&str| word.chars().all(|c| c.is_ascii_alphanumeric() || "/._@+-:=,".contains(c)) && !is_masked(word);
+    (is_run && kept.iter().all(is_safe)).then(|| kept.join(" "))
+}
+
+/// Of two that are known equally well the first by its letters: in which order they were read says nothing.
+fn take_better<T: Ord>(known: &mut Option<(Way, T)>, new: (Way, T)) {
+    if known.as_ref().is_none_or(|known| new < *known) {
+        *known = Some(new);
+    }
+}
+
+/// Whether a shell takes a word as it stands, wherever it comes from.
+fn is_plain(word: &str, marks: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || marks.contains(c);
+    !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::parse::config::cmdline::etcd_flags;
+
+    fn asked(commands: &[(&str, Way)]) -> Asked {
+        let mut asked = Asked::default();
+        commands.iter().for_each(|(command, way)| asked.take_command(&Untrusted::from(*command), *way));
+        asked
+    }
+
+    #[test]
+    fn what_etcdctl_was_given_when_it_got_an_answer_is_the_way() {
+        let asked = asked(&[
+            ("etcdctl --endpoints=https://10.0.0.2:2379 --cacert=/old/ca.crt member list", Way::Tried),
+            (
+                "sudo ETCDCTL_API=3 /opt/etcdctl --endpoints https://10.0.0.1:2379 --cacert /pki/ca.crt --cert=/pki/a.crt --key=/pki/a.key member list | cat",
+                Way::Answered,
+            ),
+            ("docker exec x etcdctl --cacert=/inside/ca.crt member list", Way::Answered),
+        ]);
+        assert_eq!(asked.files(), [Some("/pki/ca.crt"), Some("/pki/a.crt"), Some("/pki/a.key")]);
+        assert_eq!(asked.endpoints(), Some("https://10.0.0.1:2379"));
+    }
+
+    #[test]
+    fn how_another_program_ran_etcdctl_is_kept_without_its_terminal_and_its_question() {
+        let of = |command| asked(&[(command, Way::Tried)]).elsewhere().map(str::to_owned);
+        let typed =
+            "kubectl exec -it -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert /ca.crt alarm disarm";
+        let kept = "kubectl exec -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert=/ca.crt";
+        assert_eq!(of(typed).as_deref(), Some(kept));
+        assert_eq!(
+            [of("kubectl exec etcd-0 -- sh -c 'etcdctl member list'"), of("docker exec $(docker ps -q) etcdctl version")],
+            [None, None]
+        );
+    }
+
+    #[test]
+    fn a_folder_is_kept_where_a_shell_does_not_look_by_itself() {
+        let folders = |commands: &[&str]| {
+            let mut asked = Asked::default();
+            commands.iter().for_each(|command| asked.take_program(&Untrusted::from(*command)));
+            asked.folders().collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(folders(&["ETCDCTL_API=3 /opt/etcd-v3.5.16/etcdctl member list", "etcdctl version"]), "/opt/etcd-v3.5.16");
+        assert_eq!(folders(&["etcdctl version", "/usr/local/bin/etcdctl version", "./etcdctl version", "~/etcdctl version"]), "");
+        assert_eq!(
+            folders(&["docker exec etcd /opt/etcd/etcdctl version", "ls /opt/etcd", "'/opt/$(reboot)/etcdctl' version"]),
+            ""
+        );
+        assert_eq!(folders(&["/e/etcdctl", "/d/etcdctl", "/a/etcdctl", "/c/etcdctl"]), "/a /c /d");
+    }
+
+    #[test]
+    fn variables_and_the_flags_of_api_2_tell_it_as_well() {
+        let by_variable = asked(&[("ETCDCTL_CACERT=/ca.pem etcdctl endpoint health", Way::Tried)]);
+        assert_eq!(by_variable.files(), [Some("/ca.pem"), None, None]);
+        let by_api_2 =
+            asked(&[("etcdctl --ca-file=/ca.pem --cert-file=/a.pem --key-file=/a-key.pem cluster-health", Way::Tried)]);
+        assert_eq!(by_api_2.files(), [Some("/ca.pem"), Some("/a.pem"), Some("/a-key.pem")]);
+    }
+
+    #[test]
+    fn etcds_own_arguments_are_the_last_resort_and_its_default_needs_no_word() {
+        let mut secure = Asked::default();
+        let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
+        secure.take_flags(&etcd_flags(line).unwrap());
+        assert_eq!((secure.files()[2], secure.endpoints()), (Some("/key"), Some("https://10.0.0.1:2379")));
+        let mut plain = Asked::default();
+        let line = "etcd --advertise-client-urls=http://10.0.0.1:2379 --listen-client-urls=http://0.0.0.0:2379";
+        plain.take_flags(&etcd_flags(line).unwrap());
+        assert_eq!((plain.files(), plain.endpoints()), ([None; 3], None));
+    }
+
+    #[test]
+    fn a_url_that_was_asked_in_vain_without_tls_is_not_passed_on_where_etcd_speaks_tls() {
+        let mut asked = asked(&[
+            ("etcdctl --endpoints=http://127.0.0.1:2379 x", Way::Tried),
+            ("etcdctl --endpoints=http://MEMBERS x", Way::Tried),
+        ]);
+        assert_eq!(asked.endpoints.as_ref().map(|(_, urls)| &**urls), Some("http://127.0.0.1:2379"));
+        let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
+        asked.take_flags(&etcd_flags(line).unwrap());
+        assert_eq!(asked.endpoints(), Some("https://10.0.0.1:2379"));
+    }
+
+    #[test]
+    fn what_a_shell_would_not_take_as_it_stands_is_not_passed_on() {
+        let asked = asked(&[
+            ("etcdctl '--cacert=/a;reboot' '--endpoints=http://$(reboot)' member list", Way::Answered),
+            ("etcdctl --endpoints=http://root:secret@10.0.0.1:2379 member list", Way::Answered),
+        ]);
+        assert_eq!((asked.files(), asked.endpoints()), ([None; 3], None));
+    }
+}

@@ -1,0 +1,131 @@
+//! What clients were told, and by whom: errors of etcdctl and curl, of health checks, of client libraries in API servers and applications.
+
+use crate::{
+    bundle::Quote,
+    catalog::messages::{Reason, reason_of},
+    facts::{Facts, Health, HealthAnswer, MemberAt, MemberLog},
+    parse::logbook::{Mark, Sighting},
+    text::Untrusted,
+};
+
+/// A request that failed, by the client's word.
+#[derive(Clone, Debug)]
+pub struct Failure<'a> {
+    /// Why, as far as its words tell.
+    pub reason: Option<Reason>,
+    /// Its words.
+    pub words: &'a Untrusted,
+    /// Whom it asked.
+    pub asked: Option<MemberAt>,
+    /// Whether it is the answer to a health check.
+    pub is_health: bool,
+    /// How often the same was said.
+    pub count: u64,
+    /// The line.
+    pub quote: &'a Quote,
+    /// The log that has the line, where it is a log.
+    pub log: Option<(&'a MemberLog, &'a Mark)>,
+}
+
+impl Failure<'_> {
+    /// Whether a member could not read its own present data. `etcdctl endpoint health` asks for no revision, so etcd refuses it only where all that the
+    /// member has is older than what it was told to compact (`rangeKeys`, 3.0 to 3.6).
+    pub fn lacks_data(&self) -> bool {
+        self.is_health && self.reason == Some(Reason::Compacted)
+    }
+}
+
+/// Messages of client libraries in logs, with the error in their capture.
+const CLIENT_MESSAGES: &[&str] = &["client-retry-failed", "grpc-reconnect", "client-tls-failed"];
+
+/// An error that stands alone in its line is its own reason.
+fn bare<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
+    let mark = &sighting.last;
+    let words = mark.quote.excerpt();
+    let reason = reason_of(words.raw()).filter(|_| sighting.message.id == "client-tls-failed")?;
+    Some(Failure {
+        reason: Some(reason),
+        words,
+        asked: None,
+        is_health: false,
+        count: sighting.count,
+        quote: &mark.quote,
+        log: Some((log, mark)),
+    })
+}
+
+impl HealthAnswer {
+    /// Why it failed, where its error is one that is known.
+    pub fn reason(&self) -> Option<Reason> {
+        self.error.as_ref().and_then(|error| reason_of(error.raw()))
+    }
+}
+
+/// What etcd says to a request without a name, where its clients have to log in (`ErrUserEmpty`, 3.0 to 3.7).
+const NO_NAME: &str = "user name is empty";
+
+impl Facts {
+    /// Whether etcdctl has to be told a user: it was turned away without one, or the last word of a log on authentication is that it was switched on.
+    pub fn asks_for_login(&self) -> bool {
+        let said = |id| self.sightings(id).map(|(_, seen)| &seen.last);
+        let is_on = said("auth-enabled").any(|on| !said("auth-disabled").any(|off| on.is_before(off)));
+        is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(NO_NAME))
+    }
+
+    /// Whether a member serves: it answered healthy, or asked a health check for its name. It does that only once a majority has agreed on the read
+    /// (`Range`, `v3_server.go` of 3.1 to 3.7).
+    pub fn serves(&self, at: MemberAt) -> bool {
+        let asks = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|error| error.raw().contains(NO_NAME));
+        self.healthy_answer(at).is_some() || self.answers_of(at).any(|answer| answer.health == Health::Unhealthy && asks(answer))
+    }
+
+    /// The answer by which a member turns requests away that the others serve: it is that far behind with applying
+    /// (`maxGapBetweenApplyAndCommitIndex`, `v3_server.go` of 3.1 to 3.7: 5000 entries).
+    pub fn turns_away_alone(&self, at: MemberAt) -> Option<&Quote> {
+        let serves = |at: &MemberAt| self.healthy_answer(*at).is_some();
+        let is_alone = !serves(&at) && self.expected().filter(|other| *other != at).all(|other| serves(&other));
+        // Without the name of the host on which etcdctl ran, it was one of those who do not serve.
+        let is_its = |host: Option<MemberAt>| host == Some(at) || host.is_none() && is_alone;
+        let refusals = self.errors.iter().filter(|error| error.text.raw().contains("etcdserver: too many requests"));
+        let mut own = refusals.filter(|error| is_its(error.host)).map(|error| &error.quote);
+        own.next().filter(|_| !serves(&at) && self.expected().any(|other| serves(&other)))
+    }
+
+    /// What etcdctl, curl and health checks were told, and client libraries beside them.
+    pub fn answered_failures<'a>(&'a self) -> Vec<Failure<'a>> {
+        fn of<'a>(words: &'a Untrusted, asked: Option<MemberAt>, quote: &'a Quote) -> Failure<'a> {
+            Failure { reason: reason_of(words.raw()), words, asked, is_health: false, count: 1, quote, log: None }
+        }
+        let mut out: Vec<Failure<'_>> = self.errors.iter().map(|error| of(&error.text, None, &error.quote)).collect();
+        let bad = self.health.iter().filter(|answer| answer.health != Health::Healthy);
+        let of_health = |answer: &'a HealthAnswer| {
+            Some(Failure { is_health: true, ..of(answer.error.as_ref()?, Some(answer.member), &answer.quote) })
+        };
+        out.extend(bad.filter_map(of_health));
+        out.extend(self.warnings.iter().map(|warning| of(&warning.error, warning.asked, &warning.quote)));
+        out
+    }
+
+    /// The same, and what logs of clients say.
+    pub fn failures(&self) -> Vec<Failure<'_>> {
+        let mut out = self.answered_failures();
+        for log in &self.logs {
+            for sighting in log.log.sightings().filter(|s| CLIENT_MESSAGES.contains(&s.message.id)) {
+                if sighting.reasons.is_empty() {
+                    out.extend(bare(log, sighting));
+                }
+                let Some(words) = &sighting.error else { continue };
+                out.extend(sighting.reasons.iter().map(|(reason, seen)| Failure {
+                    reason: Some(*reason),
+                    words,
+                    asked: None,
+                    is_health: false,
+                    count: seen.count,
+                    quote: &seen.last.quote,
+                    log: Some((log, &seen.last)),
+                }));
+            }
+        }
+        out
+    }
+}

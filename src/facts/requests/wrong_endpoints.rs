@@ -1,0 +1,185 @@
+//! Questions to a place at which etcd does not listen, while it does at another one of that host: whoever gets no answer there learns nothing of a member.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    facts::{Facts, address_of, host_of, is_local},
+    parse::{
+        etcdctl::{Answer, host_port},
+        extract::{Extract, Passage},
+        http::Body,
+        tool_output::{Listener, Screen},
+    },
+    text::Untrusted,
+};
+
+/// etcd's usual port for clients.
+const CLIENT_PORT: u16 = 2379;
+
+/// A port that was asked in vain on a host whose etcd listens for clients at another one.
+#[derive(Clone, Debug)]
+pub struct WrongPort {
+    /// The host.
+    pub host: Untrusted,
+    /// The port that was asked.
+    pub asked: u16,
+    /// The port at which etcd listens.
+    pub serves: u16,
+}
+
+/// A URL that was asked in vain: its host has no address, or it wants TLS at a port where etcd speaks without it.
+#[derive(Clone, Debug)]
+pub struct WrongUrl {
+    /// The host on which it was asked.
+    pub host: Untrusted,
+    /// What was asked.
+    pub asked: Untrusted,
+    /// Where etcd of that host listens for clients.
+    pub serves: Untrusted,
+}
+
+impl WrongUrl {
+    /// Whether a failed request of a host went there: to this name, and to this port if one is told.
+    pub fn is_it(&self, by: Option<&Untrusted>, (host, port): (&str, Option<u16>)) -> bool {
+        let (name, at) = host_port(self.asked.raw()).unwrap_or_default();
+        by == Some(&self.host) && name == host && port.is_none_or(|port| port == at)
+    }
+}
+
+impl Facts {
+    /// Whether nothing was asked but places at which etcd does not listen.
+    pub fn has_asked_nobody(&self) -> bool {
+        let has_wrong_places = !self.wrong_ports.is_empty() || !self.wrong_urls.is_empty();
+        has_wrong_places && !self.has_answers()
+    }
+}
+
+/// Finds URLs that cannot answer on hosts whose etcd says where it listens.
+pub(in crate::facts) fn wrong_urls(texts: &[Text]) -> Vec<WrongUrl> {
+    let hosts: BTreeSet<&str> = parts(texts).filter_map(|(host, _)| host).collect();
+    hosts.into_iter().flat_map(|host| on_host_by_url(texts, host)).collect()
+}
+
+fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
+    let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
+    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|said| &said.what);
+    let listens = || flags().filter_map(|flags| flags.value("listen-client-urls")).flat_map(|urls| urls.raw().split(','));
+    // It stands in a command of the report: no sign that a shell would read.
+    let is_plain_text = |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
+    let Some(serves) = listens().map(str::trim).find(|url| host_port(url).is_some() && is_plain_text(url)) else {
+        return Vec::new();
+    };
+    // curl: 6 is a name that has no address. That of a member needs one.
+    let is_members =
+        |name: &str| parts(texts).flat_map(|(_, passage)| told_urls(passage)).any(|url| host_of(address_of(url)) == name);
+    let is_unknown = |name: &str| {
+        let is_it = |body: &Body| matches!(body, Body::Curl { code: 6, host: Some(host), .. } if host.raw() == name);
+        own().flat_map(|passage| &passage.http).any(|said| is_it(&said.what)) && !is_members(name)
+    };
+    let is_plain = |port: u16| {
+        let at_port = || listens().filter(|url| host_port(url).is_some_and(|(_, at)| at == port));
+        at_port().next().is_some() && at_port().all(|url| url.trim().starts_with("http://"))
+    };
+    let is_wrong = |url: &str| {
+        host_port(url)
+            .is_some_and(|(name, port)| is_unknown(name) || url.starts_with("https://") && is_local(name) && is_plain(port))
+    };
+    let asked = own().flat_map(|passage| &passage.answers).filter_map(|said| match &said.what {
+        Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => Some(endpoint),
+        _ => None,
+    });
+    let asked: BTreeSet<&Untrusted> = asked.filter(|endpoint| is_wrong(endpoint.raw())).collect();
+    let wrong = |asked: &Untrusted| WrongUrl { host: host.into(), asked: asked.clone(), serves: serves.into() };
+    asked.into_iter().map(wrong).collect()
+}
+
+/// A text with its path and its node.
+type Text = (String, Option<String>, Box<Extract>);
+
+/// Finds them. A port that any member is told to serve clients at is not wrong: the member there may be down, beside an etcd of another cluster.
+pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
+    let listens = |(_, passage): &(Option<&str>, &Passage)| listeners(passage).any(is_etcd);
+    let hosts: BTreeSet<&str> = parts(texts).filter(listens).filter_map(|(host, _)| host).collect();
+    if hosts.is_empty() {
+        return Vec::new();
+    }
+    let extracts = || texts.iter().map(|(.., extract)| &**extract);
+    let mut told: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(told_ports).collect();
+    told.extend(extracts().flat_map(logged_ports).chain([CLIENT_PORT]));
+    hosts.into_iter().flat_map(|host| on_host(texts, host, &told)).collect()
+}
+
+/// All passages with their hosts.
+fn parts(texts: &[Text]) -> impl Iterator<Item = (Option<&str>, &Passage)> {
+    texts.iter().flat_map(|(_, node, extract)| {
+        extract.passages.iter().map(move |passage| (passage.host.as_ref().map(Untrusted::raw).or(node.as_deref()), passage))
+    })
+}
+
+fn listeners(passage: &Passage) -> impl Iterator<Item = &Listener> {
+    passage.screens.iter().filter_map(|said| match &said.what {
+        Screen::Listener(listener) => Some(listener),
+        _ => None,
+    })
+}
+
+fn is_etcd(listener: &Listener) -> bool {
+    listener.process.as_ref().is_some_and(|process| process.raw() == "etcd")
+}
+
+fn on_host(texts: &[Text], host: &str, told: &BTreeSet<u16>) -> Vec<WrongPort> {
+    let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
+    let listeners: Vec<&Listener> = own().flat_map(listeners).collect();
+    let Some(serving) = listeners.iter().find(|it| is_etcd(it) && told.contains(&it.port)) else {
+        return Vec::new();
+    };
+    let is_here =
+        |asked: &str| is_local(asked) || listeners.iter().any(|it| host_of(address_of(it.address.raw())) == host_of(asked));
+    let is_wrong = |port: u16| !told.contains(&port) && listeners.iter().all(|it| it.port != port);
+    let asked = own().flat_map(asked_in_vain).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
+    let ports: BTreeSet<u16> = asked.map(|(_, port)| port).collect();
+    let wrong = |asked| WrongPort { host: host.into(), asked, serves: serving.port };
+    ports.into_iter().map(wrong).collect()
+}
+
+/// Ports at which members are told to serve clients, or say that they do.
+fn told_ports(passage: &Passage) -> Vec<u16> {
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what);
+    let listens = flags.filter_map(|flags| flags.value("listen-client-urls")).map(Untrusted::raw);
+    let set_up = passage.setups.iter().filter_map(|setup| setup.value("listen-client-urls"));
+    let urls = listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(told_urls(passage));
+    urls.filter_map(|url| host_port(url.trim())).map(|(_, port)| port).collect()
+}
+
+/// URLs at which members are said to serve clients.
+fn told_urls(passage: &Passage) -> impl Iterator<Item = &str> {
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what.client_urls);
+    let lists = passage.answers.iter().filter_map(|said| match &said.what {
+        Answer::Member { client_urls, .. } => Some(client_urls),
+        _ => None,
+    });
+    flags.chain(lists).flatten().map(Untrusted::raw)
+}
+
+/// The same as logs say it up to 3.4: `advertise client URLs = http://10.0.0.1:2379`.
+fn logged_ports(extract: &Extract) -> Vec<u16> {
+    let sightings = extract.logbook.logs().flat_map(|(_, log)| log.sightings());
+    let lines = sightings.filter(|sighting| sighting.message.id == "identity-advertise-client-urls");
+    let urls = lines.flat_map(|sighting| sighting.last.quote.excerpt().raw().split([' ', ',', '=']));
+    urls.filter_map(host_port).map(|(_, port)| port).collect()
+}
+
+/// Hosts and ports that gave no good answer.
+fn asked_in_vain(passage: &Passage) -> Vec<(String, u16)> {
+    let of_etcdctl = passage.answers.iter().filter_map(|said| match &said.what {
+        Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => {
+            host_port(endpoint.raw()).map(|(host, port)| (host.to_owned(), port))
+        }
+        _ => None,
+    });
+    let of_curl = passage.http.iter().filter_map(|said| match &said.what {
+        Body::Curl { host: Some(host), port: Some(port), .. } => Some((host.raw().to_owned(), *port)),
+        _ => None,
+    });
+    of_etcdctl.chain(of_curl).collect()
+}

@@ -1,0 +1,58 @@
+//! Alarms that members raised: which a text names, and on whom it is.
+
+use crate::{
+    bundle::Quote,
+    facts::{Facts, MemberAt},
+    parse::etcdctl::AlarmKind,
+};
+
+/// An alarm that a member raised.
+#[derive(Clone, Debug)]
+pub struct AlarmSeen {
+    /// Which.
+    pub kind: AlarmKind,
+    /// On whom; unknown where the text does not say.
+    pub member: Option<MemberAt>,
+    /// The line.
+    pub quote: Quote,
+}
+
+impl Facts {
+    /// The member on whom a line says that an alarm is.
+    pub fn alarmed_by(&self, line: &Quote) -> Option<MemberAt> {
+        let id = alarmed_in(line.excerpt().raw())?;
+        self.members.iter().position(|member| member.id == Some(id))
+    }
+}
+
+/// The alarm that a text names: `Active Alarm(s): NOSPACE `, `ALARM NOSPACE`, `memberID:1 alarm:NOSPACE `.
+pub(in crate::facts) fn alarm_in(text: &str) -> Option<AlarmKind> {
+    if !text.to_ascii_lowercase().contains("alarm") {
+        return None;
+    }
+    if text.contains("NOSPACE") {
+        return Some(AlarmKind::NoSpace);
+    }
+    text.contains("CORRUPT").then_some(AlarmKind::Corrupt)
+}
+
+/// The id of the member whose alarm a text tells: answers and the logs of 3.0 to 3.2 have it in decimal, later logs as members are called.
+pub(in crate::facts) fn alarmed_in(text: &str) -> Option<u64> {
+    const BEFORE: [(&str, u32); 3] = [("memberID:", 10), ("raised by peer ", 16), ("\"from\":\"", 16)];
+    BEFORE.iter().find_map(|(before, radix)| {
+        let (_, behind) = text.split_once(before)?;
+        u64::from_str_radix(behind.split(|c: char| !c.is_ascii_hexdigit()).next()?, *radix).ok()
+    })
+}
+
+#[test]
+fn each_release_names_the_member_of_an_alarm_in_its_way() {
+    for (text, id) in [
+        ("memberID:10501334649042878790 alarm:NOSPACE ", Some(0x91bc_3c39_8fb3_c146)),
+        ("alarm NOSPACE raised by peer e072a246c83774a7", Some(0xe072_a246_c837_74a7)),
+        (r#""msg":"alarm raised","alarm":"NOSPACE","from":"9847758477b242bf"}"#, Some(0x9847_7584_77b2_42bf)),
+        ("alarm:NOSPACE", None),
+    ] {
+        assert_eq!(alarmed_in(text), id, "{text}");
+    }
+}

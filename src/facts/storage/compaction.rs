@@ -1,0 +1,39 @@
+//! What fills a database: old revisions that nobody compacts, or data that a defragmentation does not free.
+
+use crate::facts::Facts;
+
+/// The share of a file from which on what it holds leaves nothing to free.
+const MOST: f64 = 0.8;
+
+impl Facts {
+    /// Whether members tell that nobody ever compacted their history: -1 and 0 mean that.
+    pub fn was_never_compacted(&self) -> bool {
+        let mut told = self.hashes.iter().filter_map(|hash| hash.compact_revision).peekable();
+        told.peek().is_some() && told.all(|revision| revision <= 0)
+    }
+
+    /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by the sizes that etcd logs from 3.4 on.
+    pub fn was_defragmented_in_vain(&self) -> bool {
+        let lines =
+            |id| self.sightings(id).flat_map(|(_, seen)| [&seen.last, &seen.first]).map(|mark| mark.quote.excerpt().raw());
+        let freed = || lines("db-defrag-finished").find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - MOST)));
+        let had = || lines("db-defrag-started").find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * MOST));
+        freed().or_else(had).unwrap_or_default()
+    }
+}
+
+/// A size in a line about a defragmentation.
+fn size(line: &str, of: &str) -> Option<f64> {
+    let name =
+        if of == "-in-use" { "\"current-db-size-in-use-bytes\":".to_owned() } else { format!("\"current-db-size-bytes{of}\":") };
+    let (_, behind) = line.split_once(&name)?;
+    // A quote may end within the number.
+    let (number, _) = behind.split_once([',', '}'])?;
+    number.parse().ok()
+}
+
+#[test]
+fn sizes_of_a_defragmentation_are_read() {
+    let line = r#"{"msg":"finished defragmenting directory","current-db-size-bytes-diff":-14671872,"current-db-size-bytes":696320,"current-db-size-in-use-bytes":68"#;
+    assert_eq!((size(line, "-diff"), size(line, ""), size(line, "-in-use")), (Some(-14_671_872.0), Some(696_320.0), None));
+}

@@ -1,0 +1,127 @@
+//! Hashes of the members' key spaces. Etcdctl's plain forms print them without the revision they were taken at, up to 3.5.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    bundle::Quote,
+    facts::{Facts, HashOf, MemberAt},
+};
+
+/// A hash of which neither the answer nor the command tells the revision.
+#[derive(Clone, Debug)]
+pub struct BareHash {
+    /// Whose.
+    pub member: MemberAt,
+    /// CRC-32 over the keys.
+    pub hash: u32,
+    /// The line.
+    pub quote: Quote,
+}
+
+/// One member whose hash is not that of the others, which agree.
+#[derive(Clone, Debug)]
+pub struct Dissent<'a> {
+    /// The member.
+    pub member: MemberAt,
+    /// What all were told to have, in the order in which they were asked.
+    pub hashes: Vec<&'a BareHash>,
+    /// Whether a write that came in between cannot be the reason: the others had one hash before and after it, or it was alone twice.
+    pub is_sure: bool,
+}
+
+impl Facts {
+    /// Hashes that can be compared: of one revision and one compact revision, the newest first. Where the revision is not exact and writes
+    /// come in, which shows where such revisions differ, only a hash that its member gave twice for one revision counts; and where it
+    /// gave two hashes for one revision, nothing follows from that revision. Members that refuse each other as of different clusters have different data
+    /// as a matter of course.
+    pub fn comparable_hashes(&self) -> Vec<Vec<&HashOf>> {
+        let is_split = self.sightings("peer-cluster-id-mismatch").next().is_some();
+        let mut groups = BTreeMap::<_, Vec<&HashOf>>::new();
+        for hash in &self.hashes {
+            let cluster = hash.cluster.filter(|_| is_split);
+            groups.entry((hash.revision, hash.is_exact, hash.compact_revision, cluster)).or_default().push(hash);
+        }
+        let mut vague = self.hashes.iter().filter(|hash| !hash.is_exact).map(|hash| hash.revision);
+        let first = vague.next();
+        let is_written = vague.any(|revision| Some(revision) != first);
+        let is_unsteady =
+            |group: &[&HashOf]| group.iter().any(|a| group.iter().any(|b| a.member == b.member && a.hash != b.hash));
+        let counts = |group: &[&HashOf], hash: &HashOf| {
+            hash.is_exact || !is_written || group.iter().filter(|same| same.member == hash.member).count() > 1
+        };
+        let groups = groups.into_values().rev().filter(|group| !is_unsteady(group));
+        groups.map(|group| group.iter().copied().filter(|hash| counts(&group, hash)).collect()).collect()
+    }
+
+    /// Two members whose key spaces differ at one revision and one compact revision.
+    pub fn differing_hashes(&self) -> Option<(&HashOf, &HashOf)> {
+        let differ = |a: &HashOf, b: &HashOf| a.member != b.member && a.hash != b.hash;
+        self.comparable_hashes()
+            .into_iter()
+            .find_map(|group| group.iter().copied().find_map(|a| group.iter().copied().find(|b| differ(a, b)).map(|b| (a, b))))
+    }
+
+    /// The member that stands alone with its hash, where the last answers show one. Where all differ, writes came in between.
+    pub fn dissent(&self) -> Option<Dissent<'_>> {
+        let mut rounds: Vec<Vec<&BareHash>> = Vec::new();
+        for hash in &self.bare_hashes {
+            let path = |hash: &BareHash| hash.quote.citation().path().to_owned();
+            // Who is asked a second time begins the next round.
+            match rounds.last_mut().filter(|round| round.iter().all(|h| h.member != hash.member && path(h) == path(hash))) {
+                Some(round) => round.push(hash),
+                None => rounds.push(vec![hash]),
+            }
+        }
+        let odd: Vec<Option<usize>> = rounds.iter().map(|round| alone(round)).collect();
+        let at = (*odd.last()?)?;
+        let hashes = rounds.last()?.clone();
+        let member = hashes.get(at)?.member;
+        let member_of = |(round, at): (&Vec<&BareHash>, &Option<usize>)| round.get((*at)?).map(|hash| hash.member);
+        let times = rounds.iter().zip(&odd).filter(|row| member_of(*row) == Some(member)).count();
+        let is_between = at > 0 && at + 1 < hashes.len();
+        Some(Dissent { member, hashes, is_sure: is_between || times > 1 })
+    }
+}
+
+/// The place of the one hash that differs from all others, of three or more.
+fn alone(round: &[&BareHash]) -> Option<usize> {
+    let same = |hash: &BareHash| round.iter().filter(|other| other.hash == hash.hash).count();
+    let odd = round.iter().position(|hash| same(hash) == 1)?;
+    let agree = round.iter().filter(|hash| same(hash) == round.len() - 1).count();
+    (round.len() > 2 && agree == round.len() - 1).then_some(odd)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bundle::Source;
+
+    fn facts(hashes: &[(MemberAt, u32)]) -> Facts {
+        let source = Source::new("hashkv.txt");
+        let bare = |(number, (member, hash)): (u64, &(MemberAt, u32))| BareHash {
+            member: *member,
+            hash: *hash,
+            quote: source.line(number, "http://10.0.0.1:2379, 1").quote(),
+        };
+        Facts { bare_hashes: (1..).zip(hashes).map(bare).collect(), ..Facts::default() }
+    }
+
+    fn dissent(hashes: &[(MemberAt, u32)]) -> Option<(MemberAt, bool)> {
+        facts(hashes).dissent().map(|dissent| (dissent.member, dissent.is_sure))
+    }
+
+    #[test]
+    fn a_write_in_between_explains_the_first_or_the_last_and_no_other() {
+        assert_eq!(dissent(&[(0, 7), (1, 8), (2, 8)]), Some((0, false)));
+        assert_eq!(dissent(&[(0, 8), (1, 7), (2, 8)]), Some((1, true)));
+        assert_eq!(dissent(&[(0, 7), (1, 8), (2, 8), (0, 5), (1, 6), (2, 6)]), Some((0, true)));
+        for none in [
+            &[(0, 7), (1, 8), (2, 9)][..],
+            &[(0, 7), (1, 7), (2, 7)],
+            &[(0, 7), (1, 8)],
+            &[(0, 7), (1, 8), (2, 8), (0, 6), (1, 6), (2, 6)],
+        ] {
+            assert_eq!(dissent(none), None, "{none:?}");
+        }
+    }
+}

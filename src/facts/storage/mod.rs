@@ -1,0 +1,6 @@
+//! Facts about the stored data: alarms, hashes, compaction and data directories.
+
+pub(super) mod alarms;
+pub(super) mod compaction;
+pub(super) mod directories;
+pub(super) mod hashes;

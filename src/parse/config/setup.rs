@@ -1,0 +1,231 @@
+//! What a member is told where it is set up: in a unit, a compose file, an environment file, etcd's YAML, or a command that goes over lines. Of it all
+//! only how members find each other, and which certificates they have.
+
+use std::collections::BTreeMap;
+
+use super::cmdline::{EtcdFlags, split};
+use crate::{
+    bundle::{Line, Quote},
+    parse::etcdctl::Said,
+    text::Untrusted,
+};
+
+/// What is read, by the names of the flags.
+const READ: &[&str] = &[
+    "name",
+    "initial-cluster",
+    "initial-cluster-token",
+    "initial-cluster-state",
+    "initial-advertise-peer-urls",
+    "listen-peer-urls",
+    "listen-client-urls",
+    "cert-file",
+    "key-file",
+    "peer-cert-file",
+    "peer-key-file",
+];
+
+/// With what a line begins that sets something: prose names flags too.
+const BEGINS: &[&str] = &[
+    "--",
+    "-initial-",
+    "ETCD_",
+    "Environment=",
+    "ExecStart=",
+    "Process:",
+    "command:",
+    "entrypoint:",
+    "export",
+    "env",
+    "docker",
+    "podman",
+    "nerdctl",
+    "sudo",
+];
+
+/// Most members that one text sets up.
+const MOST_SETUPS: usize = 64;
+
+/// What one member is told, by the names of the flags.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Setup(pub BTreeMap<&'static str, Said<Untrusted>>);
+
+impl Setup {
+    /// The same of a command line.
+    pub fn of(flags: &EtcdFlags, quote: &Quote) -> Self {
+        let said = |flag: &&'static str| Some((*flag, Said { what: flags.value(flag)?.clone(), quote: quote.clone() }));
+        Self(READ.iter().filter_map(said).collect())
+    }
+
+    /// What this one does not say is taken from another.
+    pub fn or(self, mut other: Self) -> Self {
+        other.0.extend(self.0);
+        other
+    }
+
+    /// The value of a flag.
+    pub fn value(&self, flag: &str) -> Option<&str> {
+        self.0.get(flag).map(|said| said.what.raw())
+    }
+}
+
+/// Reads them line by line: a setting that comes again is another member's.
+#[derive(Clone, Debug, Default)]
+pub struct Setups {
+    done: Vec<Setup>,
+    open: Setup,
+    /// How far the key is indented below which the settings of the member stand.
+    below: usize,
+    /// How far the last key without a value is indented.
+    key: usize,
+    /// Whether it is that of etcd's YAML for the certificates of peers.
+    is_of_peers: bool,
+}
+
+impl Setups {
+    /// Takes the next line. True if it sets something of this.
+    pub fn line(&mut self, line: Line<'_>) -> bool {
+        let text = line.text();
+        if self.is_key(text) {
+            return false;
+        }
+        let mut found = settings(text);
+        if self.is_of_peers && text.starts_with([' ', '\t']) {
+            let of_peers = |flag| READ.iter().copied().find(|read| read.strip_prefix("peer-") == Some(flag)).unwrap_or(flag);
+            found.iter_mut().for_each(|(flag, _)| *flag = of_peers(flag));
+        }
+        if found.iter().any(|(flag, _)| self.open.0.contains_key(flag)) {
+            self.close();
+        }
+        if self.open.0.is_empty() {
+            self.below = self.key.min(indent(text));
+        }
+        let is_any = !found.is_empty();
+        let said = |value: String| Said { what: value.as_str().into(), quote: line.quote() };
+        self.open.0.extend(found.into_iter().map(|(flag, value)| (flag, said(value))));
+        is_any
+    }
+
+    /// A key without a value, as of a service in a compose file, or a header, as of a unit: what is less indented than the member's own keys ends it.
+    fn is_key(&mut self, text: &str) -> bool {
+        let words = text.trim();
+        let is_header = words.starts_with('[') && words.ends_with(']') && !words.contains([',', '"', ' ']);
+        let is_key = words.ends_with(':') && !words.contains(' ');
+        if is_header && words == "[Unit]" || is_key && indent(text) < self.below {
+            self.close();
+        }
+        if is_key {
+            self.key = indent(text);
+            self.is_of_peers = words == "peer-transport-security:";
+        }
+        is_header || is_key
+    }
+
+    fn close(&mut self) {
+        let setup = std::mem::take(&mut self.open);
+        // Much has a name that is no member.
+        let is_member = setup.0.keys().any(|flag| *flag != "name");
+        if is_member && self.done.len() < MOST_SETUPS {
+            self.done.push(setup);
+        }
+    }
+
+    /// The members that were set up.
+    pub fn finish(mut self) -> Vec<Setup> {
+        self.close();
+        self.done
+    }
+}
+
+fn indent(text: &str) -> usize {
+    text.len() - text.trim_start().len()
+}
+
+/// The settings in a line.
+fn settings(text: &str) -> Vec<(&'static str, String)> {
+    let first = text.trim_start().trim_start_matches("- ").trim_start_matches(['"', '\'', ' ']);
+    let word = first.split([' ', '\t', '\0']).next().unwrap_or_default();
+    if !BEGINS.iter().any(|begin| first.starts_with(begin)) && word.rsplit('/').next() != Some("etcd") && !is_yaml(word) {
+        return Vec::new();
+    }
+    // In a list of YAML or JSON each word has its own quotation marks.
+    let plain = text.replace("\",", "\" ").replace("',", "' ").replace("[\"", " \"").replace("\"]", "\" ");
+    let words = split(&plain);
+    let mut found = Vec::new();
+    let mut rest = words.iter().map(|word| word.strip_prefix("Environment=").unwrap_or(word)).peekable();
+    while let Some(word) = rest.next() {
+        let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
+        let variable = name.trim_end_matches(':').strip_prefix("ETCD_").map(|name| name.to_ascii_lowercase().replace('_', "-"));
+        let flag = name.strip_prefix("--").or_else(|| name.strip_prefix('-')).map(str::to_owned);
+        // Much has a name: in etcd's own YAML it is not indented.
+        let key = || {
+            (is_yaml(name) && (name != "name:" || !text.starts_with([' ', '\t', '-'])))
+                .then(|| name.trim_end_matches(':').to_owned())
+        };
+        let Some(name) = variable.or(flag).or_else(key) else { continue };
+        let Some(known) = READ.iter().copied().find(|read| *read == name) else { continue };
+        let value = value.or_else(|| rest.next_if(|next| !next.starts_with('-') && *next != "\\"));
+        found.extend(value.filter(|value| !value.is_empty()).map(|value| (known, value.trim_end_matches(',').to_owned())));
+    }
+    found
+}
+
+/// Whether a word is a key of etcd's own YAML.
+fn is_yaml(word: &str) -> bool {
+    word.strip_suffix(':').is_some_and(|word| READ.contains(&word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bundle::Source;
+
+    fn read(text: &str) -> Vec<String> {
+        let source = Source::new("paste.txt");
+        let mut setups = Setups::default();
+        for (number, line) in (1..).zip(text.lines()) {
+            setups.line(source.line(number, line));
+        }
+        let told = |setup: &Setup| {
+            setup.0.iter().map(|(flag, said)| format!("{flag}={}", said.what.raw())).collect::<Vec<_>>().join(" ")
+        };
+        setups.finish().iter().map(told).collect()
+    }
+
+    #[test]
+    fn units_commands_and_variables_say_the_same() {
+        let one = ["initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 initial-cluster-token=t name=a"];
+        for text in [
+            "[Service]\nExecStart=/usr/bin/etcd --name a \\\n  --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 \\\n  --initial-cluster-token=t",
+            "Environment=\"ETCD_NAME=a\" \"ETCD_INITIAL_CLUSTER=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380\"\nEnvironment=ETCD_INITIAL_CLUSTER_TOKEN=t",
+            "export ETCD_NAME=a\nETCD_INITIAL_CLUSTER='a=http://10.0.0.1:2380,b=http://10.0.0.2:2380'\nETCD_INITIAL_CLUSTER_TOKEN=\"t\"",
+            "name: a\ninitial-cluster: a=http://10.0.0.1:2380,b=http://10.0.0.2:2380\ninitial-cluster-token: 't'",
+            "    command: [\"etcd\", \"--name\", \"a\", \"--initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380\", \"--initial-cluster-token\", \"t\"]",
+        ] {
+            assert_eq!(read(text), one, "{text}");
+        }
+    }
+
+    #[test]
+    fn the_services_of_a_compose_file_are_told_apart() {
+        let text = "services:\n  one:\n    image: etcd\n    command:\n      - etcd\n      - --name=a\n    environment:\n      ETCD_INITIAL_CLUSTER: a=http://one:2380\n  two:\n    environment:\n      - ETCD_INITIAL_CLUSTER_TOKEN=t\n      - ETCD_NAME=b";
+        assert_eq!(read(text), ["initial-cluster=a=http://one:2380 name=a", "initial-cluster-token=t name=b"]);
+    }
+
+    #[test]
+    fn certificates_of_peers_have_a_section_of_their_own_in_yaml() {
+        let text = "client-transport-security:\n  cert-file: /a.crt\n  key-file: /a.key\npeer-transport-security:\n  cert-file: /p.crt\n  key-file: /p.key";
+        assert_eq!(read(text), ["cert-file=/a.crt key-file=/a.key peer-cert-file=/p.crt peer-key-file=/p.key"]);
+    }
+
+    #[test]
+    fn prose_and_names_of_other_things_set_nothing() {
+        for text in [
+            "you need --initial-cluster=a=http://10.0.0.1:2380 there",
+            "metadata:\n  name: etcd",
+            "kube-apiserver --etcd-servers=x",
+        ] {
+            assert_eq!(read(text), [""; 0], "{text}");
+        }
+    }
+}

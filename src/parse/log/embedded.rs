@@ -1,0 +1,79 @@
+//! Lines of etcd within the log of the program that runs it: k0s puts each of them into one of logrus's lines.
+
+use std::sync::LazyLock;
+
+use memchr::memmem::Finder;
+
+use super::{Form, LogLine, on_terminal};
+
+/// The line as etcd wrote it, behind the header that a journal put before the other program's. What that program says itself is none.
+pub(in crate::parse) fn take(text: &str) -> Option<String> {
+    let (before, said) = in_fields(text).or_else(|| Some(("", on_terminal(text)?.to_owned())))?;
+    let is_etcds = LogLine::read(&said).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
+    is_etcds.then(|| format!("{before}{said}"))
+}
+
+/// `time="…" level=info msg="{\"level\":…}" component=etcd`: what stands before it, and the message without its escapes.
+fn in_fields(text: &str) -> Option<(&str, String)> {
+    static SAID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" msg=\""));
+    let at = SAID.find(text.as_bytes())?;
+    let said = text.get(at + SAID.needle().len()..)?;
+    // etcd's lines begin with a brace or a date, and other programs' messages seldom do.
+    if !said.starts_with(|c: char| c == '{' || c.is_ascii_digit()) {
+        return None;
+    }
+    let before = text.get(..text.get(..at)?.find("time=")?)?;
+    Some((before, unescaped(said)))
+}
+
+/// A quoted text up to its closing mark, or to where the line was cut.
+fn unescaped(quoted: &str) -> String {
+    let mut out = String::with_capacity(quoted.len());
+    let mut signs = quoted.chars();
+    while let Some(sign) = signs.next().filter(|sign| *sign != '"') {
+        match sign {
+            '\\' => out.extend(signs.next().map(|sign| if matches!(sign, 'n' | 't' | 'r') { ' ' } else { sign })),
+            _ => out.push(sign),
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn etcds_line_is_taken_out_of_the_line_around_it() {
+        for (text, line) in [
+            (
+                r#"Nov 22 15:46:32 ctl-1 k0s[812]: time="2026-11-22 15:46:32" level=info msg="{\"level\":\"warn\",\"msg\":\"no \\\"space\\\"\",\"ts\":\"2026-11-22T15:46:32Z\"}" component=etcd stream=stderr"#,
+                r#"Nov 22 15:46:32 ctl-1 k0s[812]: {"level":"warn","msg":"no \"space\"","ts":"2026-11-22T15:46:32Z"}"#,
+            ),
+            (
+                // A pager cut it.
+                r#"time="2026-11-22 15:46:32" level=info msg="{\"level\":\"info\",\"ts\":\"2026-11-22T15:46:32Z\",\"msg\":\"became cand>"#,
+                r#"{"level":"info","ts":"2026-11-22T15:46:32Z","msg":"became cand>"#,
+            ),
+            (
+                "INFO[2026-11-22 15:46:32] 2026-11-22 15:46:32.114121 C | etcdmain: wal: file not found  component=etcd",
+                "2026-11-22 15:46:32.114121 C | etcdmain: wal: file not found",
+            ),
+        ] {
+            assert_eq!(take(text).as_deref(), Some(line));
+        }
+    }
+
+    #[test]
+    fn what_the_program_says_itself_is_left_to_it() {
+        for text in [
+            r#"time="2026-11-22 15:46:32" level=info msg="Starting to supervise" component=etcd"#,
+            r#"time="2026-11-22 15:46:32" level=info msg="3 members" component=etcd"#,
+            r#"time="2026-11-22 15:46:32" level=info msg="{}""#,
+            "WARN[2026-11-22 15:46:32] exit status 1                                 component=etcd",
+            r#"{"level":"warn","msg":"x"}"#,
+        ] {
+            assert_eq!(take(text), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,193 @@
+//! Whom one log counts as members of the cluster: those that the data name, with the changes since, and those whose votes were asked for last.
+
+use std::{collections::BTreeMap, mem::swap};
+
+use super::{Mark, Moment};
+use crate::{catalog::messages::Says, parse::etcdctl::hex_id, text::Untrusted};
+
+/// Most members that are kept. A cluster has seven at most.
+const MOST: usize = 64;
+
+/// Messages that tell who belongs to the cluster: at a start for each member that the data name, later for each that comes.
+const COMES: &[&str] = &["member-added", "member-recovered"];
+const GOES: &str = "member-removed";
+
+/// An election begins; then each other voter is asked.
+const ELECTION: &str = "raft-election-started";
+const ASKED: &str = "raft-vote-asked";
+
+/// What the lines of one log say of one member.
+#[derive(Clone, Debug)]
+struct Told {
+    urls: Vec<Untrusted>,
+    /// Whether it belongs to the cluster by the first and by the last line about it.
+    first: bool,
+    last: bool,
+    mark: Mark,
+}
+
+/// A voter whose vote was asked for: in which of the log's elections first, and in which last.
+#[derive(Clone, Debug)]
+struct Asked {
+    first: u64,
+    last: u64,
+    mark: Mark,
+}
+
+/// The members that one log tells of, by id.
+#[derive(Clone, Debug, Default)]
+pub struct Membership {
+    members: BTreeMap<Untrusted, Told>,
+    asked: BTreeMap<Untrusted, Asked>,
+    elections: u64,
+}
+
+impl Membership {
+    /// Whether a message tells nothing of who belongs to the cluster.
+    pub(in crate::parse) fn passes(id: &str) -> bool {
+        !COMES.contains(&id) && id != GOES && id != ELECTION && id != ASKED
+    }
+
+    /// Takes a line in.
+    pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
+        let id = says.message().id;
+        if id == ELECTION {
+            self.elections += 1;
+        } else if id == ASKED {
+            let (Some(voter), now) = (says.capture("voter"), self.elections) else { return };
+            if let Some((_, asked)) = self.asked.iter_mut().find(|(known, _)| **known == voter) {
+                asked.last = now;
+            } else if self.asked.len() < MOST {
+                self.asked.insert(voter.into(), Asked { first: now, last: now, mark: moment.mark() });
+            }
+        } else if id == GOES || COMES.contains(&id) {
+            self.note_member(says, id != GOES, moment);
+        }
+    }
+
+    fn note_member(&mut self, says: &impl Says, comes: bool, moment: &dyn Moment) {
+        let Some(id) = says.capture("member") else { return };
+        let urls = || {
+            let words = says.capture("urls").into_iter().flat_map(|urls| urls.split(['[', ']', '"', ',', ' ']));
+            words.filter(|word| word.starts_with("http")).map(Untrusted::from).collect::<Vec<_>>()
+        };
+        let is_full = self.members.len() >= MOST;
+        match self.members.iter_mut().find(|(known, _)| **known == id) {
+            Some((_, told)) => {
+                told.last = comes;
+                if !comes {
+                    told.mark = moment.mark();
+                }
+                if told.urls.is_empty() {
+                    told.urls = urls();
+                }
+            }
+            None if !is_full => {
+                self.members.insert(id.into(), Told { urls: urls(), first: comes, last: comes, mark: moment.mark() });
+            }
+            None => {}
+        }
+    }
+
+    /// All lines that are kept.
+    pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
+        let asked = self.asked.values_mut().map(|asked| &mut asked.mark);
+        self.members.values_mut().map(|told| &mut told.mark).chain(asked)
+    }
+
+    /// Turns round what lines told that stand with the newest first: there the requests of an election stand before its first line.
+    pub(in crate::parse) fn turn(&mut self) {
+        self.members.values_mut().for_each(|told| swap(&mut told.first, &mut told.last));
+        for asked in self.asked.values_mut() {
+            (asked.first, asked.last) = (self.elections - asked.last, self.elections - asked.first);
+        }
+    }
+
+    /// The members by the newest lines, each with its id, its URLs for peers, and a line about it.
+    pub fn members(&self) -> impl Iterator<Item = (&Untrusted, &[Untrusted], &Mark)> {
+        self.members.iter().filter(|(_, told)| told.last).map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
+    }
+
+    /// The members that are gone by the newest lines, each with the line that removed it.
+    pub fn removed(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
+        self.members.iter().filter(|(_, told)| !told.last).map(|(id, told)| (id, &told.mark))
+    }
+
+    /// The line that removed a member, if the newest one about it does.
+    pub fn removal_of(&self, id: u64) -> Option<&Mark> {
+        let is_it = |(known, told): &(&Untrusted, &Told)| !told.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_it).map(|(_, told)| &told.mark)
+    }
+
+    /// The first line that counts a member, if it was not removed since.
+    pub fn arrival_of(&self, id: u64) -> Option<&Mark> {
+        let is_it = |(known, told): &(&Untrusted, &Told)| told.first && told.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_it).map(|(_, told)| &told.mark)
+    }
+
+    /// The voters beside the log's own member, by its last elections: each asks all of them.
+    pub fn voters(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
+        let newest = self.asked.values().map(|asked| asked.last).max().unwrap_or_default();
+        // A log can end in the middle of an election.
+        self.asked.iter().filter(move |(_, asked)| asked.last + 1 >= newest).map(|(id, asked)| (id, &asked.mark))
+    }
+
+    /// The URLs for peers of a member.
+    pub fn urls_of(&self, id: &Untrusted) -> &[Untrusted] {
+        self.members.get(id).map_or(&[], |told| told.urls.as_slice())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        bundle::Source,
+        parse::{log::LogLine, logbook::Logbook},
+    };
+
+    fn ids<'a>(ids: impl Iterator<Item = &'a Untrusted>) -> Vec<&'a str> {
+        ids.map(Untrusted::raw).collect()
+    }
+
+    fn membership(lines: &[&str]) -> Membership {
+        let source = Source::new("etcd.log");
+        let mut book = Logbook::default();
+        for (number, text) in (1..).zip(lines) {
+            book.line(source.line(number, text), &LogLine::read(text).unwrap(), None);
+        }
+        book.finish();
+        let (_, log) = book.logs().next().unwrap();
+        log.membership.clone()
+    }
+
+    #[test]
+    fn who_came_and_did_not_go_belongs_to_the_cluster_in_both_directions() {
+        let mut lines = vec![
+            "2026-12-21 04:58:28.666493 I | etcdserver/membership: added member a1 [http://10.0.0.1:2380] to cluster c1 from store",
+            "2026-12-21 04:58:28.666494 I | etcdserver/membership: added member a2 [http://10.0.0.2:2380 http://10.1.0.2:2380] to cluster c1",
+            "2026-12-21 04:59:28.666499 I | etcdserver/membership: removed member a1 from cluster c1",
+        ];
+        let members = membership(&lines);
+        assert_eq!(ids(members.members().map(|(id, ..)| id)), ["a2"]);
+        assert_eq!(ids(members.urls_of(&"a2".into()).iter()), ["http://10.0.0.2:2380", "http://10.1.0.2:2380"]);
+        lines.reverse();
+        assert_eq!(ids(membership(&lines).members().map(|(id, ..)| id)), ["a2"]);
+    }
+
+    #[test]
+    fn the_voters_are_those_whom_the_last_elections_asked() {
+        let election = |second: u32, voters: &[&str]| {
+            let at = format!("2026-12-21 04:58:{second:02}.666493 I | raft: a1");
+            let asks =
+                voters.iter().map(|voter| format!("{at} [logterm: 1, index: 3] sent MsgVote request to {voter} at term 2"));
+            std::iter::once(format!("{at} is starting a new election at term 1")).chain(asks).collect::<Vec<_>>()
+        };
+        let all =
+            [election(1, &["a2", "a9"]), election(3, &["a2", "a3"]), election(5, &["a2", "a3"]), election(7, &["a2"])].concat();
+        let mut lines: Vec<&str> = all.iter().map(String::as_str).collect();
+        assert_eq!(ids(membership(&lines).voters().map(|(id, _)| id)), ["a2", "a3"]);
+        lines.reverse();
+        assert_eq!(ids(membership(&lines).voters().map(|(id, _)| id)), ["a2", "a3"]);
+    }
+}

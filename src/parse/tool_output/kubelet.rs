@@ -1,0 +1,122 @@
+//! Events of Kubernetes, as `kubectl get events` and `kubectl describe pod` list them: the kubelet starts etcd anew because a probe fails.
+
+use super::{Out, Screen, container::is_etcd};
+use crate::{bundle::Line, text::Untrusted};
+
+/// The kubelet ended etcd's container, to start it anew.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Restart {
+    /// The probe that failed: `liveness` or `startup`.
+    pub probe: &'static str,
+    /// The pod.
+    pub pod: Option<Untrusted>,
+    /// Its namespace.
+    pub namespace: Option<Untrusted>,
+    /// The node on which it runs.
+    pub node: Option<Untrusted>,
+    /// It happened a moment ago, or has gone on at the same pace.
+    pub recurs: bool,
+}
+
+/// So many seconds ago is a moment: a kubelet with kubeadm's settings needs some two minutes to give etcd up.
+const MOMENT: u64 = 600;
+
+/// `2m41s  Normal  Killing  pod/etcd-master-1  Container etcd failed liveness probe, will be restarted`; with `-A` the namespace stands in front.
+pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
+    let text = line.text().trim();
+    let Some(probe) = restarted_for(text) else { return false };
+    let words = || text.split_whitespace();
+    let Some(pod) = words().find_map(|word| word.strip_prefix("pod/")).filter(|pod| is_its(pod)) else { return false };
+    let seen = words().take(2).position(|word| age(word).is_some());
+    let namespace = words().next().filter(|_| seen == Some(1)).map(Untrusted::from);
+    let recurs = words().find_map(age).is_none_or(|age| age <= MOMENT);
+    let node = Some(node_of(pod).into());
+    out.say(Screen::Restart(Restart { probe, pod: Some(pod.into()), namespace, node, recurs }), line.quote());
+    true
+}
+
+/// The probe for whose failure a container is started anew.
+pub(super) fn restarted_for(text: &str) -> Option<&'static str> {
+    let (before, _) = text.split_once(" probe, will be restarted")?;
+    ["liveness", "startup"].into_iter().find(|probe| before.ends_with(probe))
+}
+
+/// A set of pods has the name of who uses it in front.
+fn is_its(pod: &str) -> bool {
+    pod.find("etcd").and_then(|at| pod.get(at..)).is_some_and(is_etcd)
+}
+
+/// A static pod has its node's name behind its own; one of a set is a host by itself.
+fn node_of(pod: &str) -> &str {
+    pod.strip_prefix("etcd-").filter(|node| !node.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(pod)
+}
+
+/// Whether something in an event's column `Age` goes on: `2m41s (x41 over 3h)`, or a moment ago.
+pub(super) fn recurs(event: &str) -> bool {
+    let Some(last) = event.split_whitespace().find_map(age) else { return false };
+    let repeated = event.split_once("(x").and_then(|(_, rest)| {
+        let (count, rest) = rest.split_once(" over ")?;
+        let over = age(rest.split(')').next()?)?;
+        // Two make no rhythm.
+        over.checked_div(count.parse::<u64>().ok()?.checked_sub(1).filter(|steps| *steps > 1)?)
+    });
+    repeated.is_some_and(|pace| last <= MOMENT.max(2 * pace))
+}
+
+/// The seconds of an age as Kubernetes prints it: `41s`, `4m3s`, `3h2m`, `2d5h`.
+fn age(word: &str) -> Option<u64> {
+    let (mut seconds, mut number) = (0_u64, None);
+    for byte in word.bytes() {
+        let unit = match byte {
+            b'0'..=b'9' => {
+                number = Some(number.unwrap_or(0_u64).checked_mul(10)?.checked_add(u64::from(byte - b'0'))?);
+                continue;
+            }
+            b's' => 1,
+            b'm' => 60,
+            b'h' => 3600,
+            b'd' => 86400,
+            _ => return None,
+        };
+        seconds = seconds.checked_add(number.take()?.checked_mul(unit)?)?;
+    }
+    (number.is_none() && !word.is_empty()).then_some(seconds)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::parse::tool_output::tests::{one, read};
+
+    const EVENTS: &str = "\
+LAST SEEN   TYPE      REASON      OBJECT                 MESSAGE
+4m3s        Warning   Unhealthy   pod/etcd-master-1      Liveness probe failed: HTTP probe failed with statuscode: 503
+2m41s       Normal    Killing     pod/etcd-master-1      Container etcd failed liveness probe, will be restarted
+2m41s       Normal    Killing     pod/coredns-5d78c9869  Container coredns failed liveness probe, will be restarted
+";
+
+    #[test]
+    fn a_row_names_the_pod_its_node_and_the_probe() {
+        let Screen::Restart(restart) = one("kubectl get events -n kube-system", EVENTS) else { panic!() };
+        assert_eq!((restart.probe, restart.node.unwrap().raw(), restart.recurs), ("liveness", "master-1", true));
+        let all =
+            "kube-system   55m   Normal   Killing   pod/gate-etcd-0   Container etcd failed startup probe, will be restarted";
+        let Screen::Restart(restart) = one("", all) else { panic!() };
+        assert_eq!((restart.probe, restart.node.unwrap().raw(), restart.recurs), ("startup", "gate-etcd-0", false));
+        assert_eq!(restart.namespace.unwrap().raw(), "kube-system");
+        assert!(read("", "Container etcd failed liveness probe, will be restarted").is_empty());
+    }
+
+    #[test]
+    fn what_came_again_and_again_up_to_now_goes_on() {
+        for (event, goes_on) in [
+            ("Normal  Killing  2m41s (x41 over 3h)  kubelet", true),
+            ("Normal  Killing  50m (x5 over 3h20m)  kubelet", true),
+            ("Normal  Killing  50m (x2 over 55m)  kubelet", false),
+            ("Normal  Killing  2m41s  kubelet", false),
+            ("Normal  Killing  <unknown>  kubelet", false),
+        ] {
+            assert_eq!(recurs(event), goes_on, "{event}");
+        }
+    }
+}

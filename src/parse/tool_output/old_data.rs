@@ -1,0 +1,32 @@
+//! What `etcdutl check v2store` found: whether data of API v2 are left, which etcd 3.6 refuses.
+
+use super::{Out, Screen};
+use crate::bundle::Line;
+
+/// Takes its answer (3.5 to 3.7).
+pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
+    let text = line.text().trim().trim_start_matches("Error: ");
+    let has_data = match text.split_once(" in ") {
+        Some(("No custom content found", place)) if place.contains("v2store") => false,
+        Some((
+            "detected custom content" | "detected custom v2 content",
+            "v2store" | "WAL records" | "both v2store and WAL records",
+        )) => true,
+        _ => return false,
+    };
+    out.say(Screen::OldData(has_data), line.quote());
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::parse::tool_output::tests::one;
+
+    #[test]
+    fn both_answers_are_read() {
+        assert_eq!(one("", "No custom content found in both v2store and WAL records.\n"), Screen::OldData(false));
+        assert_eq!(one("", "Error: detected custom content in v2store\n"), Screen::OldData(true));
+        assert_eq!(one("", "Error: detected custom v2 content in both v2store and WAL records\n"), Screen::OldData(true));
+    }
+}

@@ -1,0 +1,106 @@
+//! What etcd takes of its host, by its row of `top` or `ps aux`.
+
+use std::sync::LazyLock;
+
+use memchr::memmem::Finder;
+
+use super::{Out, Screen, number};
+use crate::bundle::Line;
+
+/// What a process of etcd uses.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Usage {
+    /// Memory, in bytes. What it has mapped of its database counts too.
+    pub memory: f64,
+    /// The same in percent of the host's memory.
+    pub share: Option<f64>,
+    /// Time of processors, in percent of one.
+    pub cpu: Option<f64>,
+}
+
+/// Looks at the rows below a header, and leaves them to others.
+#[derive(Debug, Default)]
+pub(super) struct Reader {
+    columns: Option<Columns>,
+}
+
+/// Where they stand in a row.
+#[derive(Clone, Copy, Debug)]
+struct Columns {
+    memory: usize,
+    share: Option<usize>,
+    cpu: Option<usize>,
+    command: usize,
+}
+
+/// What each header has.
+static PID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("PID"));
+
+impl Reader {
+    pub(super) fn line(&mut self, line: Line<'_>, out: &mut Out<'_>) {
+        let text = line.text();
+        if PID.find(text.as_bytes()).is_some() {
+            self.columns = columns(text);
+        } else if let Some(usage) = self.columns.and_then(|columns| columns.read(text)) {
+            out.say(Screen::Usage(usage), line.quote());
+        }
+    }
+}
+
+/// The columns that a header names. A date of several words would shift those behind it.
+fn columns(header: &str) -> Option<Columns> {
+    let names: Vec<&str> = header.split_whitespace().collect();
+    let at = |wanted: &[&str]| names.iter().position(|name| wanted.contains(name));
+    let (memory, command) = (at(&["RES", "RSS"])?, at(&["COMMAND", "CMD"])?);
+    (command + 1 == names.len() && at(&["STARTED"]).is_none()).then_some(Columns {
+        memory,
+        share: at(&["%MEM"]),
+        cpu: at(&["%CPU"]),
+        command,
+    })
+}
+
+impl Columns {
+    fn read(self, row: &str) -> Option<Usage> {
+        let words: Vec<&str> = row.split_whitespace().collect();
+        words.get(self.command).filter(|program| program.rsplit('/').next() == Some("etcd"))?;
+        let percent = |at: Option<usize>| number(words.get(at?)?);
+        Some(Usage { memory: size(words.get(self.memory)?)?, share: percent(self.share), cpu: percent(self.cpu) })
+    }
+}
+
+/// `157948`, in KiB; `512.3m`, `2.5g` and `0.1t` of `top`.
+fn size(word: &str) -> Option<f64> {
+    let (digits, power) = match word.as_bytes().last()? {
+        b'm' => (word.strip_suffix('m')?, 2),
+        b'g' => (word.strip_suffix('g')?, 3),
+        b't' => (word.strip_suffix('t')?, 4),
+        _ => (word, 1),
+    };
+    number(digits).filter(|size| *size >= 0.0).map(|size| size * 1024_f64.powi(power))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::parse::tool_output::tests::read;
+
+    #[test]
+    fn rows_of_top_and_ps_tell_what_etcd_uses() {
+        const GIB: f64 = 1_073_741_824.0;
+        for (text, usage) in [
+            (
+                "  PID USER      PR  NI  VIRT  RES  SHR S  %CPU %MEM     TIME+ COMMAND\n 9427 root      20   0 82.6g  79g 2.5g S  1042 63.4 796:50.61 etcd\n",
+                Usage { memory: 79.0 * GIB, share: Some(63.4), cpu: Some(1042.0) },
+            ),
+            (
+                "USER         PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND\nroot           1  0.0  0.1  22532 11956 ?        Ss   10:00   0:01 /sbin/init\netcd        8123  2.1  4.0 11736000 1048576 ?    Ssl  10:00   3:21 /usr/bin/etcd --name=db-1\n",
+                Usage { memory: GIB, share: Some(4.0), cpu: Some(2.1) },
+            ),
+        ] {
+            assert_eq!(read("", text), [Screen::Usage(usage)], "{text}");
+        }
+        let shifted = "USER PID PPID STAT STARTED RSS %CPU COMMAND\nroot 19059 1 Ssl Sun Nov 22 15:46:31 2026 370728 8.5 /usr/bin/etcd --name=db02\n";
+        assert!(read("", shifted).is_empty() && read("", " 9427 root 20 0 82g 79g 2g S 10 63 7:50 etcd\n").is_empty());
+    }
+}
