@@ -1,5 +1,7 @@
 //! Archives of files, as tests make them.
 
+#![expect(clippy::disallowed_methods, reason = "tests write their inputs to files")]
+
 use std::{
     fs,
     io::{Cursor, Write},

@@ -40,6 +40,7 @@ fn recordings() -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn recordings_say_the_same_read_in_full_and_by_what_lines_have_in_common() {
     // Every sixteenth, with and without levels in the journal; all of them where the environment asks for it.
     let step = if std::env::var_os("ETCD_TRIAGE_ALL").is_some() { 1 } else { 16 };

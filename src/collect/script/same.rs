@@ -38,6 +38,7 @@ fn by_program(redactor: &mut Redactor, line: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs dash and busybox: tests/run runs it"]
 fn a_line_is_the_same_after_both() {
     let mut redactor = Redactor::new(b"salt");
     for shell in [&["dash"][..], &["bash"], &["busybox", "sh"]] {
@@ -53,6 +54,7 @@ fn a_line_is_the_same_after_both() {
 }
 
 #[test]
+#[ignore = "needs dash and busybox: tests/run runs it"]
 fn a_secret_that_fills_many_pieces_goes_from_all_and_what_follows_it_stays() {
     let (header, many) = ("2026-11-26T09:00:00.000000001Z stderr", "hush/".repeat(1000));
     let lines = format!(
@@ -67,6 +69,7 @@ fn a_secret_that_fills_many_pieces_goes_from_all_and_what_follows_it_stays() {
 }
 
 #[test]
+#[ignore = "needs dash and busybox: tests/run runs it"]
 fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
     let line = r#"{"level":"debug","request":"header:<ID:7 > put:<key:\"/vault/core/hush1\" value:\"hush2 \\\"hush3\\\" hush4\" >","detail":"{key:/vault/hush5; req_size:5; }","url":"http://root:hush6@10.0.0.1:2379","password":"hush7","took":"12ms"}"#;
     let header = "2026-11-26T09:00:00+0000 db-1 etcd[9]: ";

@@ -467,8 +467,7 @@ fn the_help_of_deep_says_that_writes_wait() {
 #[test]
 fn a_printed_script_warns_that_it_leaves_no_file_out() {
     let warning = |flags: &[&str]| {
-        let output =
-            Command::new(env!("CARGO_BIN_EXE_etcd-triage")).args(["collect", "--print-script"]).args(flags).output().unwrap();
+        let output = program().args(["collect", "--print-script"]).args(flags).output().unwrap();
         assert!(output.status.success() && output.stdout.starts_with(b"#!"));
         String::from_utf8_lossy(&output.stderr).into_owned()
     };

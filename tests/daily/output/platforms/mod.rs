@@ -387,7 +387,7 @@ fn no_command_of_the_sample_leaves_open_what_the_evidence_tells() {
 }
 
 #[expect(clippy::disallowed_methods, reason = "the program is run")]
-#[expect(clippy::unwrap_used, reason = "a failure here fails the test")]
+#[expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "a failure here fails the test")]
 fn assert_placeholders_are_filled(fixtures: Vec<std::path::PathBuf>) {
     let mut complaints = Vec::new();
     for fixture in fixtures {
