@@ -71,10 +71,20 @@ impl Filling<'_> {
         let facts = self.facts;
         // The flags of a cluster's first member name that member alone, also after others have joined.
         let has_strangers = !facts.listed && facts.members.iter().any(|member| !member.expected && member.maybe.is_empty());
-        if facts.membership_by_asking || has_strangers {
+        if facts.membership_by_asking && !self.has_settings_of_all_asked() || has_strangers {
             return Vec::new();
         }
         facts.expected().filter(|at| self.is_voter(*at)).collect()
+    }
+
+    /// Whether three or more members were asked, and the name and peer URL of each are known. When no member can start, nobody prints a member
+    /// list, but `collect` asks all members that the settings name, and the bundle of each host has the rest.
+    fn has_settings_of_all_asked(&self) -> bool {
+        let is_known = |at: MemberAt| {
+            let of_member = Filling { members: &[at], ..*self };
+            of_member.evidence("name").is_some() && of_member.evidence("peer-url").is_some()
+        };
+        self.facts.expected().count() >= 3 && self.facts.expected().all(is_known)
     }
 
     fn is_voter(&self, at: MemberAt) -> bool {
