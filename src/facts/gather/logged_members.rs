@@ -2,7 +2,7 @@
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
-use super::{About, Gathering};
+use super::{About, Gathering, hosts::has_ended};
 use crate::{
     bundle::Quote,
     catalog::messages::Class,
@@ -79,6 +79,7 @@ impl Gathering {
         let tells = tells.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
         let Some((own, log)) = tells.max_by_key(|(_, log)| end(log)) else { return };
         let (own_ids, told, never) = (log.ids.clone(), members_of(log), never_there(log));
+        let is_last_word = has_ended(log) && told.iter().all(|counted| own_ids.contains(&counted.id)) && !has_peers(log);
         let mut list: Vec<(Ref, Quote)> = Vec::new();
         let mut awaited: Vec<(Ref, Quote)> = Vec::new();
         for Counted { id, urls, quote } in told {
@@ -95,7 +96,9 @@ impl Gathering {
         // before them, and one that came since is none of those.
         let asked: Vec<(Ref, ())> = self.endpoints_asked.iter().map(|(member, ..)| (*member, ())).collect();
         let has_grown = (1..list.len()).contains(&self.registry.distinct(&self.listed[3]));
-        if self.registry.distinct(&asked) >= list.len() && !has_grown {
+        // A single endpoint says nothing about other members. A log that counts only its own member and ends with a crash is the last word on them.
+        let is_alone = is_last_word && list.len() == 1 && self.registry.distinct(&asked) == 1 && self.listed[3].is_empty();
+        if self.registry.distinct(&asked) >= list.len() && !has_grown && !is_alone {
             return;
         }
         // One that came later than the first members, has no log, and was never reached, has not started yet.
@@ -119,6 +122,11 @@ struct Counted {
     id: Untrusted,
     urls: Vec<Untrusted>,
     quote: Quote,
+}
+
+/// Whether a log names a peer of its member.
+fn has_peers(log: &Log) -> bool {
+    log.sightings().filter_map(|sighting| sighting.peer.as_ref()).any(|peer| !log.ids.contains(peer))
 }
 
 /// The members to which a log shows no connection, each with the line that added it.

@@ -310,6 +310,44 @@ fn the_only_member_and_a_member_without_a_majority_are_not_replaced() {
     }
 }
 
+/// The evidence of a member of etcd 3.4 that cannot open its database, and so prints no member list. `earlier` is its log before that.
+fn damaged_member(earlier: &[String]) -> Evidence {
+    let crash = [
+        "I | etcdmain: etcd Version: 3.4.23",
+        "I | embed: name = db-1",
+        "I | embed: advertise client URLs = http://10.0.0.1:2379",
+        "I | embed: initial advertise peer URLs = http://10.0.0.1:2380",
+        "C | mvcc/backend: cannot open database at /var/lib/etcd/member/snap/db (invalid database)",
+    ];
+    let lines = earlier.iter().map(String::as_str).chain(crash).enumerate();
+    let log: String = lines.map(|(second, line)| format!("2026-11-22 16:09:{second:02}.000000 {line}\n")).collect();
+    let health = "http://10.0.0.1:2379 is unhealthy: failed to commit proposal: connect: connection refused\n".to_owned();
+    read_files(&[("nodes/db-1/logs/etcd.log", log), ("nodes/db-1/health.txt", health)])
+}
+
+#[test]
+fn without_a_member_list_the_log_tells_whether_a_member_is_the_only_one() {
+    let founded_with = |size: usize| {
+        let added = |n| format!("I | etcdserver/membership: added member a{n} [http://10.0.0.{n}:2380] to cluster c1");
+        let start = "I | etcdserver: starting member a1 in cluster c1".to_owned();
+        damaged_member(&[start].into_iter().chain((1..=size).map(added)).collect::<Vec<_>>())
+    };
+    let alone = founded_with(1);
+    let page = printed("replace-member", &alone, Some("db-1"), None);
+    assert_in_order(&page, &["it is the only member", "No member list confirms this", "explain restore-backup"]);
+    assert!(!page.contains("member remove"), "{page}");
+    assert_in_order(&printed("restore-backup", &alone, None, None), &["--initial-cluster='db-1=http://10.0.0.1:2380'"]);
+    let page = printed("replace-member", &founded_with(3), Some("db-1"), None);
+    assert!(page.contains("member remove a1") && !page.contains("only member"), "{page}");
+}
+
+#[test]
+fn where_the_other_members_are_unknown_a_replacement_asks_for_them_before_it_changes_anything() {
+    let page = printed("replace-member", &damaged_member(&[]), Some("db-1"), None);
+    let checks = ["If db-1 is the only member, stop here", "explain restore-backup", "there are other members", "member list"];
+    assert_in_order(page.split("(careful)").next().unwrap_or_default(), &checks);
+}
+
 #[test]
 fn a_cluster_with_a_quorum_is_not_recovered_from_one_member() {
     let page = printed("recover-from-member", &cluster(3, 1, "3.5.30"), Some("db-1"), None);
