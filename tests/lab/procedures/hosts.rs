@@ -149,6 +149,11 @@ impl Hosts {
         ]);
     }
 
+    /// The ID of a member's process.
+    pub(super) fn process_of(&self, who: usize) -> String {
+        self.nodes[who].shell(if self.layout == Layout::Systemd { "cat /run/systemd/etcd/pid" } else { "cat /run/pods/etcd/pid" })
+    }
+
     /// Whether a member says that it is healthy.
     pub(super) fn is_healthy(&self, who: usize) -> bool {
         let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(who, 2379));

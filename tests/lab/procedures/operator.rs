@@ -103,12 +103,15 @@ impl<'a> Operator<'a> {
             };
             let command = command.replace("<BACKUP_FILE>", BACKUP);
             for who in self.hosts_of(step) {
+                let is_restart = step.says("wait until the restarted member answers");
+                let old = is_restart.then(|| self.hosts.process_of(who));
                 self.carry_out(step, &command, who);
                 if step.says("for etcdctl") {
                     self.usual = who;
                 }
-                if step.says("wait until a member answers") {
+                if let Some(old) = old {
                     self.hosts.await_that("a member that answers", || self.hosts.ask(who, "endpoint status").status.success());
+                    assert_ne!(self.hosts.process_of(who), old, "the old process has answered: {}", step.sentence);
                 }
             }
         }
