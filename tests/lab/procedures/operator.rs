@@ -103,6 +103,7 @@ impl<'a> Operator<'a> {
             };
             let command = command.replace("<BACKUP_FILE>", BACKUP);
             for who in self.hosts_of(step) {
+                let command = self.with_initial_cluster(step, &command, who);
                 let is_restart = step.says("wait until the restarted member answers");
                 let old = is_restart.then(|| self.hosts.process_of(who));
                 self.carry_out(step, &command, who);
@@ -117,6 +118,14 @@ impl<'a> Operator<'a> {
         }
     }
 
+    /// Fills in `<INITIAL_CLUSTER>` from the output of the command that the sentence names for it.
+    fn with_initial_cluster(&mut self, step: &Step, command: &str, who: usize) -> String {
+        let Some(shows) = step.command_that_shows("<INITIAL_CLUSTER>") else { return command.to_owned() };
+        let (Ok(printed) | Err(printed)) = self.paste(who, shows);
+        let value = printed.split_whitespace().find_map(|word| word.strip_prefix("--initial-cluster="));
+        command.replace("<INITIAL_CLUSTER>", value.unwrap_or_else(|| panic!("`{shows}` does not show it:\n{printed}")))
+    }
+
     fn hosts_of(&self, step: &Step) -> Vec<usize> {
         let index = |name: &&str| {
             let found = self.hosts.nodes.iter().position(|node| node.name() == *name || node.address().to_string() == *name);
@@ -125,6 +134,7 @@ impl<'a> Operator<'a> {
         match step.hosts().as_deref() {
             None | Some(["a member", ..]) => vec![self.usual],
             Some(["every control plane node", ..]) => self.hosts.control_plane(),
+            Some(["the host of each member" | "each host with restored data", ..]) => (0..self.hosts.nodes.len()).collect(),
             Some(names) => names.iter().map(index).collect(),
         }
     }

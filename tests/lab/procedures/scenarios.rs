@@ -30,11 +30,11 @@ const fn scenario(name: &'static str, fault: fn(&Hosts, &mut [Client]), procedur
 
 /// All scenarios.
 pub(super) const ALL: [Scenario; 7] = [
-    scenario("replace-member", |hosts, _| wipe(hosts, &[2]), "replace-member"),
+    scenario("replace-member", |hosts, _| ruin(hosts, &[2], wipe), "replace-member"),
     Scenario { members: 1, ..scenario("restore-one", damage_all_after_backup, "restore-backup") },
     scenario("restore-three", damage_all_after_backup, "restore-backup"),
-    scenario("recover", |hosts, _| wipe(hosts, &[1, 2]), "recover-from-member"),
-    scenario("recover-behind", wipe_all_but_one_that_is_behind, "recover-from-member"),
+    scenario("recover", |hosts, _| ruin(hosts, &[1, 2], lose_for_good), "recover-from-member"),
+    scenario("recover-behind", lose_all_but_one_that_is_behind, "recover-from-member"),
     Scenario { name: "quota-history", members: 3, flags: &[QUOTA], fault: rewrite_one_value, procedure: None },
     Scenario { name: "quota-keys", members: 3, flags: &[QUOTA], fault: write_many_keys, procedure: None },
 ];
@@ -96,12 +96,26 @@ fn write(hosts: &Hosts, clients: &mut [Client], who: usize, prefix: &str) -> Vec
 }
 
 /// Members lose their data, and are started again.
-fn wipe(hosts: &Hosts, members: &[usize]) {
+fn ruin(hosts: &Hosts, members: &[usize], harm: fn(&Hosts, usize)) {
     for who in members {
         hosts.stop(*who);
-        hosts.nodes[*who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+        harm(hosts, *who);
     }
     resume_and_fail(hosts, members);
+}
+
+fn wipe(hosts: &Hosts, who: usize) {
+    hosts.nodes[who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+}
+
+/// Overwrites the head of a member's database.
+fn damage(hosts: &Hosts, who: usize) {
+    hosts.nodes[who].shell(&format!("dd if=/dev/zero of={}/member/snap/db bs=4096 count=2 conv=notrunc", hosts.data_dir()));
+}
+
+/// Takes a member out of a cluster without a leader. On kubeadm an empty one would join again, for its `--initial-cluster-state` is `existing`.
+fn lose_for_good(hosts: &Hosts, who: usize) {
+    if hosts.layout == Layout::Systemd { wipe(hosts, who) } else { damage(hosts, who) }
 }
 
 /// Starts members that cannot run, and waits until each has ended once.
@@ -117,7 +131,7 @@ fn resume_and_fail(hosts: &Hosts, members: &[usize]) {
 }
 
 /// The first member is down while the others take writes. Then they lose their data, and it is back.
-fn wipe_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
+fn lose_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
     // A linearizable read makes sure that it has the earlier writes.
     hosts.must(0, "get /lab/");
     hosts.stop(0);
@@ -126,7 +140,7 @@ fn wipe_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
     write(hosts, &mut clients[..1], 1, "lost");
     for who in [1, 2] {
         hosts.stop(who);
-        hosts.nodes[who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+        lose_for_good(hosts, who);
     }
     hosts.resume(0);
     // Without it, the two empty members would found a cluster of their own.
@@ -139,13 +153,8 @@ fn damage_all_after_backup(hosts: &Hosts, clients: &mut [Client]) {
     hosts.must(0, &format!("snapshot save {BACKUP}"));
     let backup = fs::read(hosts.nodes[0].path(BACKUP)).expect("the backup was saved");
     write(hosts, clients, 0, "lost");
-    let members: Vec<usize> = (0..hosts.nodes.len()).collect();
-    for (who, node) in hosts.nodes.iter().enumerate() {
-        node.write(BACKUP, &backup);
-        hosts.stop(who);
-        node.shell(&format!("dd if=/dev/zero of={}/member/snap/db bs=4096 count=2 conv=notrunc", hosts.data_dir()));
-    }
-    resume_and_fail(hosts, &members);
+    hosts.nodes.iter().for_each(|node| node.write(BACKUP, &backup));
+    ruin(hosts, &Vec::from_iter(0..hosts.nodes.len()), damage);
 }
 
 /// Old revisions of one key fill the quota.

@@ -63,6 +63,12 @@ impl Step {
         self.says("go on") && quoted.any(|words| printed.to_lowercase().contains(&words.to_lowercase()))
     }
 
+    /// The command of `"COMMAND" shows <PLACEHOLDER>`.
+    pub(super) fn command_that_shows(&self, placeholder: &str) -> Option<&str> {
+        let (before, _) = self.sentence.split_once(&format!("\" shows {placeholder}"))?;
+        Some(before.rsplit_once('"')?.1)
+    }
+
     /// The changes that the sentence asks for in an editor, in the form of the stand-in for `vi`.
     pub(super) fn edits(&self) -> String {
         let mut removes = false;
