@@ -53,7 +53,8 @@ pub(crate) fn run_collect(node: &Node, flags: &[&str]) -> (Output, Vec<u8>) {
     bring_program(node);
     node.shell(&format!("rm -rf {OUTPUT}; mkdir -p {OUTPUT}"));
     let argv = [&[PROGRAM, "collect", "-o", OUTPUT], flags].concat();
-    let output = node.run_within(&argv, &[], Duration::from_secs(90));
+    // A debug build on a busy machine needs a minute to pack and analyse the log of an API server that has lost etcd.
+    let output = node.run_within(&argv, &[], Duration::from_secs(240));
     assert!(matches!(output.status.code(), Some(0 | 3)), "{}", said(&argv, &output));
     let files = fs::read_dir(node.path(OUTPUT)).expect("the output folder is there");
     let bundles: Vec<PathBuf> = files.map(|entry| entry.expect("an entry can be read").path()).collect();
