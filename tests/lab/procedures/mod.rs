@@ -72,8 +72,14 @@ fn assert_cured(cells: &[impl AsRef<str> + Sync]) {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn printed_procedures_lead_back_to_the_old_data() {
-    assert_cured(&["replace-member/kubeadm/3.4.23", "quota-history/kubeadm-volume/3.5.30", "quota-keys/systemd/3.5.30"]);
+fn printed_procedures_lead_back_to_the_old_data_under_systemd() {
+    assert_cured(&["restore-one/systemd/3.4.23", "quota-keys/systemd/3.5.30"]);
+}
+
+#[test]
+#[ignore = "needs root and kube-apiserver; tests/run runs it"]
+fn printed_procedures_lead_back_to_the_old_data_on_kubeadm() {
+    assert_cured(&["replace-member/kubeadm/3.4.23", "quota-history/kubeadm-volume/3.5.30"]);
 }
 
 #[test]
