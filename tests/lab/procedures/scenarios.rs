@@ -31,7 +31,7 @@ const fn scenario(name: &'static str, fault: fn(&Hosts, &mut [Client]), procedur
 /// All scenarios.
 pub(super) const ALL: [Scenario; 7] = [
     scenario("replace-member", |hosts, _| ruin(hosts, &[2], wipe), "replace-member"),
-    Scenario { members: 1, ..scenario("restore-one", damage_all_after_backup, "restore-backup") },
+    Scenario { members: 1, ..scenario("restore-one", damage_the_only_member, "restore-backup") },
     scenario("restore-three", damage_all_after_backup, "restore-backup"),
     scenario("recover", |hosts, _| ruin(hosts, &[1, 2], lose_for_good), "recover-from-member"),
     scenario("recover-behind", lose_all_but_one_that_is_behind, "recover-from-member"),
@@ -155,6 +155,13 @@ fn damage_all_after_backup(hosts: &Hosts, clients: &mut [Client]) {
     write(hosts, clients, 0, "lost");
     hosts.nodes.iter().for_each(|node| node.write(BACKUP, &backup));
     ruin(hosts, &Vec::from_iter(0..hosts.nodes.len()), damage);
+}
+
+/// As `damage_all_after_backup`, and the kubelet has dropped the log of the last good start. With etcd 3.4, nothing then names the members.
+fn damage_the_only_member(hosts: &Hosts, clients: &mut [Client]) {
+    damage_all_after_backup(hosts, clients);
+    let has_first_log = || hosts.nodes[0].run(&["sh", "-c", "ls /var/log/pods/*_etcd-*/etcd/0.log"], &[]).status.success();
+    hosts.await_that("the end of the first log", || !has_first_log());
 }
 
 /// Old revisions of one key fill the quota.
