@@ -16,6 +16,8 @@ mod analysis;
 mod archives;
 #[path = "../support/fixtures.rs"]
 mod fixtures;
+#[path = "../support/page_cases.rs"]
+mod page_cases;
 #[path = "../support/program.rs"]
 mod program;
 #[path = "../support/recorded.rs"]

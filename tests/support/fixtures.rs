@@ -1,10 +1,19 @@
-//! Lists the folders in `fixtures/`: all of them for `tests/run`, and a fixed sample for `cargo test`.
+//! The folders in `fixtures/`: all of them for `tests/run`, a fixed sample for `cargo test`, and their diagnoses.
 
 #![expect(clippy::disallowed_methods, reason = "the fixtures are folders")]
 
 use std::{
+    collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
+    sync::{LazyLock, OnceLock},
+};
+
+use etcd_triage::{
+    analyze,
+    bundle::{Input, Limits},
+    diagnosis::Diagnosis,
+    words::EN,
 };
 
 /// The sample holds one of this many cases.
@@ -24,4 +33,13 @@ pub(crate) fn sample() -> Vec<PathBuf> {
         all().into_iter().filter(|folder| folder.join("expected.json").is_file()).step_by(SAMPLE_STEP).collect();
     assert!(cases.len() >= 10, "the sample has only {} cases", cases.len());
     cases
+}
+
+/// The diagnosis of the fixture with this name. Each fixture is analysed once per test process.
+pub(crate) fn fixture(name: &str) -> Diagnosis {
+    static CACHE: LazyLock<BTreeMap<PathBuf, OnceLock<Diagnosis>>> =
+        LazyLock::new(|| all().into_iter().map(|folder| (folder, OnceLock::new())).collect());
+    let (folder, diagnosis) = CACHE.iter().find(|(folder, _)| folder.ends_with(name)).expect("the fixture exists");
+    let diagnose = || analyze::analyze(&[Input::Path(folder.clone())], &Limits::default(), &EN).expect("the fixture can be read");
+    diagnosis.get_or_init(diagnose).clone()
 }

@@ -8,10 +8,7 @@ use etcd_triage::{
     words::{EN, ZH},
 };
 
-fn fixture(name: &str) -> Diagnosis {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(name);
-    analyze::analyze(&[Input::Path(path)], &Limits::default(), &EN).expect("the fixture is there")
-}
+use crate::fixtures::fixture;
 
 fn pasted() -> Diagnosis {
     fixture("cloudos-wal-not-found")

@@ -3,26 +3,13 @@
 use std::collections::BTreeMap;
 
 use etcd_triage::{
-    analyze,
-    diagnosis::{Diagnosis, Finding, Outcome, Severity, State},
-    rules::{RULES, Rule, page::Case},
-    words::EN,
+    diagnosis::{Finding, Outcome, Severity, State},
+    rules::{RULES, Rule},
 };
 
-use crate::analysis::read_files;
+use crate::page_cases::{self, PageCase};
 
-/// What a case's expectation is checked against.
-struct Came {
-    outcome: Outcome,
-    diagnosis: Diagnosis,
-}
-
-fn run(rule: &Rule, case: &Case) -> Came {
-    let evidence = read_files(&case.files);
-    Came { outcome: rule.apply(&evidence.facts, &EN), diagnosis: analyze::judge(&evidence, &EN) }
-}
-
-fn finding<'a>(came: &'a Came, rule: &Rule) -> Option<&'a Finding> {
+fn finding<'a>(came: &'a PageCase, rule: &Rule) -> Option<&'a Finding> {
     came.diagnosis.findings.iter().find(|f| f.code == rule.code)
 }
 
@@ -31,7 +18,7 @@ fn word(value: impl serde::Serialize) -> String {
 }
 
 /// What one key of an expectation came to.
-fn actual(key: &str, came: &Came, rule: &Rule) -> String {
+fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
     let found = finding(came, rule);
     let list = |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
     match key {
@@ -62,37 +49,37 @@ fn actual(key: &str, came: &Came, rule: &Rule) -> String {
 }
 
 /// These words, if a command of the finding's steps has them; else all of the commands.
-fn run_by_steps(came: &Came, rule: &Rule, words: &str) -> String {
+fn run_by_steps(came: &PageCase, rule: &Rule, words: &str) -> String {
     let commands: Vec<&str> =
         finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
     if commands.iter().any(|command| command.contains(words)) { words.to_owned() } else { commands.join("; ") }
 }
 
 /// The expected list, if no step and no confirming command has any of its items; else the first command that has one.
-fn never_run(came: &Came, rule: &Rule, list: &str) -> String {
+fn never_run(came: &PageCase, rule: &Rule, list: &str) -> String {
     let steps = finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
     let mut commands = steps.chain(finding(came, rule).into_iter().flat_map(|f| &f.confirm));
     commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
 }
 
 /// What is wrong with a case, if anything.
-fn complaint(rule: &Rule, case: &Case) -> Option<String> {
-    let came = run(rule, case);
-    let active = finding(&came, rule).is_some_and(|f| f.state == State::Active);
+fn complaint(came: &PageCase) -> Option<String> {
+    let PageCase { rule, case, .. } = came;
+    let active = finding(came, rule).is_some_and(|f| f.state == State::Active);
     let by_kind = match case.kind.as_str() {
         "fires" if !active => Some("no active finding".to_owned()),
-        "quiet" if active => Some(format!("an active finding: {}", finding(&came, rule).map_or("", |f| &f.says))),
+        "quiet" if active => Some(format!("an active finding: {}", finding(came, rule).map_or("", |f| &f.says))),
         "unknown" if !matches!(came.outcome, Outcome::Unknown(_)) => {
-            Some(format!("the outcome is {}", actual("outcome", &came, rule)))
+            Some(format!("the outcome is {}", actual("outcome", came, rule)))
         }
         "fires" | "quiet" | "unknown" => None,
         other => Some(format!("`{other}` is none of fires, quiet, unknown")),
     };
     let differs = case.expect.iter().find_map(|(key, expected)| {
         let got = match key.as_str() {
-            "runs" => run_by_steps(&came, rule, expected),
-            "never-runs" => never_run(&came, rule, expected),
-            _ => actual(key, &came, rule),
+            "runs" => run_by_steps(came, rule, expected),
+            "never-runs" => never_run(came, rule, expected),
+            _ => actual(key, came, rule),
         };
         (got != *expected).then(|| format!("{key}: expected {expected}, got {got}"))
     });
@@ -102,12 +89,10 @@ fn complaint(rule: &Rule, case: &Case) -> Option<String> {
 #[test]
 fn every_case_of_every_page_comes_out_as_it_says() {
     let mut complaints = Vec::new();
-    for rule in RULES {
-        for case in &rule.cases() {
-            assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
-            if let Some(complaint) = complaint(rule, case) {
-                complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
-            }
+    for came @ PageCase { rule, case, .. } in page_cases::all() {
+        assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
+        if let Some(complaint) = complaint(came) {
+            complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
         }
     }
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
@@ -116,29 +101,27 @@ fn every_case_of_every_page_comes_out_as_it_says() {
 #[test]
 fn a_wrong_expectation_is_noticed() {
     let rule = RULES.iter().find(|e| e.code.as_str() == "wal.missing").unwrap();
-    let mut case = rule.cases().remove(0);
-    assert_eq!(complaint(rule, &case), None);
-    case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
-    assert!(complaint(rule, &case).is_some());
-    case.kind = "quiet".into();
-    assert!(complaint(rule, &case).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
+    let mut came = PageCase::new(rule, rule.cases().remove(0));
+    assert_eq!(complaint(&came), None);
+    came.case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
+    assert!(complaint(&came).is_some());
+    came.case.kind = "quiet".into();
+    assert!(complaint(&came).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
 }
 
 #[test]
 fn every_finding_of_the_cases_has_words_and_no_hole_in_them() {
-    for rule in RULES {
-        for case in &rule.cases() {
-            for finding in run(rule, case).diagnosis.findings {
-                let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
-                for sentence in words {
-                    let at = format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
-                    assert!(!sentence.trim().is_empty(), "{at}: an empty sentence");
-                    assert!(!sentence.contains("  ") && !sentence.contains("``") && !sentence.contains("()"), "{at}: {sentence}");
-                }
-                assert!(!finding.evidence.is_empty(), "{}: a finding without evidence", finding.code);
-                assert!(!finding.means.is_empty() && !finding.confirm.is_empty());
-                assert!(finding.state == State::Active || !finding.steps.is_empty(), "{}: what to do afterwards?", finding.code);
+    for came @ PageCase { rule, case, .. } in page_cases::all() {
+        for finding in &came.diagnosis.findings {
+            let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
+            for sentence in words {
+                let at = format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
+                assert!(!sentence.trim().is_empty(), "{at}: an empty sentence");
+                assert!(!sentence.contains("  ") && !sentence.contains("``") && !sentence.contains("()"), "{at}: {sentence}");
             }
+            assert!(!finding.evidence.is_empty(), "{}: a finding without evidence", finding.code);
+            assert!(!finding.means.is_empty() && !finding.confirm.is_empty());
+            assert!(finding.state == State::Active || !finding.steps.is_empty(), "{}: what to do afterwards?", finding.code);
         }
     }
 }
@@ -180,8 +163,7 @@ fn what_may_be_primary_is_never_a_note_and_what_explains_runs_in_no_circle() {
             false
         };
         assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
-        for case in &rule.cases() {
-            let came = run(rule, case);
+        for came in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
             let primary = came.diagnosis.verdict.primary;
             let loud = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
             assert!(came.diagnosis.findings.iter().find(loud).is_none_or(|f| f.severity >= Severity::Warning));

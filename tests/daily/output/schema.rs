@@ -8,7 +8,10 @@ use etcd_triage::{analyze, render, rules::RULES, words::EN};
 use jsonschema::Validator;
 use serde_json::{Value, json};
 
-use crate::analysis::read_files;
+use crate::{
+    analysis::read_files,
+    page_cases::{self, PageCase},
+};
 
 /// A diagnosis as a program reads it, with the case that it is of.
 struct Told {
@@ -30,15 +33,23 @@ fn told(of: &str, files: &[(String, String)]) -> Told {
     let evidence = read_files(files);
     let mut diagnosis = analyze::judge(&evidence, &EN);
     diagnosis.why = Some(analyze::why(&evidence, &diagnosis, &EN));
+    as_json(of, &diagnosis)
+}
+
+fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> Told {
     let mut out = Vec::new();
-    render::json::write(&diagnosis, &mut out).expect("a buffer can be written");
+    render::json::write(diagnosis, &mut out).expect("a buffer can be written");
     Told { of: of.to_owned(), json: serde_json::from_slice(&out).expect("the output is JSON") }
 }
 
 /// The diagnoses of all cases on all pages.
 fn of_all_cases() -> Vec<Told> {
-    let cases = RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code, case)));
-    cases.map(|(file, case)| told(&format!("src/rules/pages/{file}.md, {}: {}", case.kind, case.title), &case.files)).collect()
+let told = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
+let mut diagnosis = diagnosis.clone();
+diagnosis.why = Some(why.clone());
+as_json(&format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title), &diagnosis)
+};
+    page_cases::all().iter().map(told).collect()
 }
 
 fn complaints(validator: &Validator, told: &Told) -> Vec<String> {

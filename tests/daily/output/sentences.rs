@@ -4,9 +4,9 @@
 
 use std::{fs, path::Path};
 
-use etcd_triage::{render, rules::RULES, words::EN};
+use etcd_triage::{render, words::EN};
 
-use crate::analysis::diagnose_files;
+use crate::page_cases::{self, PageCase};
 
 /// Words that nobody says aloud, with what to write.
 const ODD: &[(&str, &str)] = &[
@@ -80,10 +80,10 @@ fn hole(report: &str) -> Option<String> {
 #[test]
 fn numbers_agree_with_their_nouns_and_every_placeholder_is_filled() {
     let mut complaints = Vec::new();
-    for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code, case))) {
-        let diagnosis = diagnose_files(&case.files);
+    for PageCase { rule, case, diagnosis, .. } in page_cases::all() {
+        let file = rule.code;
         let mut out = anstream::StripStream::new(Vec::new());
-        render::text::write(&diagnosis, &EN, 1000, &mut out).expect("memory takes all");
+        render::text::write(diagnosis, &EN, 1000, &mut out).expect("memory takes all");
         let report = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
         // Quoted lines say what they say.
         let own = report.split("\nEvidence").next().unwrap_or_default();

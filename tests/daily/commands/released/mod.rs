@@ -21,10 +21,10 @@ use std::{
 
 use etcd_triage::{
     diagnosis::{Code, Confidence, Kinship, State, Wellbeing, rank},
-    rules::RULES,
 };
 use serde_json::{Value, json};
 
+use crate::page_cases::{self, PageCase};
 use crate::program;
 use crate::site::{self, Run, Site};
 
@@ -299,9 +299,9 @@ fn a_reader_of_each_release_understands_every_diagnosis() {
         assert!(told[field].is_object(), "{flag}");
         all.extend(complaints(flag, &told));
     }
-    for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code.as_str(), case))) {
-        let diagnosis = crate::analysis::diagnose_files(&case.files);
-        all.extend(complaints(file, &serde_json::to_value(&diagnosis).unwrap()));
+    for PageCase { rule, diagnosis, .. } in page_cases::all() {
+        let file = rule.code.as_str();
+        all.extend(complaints(file, &serde_json::to_value(diagnosis).unwrap()));
     }
     assert!(all.is_empty(), "{}", all.join("\n"));
     let mut with_more = site::analyze(&stored("9a234a5/nospace.tar.gz"));

@@ -4,7 +4,7 @@ mod reasons;
 
 use etcd_triage::{
     analyze,
-    bundle::{Input, Limits},
+    bundle::Limits,
     diagnosis::{Diagnosis, Risk, Step},
     render,
     words::{EN, Words},
@@ -13,13 +13,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::hostile_diagnosis;
 use crate::analysis::input_of;
+use crate::fixtures::fixture;
 
 type Form = fn(&Diagnosis, &Words, usize, &mut dyn std::io::Write) -> std::io::Result<()>;
-
-fn fixture(name: &str) -> Diagnosis {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(name);
-    analyze::analyze(&[Input::Path(path)], &Limits::default(), &EN).expect("the fixture is there")
-}
 
 fn text(form: Form, diagnosis: &Diagnosis, width: usize) -> String {
     let mut out = anstream::StripStream::new(Vec::new());

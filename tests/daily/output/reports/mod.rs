@@ -3,23 +3,16 @@
 mod markup;
 
 use etcd_triage::{
-    analyze,
-    bundle::{Input, Limits},
     diagnosis::Diagnosis,
     render,
-    rules::RULES,
     words::EN,
 };
 
 use markup::{Node, parsed, read, without_fences};
 
 use super::hostile_diagnosis;
-use crate::analysis::diagnose_files;
-
-fn fixture(name: &str) -> Diagnosis {
-    let at = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(name);
-    analyze::analyze(&[Input::Path(at)], &Limits::default(), &EN).expect("the fixture is there")
-}
+use crate::fixtures::fixture;
+use crate::page_cases::{self, PageCase};
 
 fn html(diagnosis: &Diagnosis) -> String {
     let mut out = Vec::new();
@@ -166,16 +159,16 @@ fn a_page_is_whole_and_asks_for_nothing() {
 
 #[test]
 fn every_case_of_every_rule_gives_a_whole_page_with_coordinates_that_are_numbers() {
-    for (file, case) in RULES.iter().flat_map(|entry| entry.cases().into_iter().map(move |case| (entry.code, case))) {
-        let diagnosis = diagnose_files(&case.files);
+    for PageCase { rule, case, diagnosis, .. } in page_cases::all() {
+        let file = rule.code;
         let of = format!("src/rules/pages/{file}.md, {}", case.title);
-        let nodes = parsed(&html(&diagnosis)).unwrap_or_else(|wrong| panic!("{of}: {wrong}"));
+        let nodes = parsed(&html(diagnosis)).unwrap_or_else(|wrong| panic!("{of}: {wrong}"));
         for (name, value) in nodes.iter().flat_map(|node| &node.attributes) {
             let is_coordinate = ["x", "y", "x1", "x2", "y1", "y2", "width", "height", "r"].contains(&name.as_str());
             let number = value.trim_end_matches('%').parse::<f64>();
             assert!(!is_coordinate || number.is_ok_and(|n| n.is_finite() && n.abs() < 5000.0), "{of}: {name} is {value}");
         }
-        without_fences(&markdown(&diagnosis)).unwrap_or_else(|wrong| panic!("{of}: {wrong}"));
+        without_fences(&markdown(diagnosis)).unwrap_or_else(|wrong| panic!("{of}: {wrong}"));
     }
 }
 
