@@ -4,6 +4,8 @@
 mod catalog;
 #[path = "build/files.rs"]
 mod files;
+#[path = "build/ids.rs"]
+mod ids;
 #[path = "build/messages.rs"]
 mod messages;
 #[path = "build/metrics.rs"]
@@ -28,6 +30,7 @@ fn main() {
     let rows = rows::find();
     let (messages, signs) = (messages::compile(&rows), texts::compile(&rows));
     rows::compile(&rows, &messages, &signs);
+    ids::compile(&messages, &signs, rows.codes());
     metrics::compile();
     platforms::compile();
     words::compile(&rows);

@@ -95,7 +95,10 @@ fn constant(message: &Message<'_>) -> String {
         )
     });
     let wordings: String = wordings.collect();
-    format!("Message {{ id: {id:?}, class: Class::{class}, fatal: {is_fatal}, means: {means:?}, wordings: &[\n{wordings}] }},\n")
+    let id = id.replace('-', "_").to_uppercase();
+    format!(
+        "Message {{ id: crate::catalog::msg::{id}, class: Class::{class}, fatal: {is_fatal}, means: {means:?}, wordings: &[\n{wordings}] }},\n"
+    )
 }
 
 /// The lines of each message, without comments.

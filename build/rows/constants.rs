@@ -3,6 +3,7 @@
 use std::{collections::BTreeSet, path::Path};
 
 use super::form::{Course, Line, Refusal, Row, Rows, SLOWNESS, Sentence};
+use crate::ids::{constant_name, message_path, message_paths};
 
 /// All rules by name, and the same in the order of the rows.
 pub(super) fn rules(rows: &Rows, signs: &[String], pages: &Path) -> String {
@@ -19,8 +20,8 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
     let Row { code, nature, compare, .. } = row;
     let severity = row.severity.map_or("Info".to_owned(), |severity| format!("{severity:?}"));
     let reads = row.reads.clone().unwrap_or_else(|| vec!["etcd log".to_owned()]);
-    let messages = [row.proofs(), row.measures_in.clone()].concat();
-    let codes = |codes: &[String]| rows.spelt(codes).map(|code| format!("Code::new({code:?}), ")).collect::<String>();
+    let messages = message_paths(&[row.proofs(), row.measures_in.clone()].concat());
+    let codes = |codes: &[String]| rows.spelt(codes).map(|code| format!("Code::{}, ", constant_name(code))).collect::<String>();
     let (explains, rivals) = (codes(&row.explains), codes(&row.rivals));
     let traits: String = row.is.iter().map(|is| format!("Trait::{is:?}, ")).collect();
     let harm = harm(row, "Untold");
@@ -37,10 +38,12 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
         Some(format!("({language:?}, include_str!({:?})), ", folder.join(name)))
     };
     let pages: String = rows.pages.keys().filter_map(page).collect();
-    let (signs, sentences) = (signs_of(row, rows, signs), row.sentences.iter().map(sentence).collect::<String>());
+    let sentences: String = row.sentences.iter().map(|one| sentence(one, signs)).collect();
+    let signs = signs_of(row, rows, signs);
+    let name = constant_name(code);
     format!(
-        "Rule {{ code: Code::new({code:?}), severity: Severity::{severity}, nature: Nature::{nature:?}, reads: &{reads:?},\n\
-         messages: &{messages:?}, explains: &[{explains}], rivals: &[{rivals}], traits: &[{traits}], compare: {compare:?},\n\
+        "Rule {{ code: Code::{name}, severity: Severity::{severity}, nature: Nature::{nature:?}, reads: &{reads:?},\n\
+         messages: {messages}, explains: &[{explains}], rivals: &[{rivals}], traits: &[{traits}], compare: {compare:?},\n\
          harm: {harm}, by: By::{by}, signs: {signs},\nsentences: &[{sentences}], pages: &[{pages}] }},\n"
     )
 }
@@ -49,10 +52,10 @@ fn harm(row: &Row, usual: &str) -> String {
     row.harm.map_or(format!("Harm::{usual}"), |harm| format!("Harm::{harm:?}"))
 }
 
-fn refusal(Refusal { reason, fewest, code, methods, unless, more }: &Refusal, messages: &[String]) -> String {
+fn refusal(Refusal { reason, fewest, code, methods, unless, more }: &Refusal, messages: &str) -> String {
     let (fewest, more) = (fewest.unwrap_or(1), function("client_refusals", more.as_deref()));
     format!(
-        "Refusal {{ messages: &{messages:?}, reason: Reason::{reason}, fewest: {fewest}, code: {code:?}, methods: &{methods:?}, \
+        "Refusal {{ messages: {messages}, reason: Reason::{reason}, fewest: {fewest}, code: {code:?}, methods: &{methods:?}, \
          unless: {unless:?}, more: {more} }}"
     )
 }
@@ -61,9 +64,9 @@ fn function(module: &str, name: Option<&str>) -> String {
     name.map_or("None".to_owned(), |name| format!("Some({module}::{name})"))
 }
 
-fn sentence(Sentence { variant, text, sign, values }: &Sentence) -> String {
-    let shown_by =
-        text.as_ref().map_or(format!("Sign({:?})", sign.as_deref().unwrap_or_default()), |text| format!("Text({text:?})"));
+fn sentence(Sentence { variant, text, sign, values }: &Sentence, signs: &[String]) -> String {
+    let sign = signs.iter().position(|name| Some(name) == sign.as_ref()).unwrap_or_default();
+    let shown_by = text.as_ref().map_or(format!("Sign({sign})"), |text| format!("Text({text:?})"));
     let values: Vec<_> = values.iter().collect();
     format!("Sentence {{ variant: {variant:?}, shown_by: ShownBy::{shown_by}, values: &{values:?} }},\n")
 }
@@ -104,17 +107,18 @@ fn follow<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &
 pub(super) fn lines(rows: &Rows) -> String {
     let of = |row: &Row| {
         let worded: String = row.lines.iter().map(|one| line(one, rows)).collect();
-        let of_etcd = (row.prints.is_some() && !row.anybodys).then(|| row.message());
+        let is_of_etcd = row.prints.is_some() && !row.anybodys;
+        let of_etcd = if is_of_etcd { format!("Some({})", message_path(&row.message())) } else { "None".to_owned() };
         let course = match row.course {
             Course::RunsOn => format!("RunsOn {{ fewest: {}, minutes: {} }}", row.fewest.unwrap_or(1), row.minutes()),
             other => format!("{other:?}"),
         };
         let [listing, unless] = [&row.listing, &row.unless].map(|name| function("conditions", name.as_deref()));
         format!(
-            "pub(in crate::rules) const {}: Lines = Lines {{ messages: &{:?}, worded: &[\n{worded}], course: Course::{course}, \
-             of_etcd: {of_etcd:?}, harm: {}, is_beside: {}, listing: {listing}, unless: {unless} }};\n",
+            "pub(in crate::rules) const {}: Lines = Lines {{ messages: {}, worded: &[\n{worded}], course: Course::{course}, \
+             of_etcd: {of_etcd}, harm: {}, is_beside: {}, listing: {listing}, unless: {unless} }};\n",
             row.module().to_uppercase(),
-            row.proofs(),
+            message_paths(&row.proofs()),
             harm(row, "Missing"),
             row.beside,
         )
@@ -125,10 +129,11 @@ pub(super) fn lines(rows: &Rows) -> String {
 fn line(line: &Line, rows: &Rows) -> String {
     let [messages, says, but, until, without] =
         [&line.messages, &line.says, &line.but, &line.until, &line.without].map(|names| Vec::from_iter(rows.spelt(names)));
+    let [messages, until, without] = [messages, until, without].map(|ids| message_paths(&ids));
     let (Line { or_nothing, listed, .. }, only) = (line, function("conditions", line.only.as_deref()));
     format!(
-        "Line {{ messages: &{messages:?}, says: &{says:?}, or_nothing: {or_nothing}, but: &{but:?}, until: &{until:?}, \
-         without: &{without:?}, is_listed: {listed}, only: {only}, variant: {:?} }},\n",
+        "Line {{ messages: {messages}, says: &{says:?}, or_nothing: {or_nothing}, but: &{but:?}, until: {until}, \
+         without: {without}, is_listed: {listed}, only: {only}, variant: {:?} }},\n",
         line.variant.as_deref().unwrap_or("active"),
     )
 }

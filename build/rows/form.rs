@@ -177,6 +177,11 @@ impl Rows {
         Ok(rows)
     }
 
+    /// The codes of all diagnoses.
+    pub(crate) fn codes(&self) -> impl Iterator<Item = &str> {
+        self.all.iter().map(|row| row.code.as_str())
+    }
+
     /// Names, with the items of a list in place of its `@name`.
     pub(super) fn spelt<'r>(&'r self, names: &'r [String]) -> impl Iterator<Item = &'r str> {
         let items = |name: &'r String| {

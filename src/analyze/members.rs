@@ -1,7 +1,7 @@
 //! From facts to the table of members.
 
 use crate::{
-    diagnosis::{Finding, MemberRow, State},
+    diagnosis::{Code, Finding, MemberRow, State},
     facts::{Facts, Health, HealthAnswer, Member, MemberAt},
     parse::metrics::Metric,
 };
@@ -13,7 +13,7 @@ pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
     let rows = facts.members.iter().enumerate().map(|(at, member)| {
         let mut row = row(facts, at, member);
         let is_rejected =
-            |f: &Finding| f.state == State::Active && f.code.as_str() == "member.mismatch" && f.members.contains(&row.key);
+            |f: &Finding| f.state == State::Active && f.code == Code::MEMBER_MISMATCH && f.members.contains(&row.key);
         if row.state == Some("running") && findings.iter().any(is_rejected) {
             row.state = Some("rejected");
         }

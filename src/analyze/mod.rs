@@ -236,7 +236,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     }
     quoted_lines::complete(findings.iter_mut().flat_map(|finding| &mut finding.evidence), evidence);
     // Whoever asks about that alert beside a real fault learns that the two are not one.
-    if evidence.heard.has_alert_of_watches(&evidence.knowledge)
+    if evidence.heard.has_alert_of_watches()
         && let Some(cause) = findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
         cause.steps.push(Step { step: words.alert_of_watches.to_owned(), command: None, risk: Risk::None });

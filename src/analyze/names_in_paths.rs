@@ -85,7 +85,7 @@ fn span(extract: &Extract) -> Option<Span> {
     let (from, to) = (when(&log.first)?, when(&log.last)?);
     // What a client says is no member's log.
     let is_of_client = |id: &str| id.starts_with("client-") || id.starts_with("grpc-");
-    log.sightings().find(|sighting| !is_of_client(sighting.message.id))?;
+    log.sightings().find(|sighting| !is_of_client(sighting.message.id.as_str()))?;
     let is_named = writer.host.is_some() || !log.names.is_empty();
     (!is_named).then_some(Span { from, to, is_excerpt: extract.lines <= FEW })
 }

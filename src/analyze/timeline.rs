@@ -27,7 +27,7 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
             time_as_read: h.mark.as_read.clone(),
             member: h.member.map(|at| facts.key(at)),
             what: {
-                let means = words.message(h.message.id).unwrap_or(h.message.means);
+                let means = words.message(h.message.id.as_str()).unwrap_or(h.message.means);
                 if h.count > 1 { format!("{means}{}", words.marks.aside(&format!("{}×", h.count))) } else { means.to_owned() }
             },
             code: code_of(&h.mark.quote),

@@ -2,6 +2,7 @@
 
 pub(crate) mod defects;
 mod flags;
+mod ids;
 pub mod messages;
 pub(crate) mod signs;
 mod subject;
@@ -9,6 +10,7 @@ pub(crate) mod table;
 
 pub use defects::{Defect, Event, Harm, Need, Release, State, release, written};
 pub use flags::{Gone, boolean, first_with};
+pub use ids::{MessageId, msg, sign};
 pub use signs::{
     SignAt,
     definition::Kind,

@@ -6,7 +6,7 @@ use super::{Exit, analyze::inputs, confined, output::Output, processors::process
 use crate::{
     analyze::{self, Choice, EXPLAIN, Evidence},
     bundle::Limits,
-    diagnosis::Diagnosis,
+    diagnosis::{Code, Diagnosis},
     platform::{Platform, platforms, word},
     render,
     rules::{
@@ -39,7 +39,7 @@ pub(super) struct Arguments {
 }
 
 /// What the last line of a report can have in place of a diagnosis.
-const VERDICTS: &[&str] = &["healthy", "healthy.transient", "undecided"];
+const VERDICTS: &[&str] = &[Code::HEALTHY.as_str(), Code::TRANSIENT.as_str(), "undecided"];
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     let (name, page, cases) = match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {

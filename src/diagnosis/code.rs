@@ -7,19 +7,18 @@ use std::fmt;
 #[serde(transparent)]
 pub struct Code(&'static str);
 
+// A constant for each row of `src/rules/rows.toml`: `Code::DISK_FULL` for `disk.full`.
+include!(concat!(env!("OUT_DIR"), "/codes.rs"));
+
 impl Code {
     /// Verdict only: nothing wrong in the evidence, and the evidence suffices to say so.
     pub const HEALTHY: Code = Code("healthy");
     /// Verdict only: something went wrong and is over.
     pub const TRANSIENT: Code = Code("healthy.transient");
-    /// A member does not serve.
-    pub const MEMBER_DOWN: Code = Code("member.down");
-    /// No majority of them does.
-    pub const QUORUM_LOST: Code = Code("quorum.lost");
     /// Members that run do not reach each other.
-    pub const PARTITION: Code = Code("net.partition");
+    pub const PARTITION: Code = Code::NET_PARTITION;
     /// A certificate is refused.
-    pub const BAD_CERT: Code = Code("tls.bad-cert");
+    pub const BAD_CERT: Code = Code::TLS_BAD_CERT;
 
     /// A code of a rule.
     pub const fn new(code: &'static str) -> Self {
@@ -38,7 +37,7 @@ impl Code {
 
     /// Whether it says that somebody is not let in, who may be the one that collected the evidence.
     pub fn is_refusal(self) -> bool {
-        self == Self::BAD_CERT || self.0 == "client.auth"
+        self == Self::BAD_CERT || self == Self::CLIENT_AUTH
     }
 
     /// As it is printed.

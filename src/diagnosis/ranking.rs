@@ -259,17 +259,17 @@ pub(super) mod tests {
         diagnosis::{Evidence, Weight},
     };
 
-    const DOWN: Code = Code::new("member.down");
-    const LOST: Code = Code::new("quorum.lost");
-    const FULL: Code = Code::new("disk.full");
-    const NOTE: Code = Code::new("cluster.fragile");
+    const DOWN: Code = Code::MEMBER_DOWN;
+    const LOST: Code = Code::QUORUM_LOST;
+    const FULL: Code = Code::DISK_FULL;
+    const NOTE: Code = Code::CLUSTER_FRAGILE;
 
     struct Kin;
     impl Kinship for Kin {
         fn explains(&self, code: Code) -> &'static [Code] {
-            match code.as_str() {
-                "disk.full" => &[DOWN, LOST],
-                "quorum.lost" => &[DOWN],
+            match code {
+                Code::DISK_FULL => &[DOWN, LOST],
+                Code::QUORUM_LOST => &[DOWN],
                 _ => &[],
             }
         }
@@ -367,7 +367,7 @@ pub(super) mod tests {
     #[test]
     fn what_is_critical_stands_first_though_nobody_asked_the_other_members() {
         let missing = finding(FULL, Impact::Unknown, &["a"]);
-        let mut slow = finding(Code::new("disk.slow-fsync"), Impact::Degraded, &["b"]);
+        let mut slow = finding(Code::DISK_SLOW_FSYNC, Impact::Degraded, &["b"]);
         slow.severity = Severity::Warning;
         let primary = |findings| rank(findings, &well(None), &Kin).primary;
         assert_eq!(primary(vec![slow.clone(), missing.clone()]), Some(FULL));

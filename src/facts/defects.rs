@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use super::{Facts, MemberAt};
 use crate::{
     bundle::Quote,
-    catalog::{Defect, Release, release},
+    catalog::{Defect, Release, msg, release},
 };
 
 /// Lines that a defect prints.
@@ -43,10 +43,10 @@ impl Facts {
     /// Members that are still listed, and do not answer, after `--force-new-cluster` made another one the whole cluster: learners, or those that vote. Each
     /// with its row.
     pub fn left_by_force(&self, learners: bool) -> Vec<(MemberAt, &Quote)> {
-        let Some((log, forced)) = self.sightings("member-forced-restart").last() else { return Vec::new() };
+        let Some((log, forced)) = self.sightings(msg::MEMBER_FORCED_RESTART).last() else { return Vec::new() };
         // Who was added later belongs to the new cluster.
         let is_grown =
-            self.sightings("member-added").filter_map(|(_, seen)| seen.last.since(&forced.last)).any(|gap| gap > READING);
+            self.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| seen.last.since(&forced.last)).any(|gap| gap > READING);
         let list = self.lists.last().filter(|_| !is_grown);
         let left = |at: MemberAt| {
             let member = self.member(at)?;

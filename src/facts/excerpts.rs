@@ -8,6 +8,7 @@ use std::{
 
 use super::{MemberAt, MemberLog};
 use crate::{
+    catalog::MessageId,
     parse::{
         log::When,
         logbook::{Log, Mark, Sighting, Writer},
@@ -62,7 +63,7 @@ fn line(mark: &Mark) -> &str {
 /// A log, and what it says by message and peer.
 struct Whole<'l> {
     log: &'l Log,
-    seen: BTreeMap<(&'static str, Option<&'l Untrusted>), &'l Sighting>,
+    seen: BTreeMap<(MessageId, Option<&'l Untrusted>), &'l Sighting>,
 }
 
 impl<'l> Whole<'l> {

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     bundle::Quote,
-    catalog::messages::Class,
+    catalog::{messages::Class, msg},
     parse::{
         log::When,
         metrics::{Exposition, Metric},
@@ -156,7 +156,7 @@ pub(super) fn add_own_answers(facts: &mut Facts) {
     const ASKED_AGAIN: SignedDuration = SignedDuration::from_mins(1);
     let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
     let told = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
-        let (member, last) = (log.member?, log.log.sightings().find(|s| s.message.id == "health-ok").map(|s| &s.last)?);
+        let (member, last) = (log.member?, log.log.sightings().find(|s| s.message.id == msg::HEALTH_OK).map(|s| &s.last)?);
         let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > ASKED_AGAIN);
         let is_fine = |class| matches!(class, Class::Serving | Class::PeerUp | Class::Harmless | Class::Context);
         let trouble = log.log.sightings().filter(|s| !is_fine(s.message.class)).map(|s| &s.last);
@@ -234,7 +234,7 @@ pub(super) fn drop_before_end(facts: &mut Facts) {
 /// Since when a member has missed a peer that has not come back, where its log tells all of that absence.
 fn absent_since(log: &MemberLog, peer: u64) -> Option<When> {
     let of_peer = || log.log.sightings().filter(|sighting| sighting.peer_id() == Some(peer));
-    let lost = of_peer().find(|sighting| sighting.message.id == "peer-inactive")?;
+    let lost = of_peer().find(|sighting| sighting.message.id == msg::PEER_INACTIVE)?;
     let back = of_peer().filter(|s| s.message.class == Class::PeerUp).filter_map(|s| s.last.when).reduce(later);
     let is_before = |when: &When| back.is_some_and(|back| back.is_surely_after(when));
     let beats: Vec<When> = lost.pace.recent().map(|beat| beat.when).collect();

@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     bundle::{EndedBy, Quote, RowState},
+    catalog::MessageId,
     parse::{
         config::cmdline::EtcdFlags,
         etcdctl::{Status, hex_id},
@@ -379,7 +380,7 @@ impl Facts {
     }
 
     /// Where a message was seen.
-    pub fn sightings<'a>(&'a self, id: &'a str) -> impl Iterator<Item = (&'a MemberLog, &'a Sighting)> {
+    pub fn sightings(&self, id: MessageId) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
         self.logs.iter().flat_map(|log| log.log.sightings().map(move |s| (log, s))).filter(move |(_, s)| s.message.id == id)
     }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     address::is_loopback,
     bundle::Quote,
+    catalog::{SignAt, sign},
     facts::{Facts, Known, Member, Window},
     parse::{etcdctl::Status, metrics::Metric, tool_output::CpuShares},
     text::Untrusted,
@@ -30,7 +31,7 @@ const LITTLE_WAITING: f64 = 10.0;
 const NO_MEMORY: f64 = 3.0;
 
 /// Names of signs, each with a line that shows it.
-pub(crate) fn measured(facts: &Facts) -> Vec<(&'static str, Option<Quote>)> {
+pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
     // Of an endpoint that was asked twice the last answer counts.
     let mut texts: BTreeMap<&str, BTreeMap<&Untrusted, &Known<Status>>> = BTreeMap::new();
     for (_, status) in &facts.statuses {
@@ -43,27 +44,27 @@ pub(crate) fn measured(facts: &Facts) -> Vec<(&'static str, Option<Quote>)> {
     out.extend(facts.measured.iter().filter_map(|measured| {
         let histogram = measured.histogram(Metric::WalFsync, Window::SinceStart)?;
         histogram.within(WISH).filter(|(n, of)| *of >= 100 && n * 100 >= of * 98)?;
-        Some(("disk-sync-fine", measured.last()?.bucket_quote(Metric::WalFsync, WISH)))
+        Some((sign::DISK_SYNC_FINE, measured.last()?.bucket_quote(Metric::WalFsync, WISH)))
     }));
     let stolen = facts.cpu_shares().filter(|(_, shares)| shares.steal >= STOLEN).last();
-    out.extend(stolen.map(|(shown, _)| ("cpu-short", Some(shown.quote.clone()))));
+    out.extend(stolen.map(|(shown, _)| (sign::CPU_SHORT, Some(shown.quote.clone()))));
     let is_used_up = |shares: &CpuShares| !shares.since_boot && shares.idle <= NO_IDLE && shares.iowait <= LITTLE_WAITING;
     let busy = facts.cpu_shares().filter(|(_, shares)| is_used_up(shares)).last();
-    out.extend(busy.map(|(shown, _)| ("cpu-used-up", Some(shown.quote.clone()))));
+    out.extend(busy.map(|(shown, _)| (sign::CPU_USED_UP, Some(shown.quote.clone()))));
     let short = facts.memory_left().filter(|(_, left)| left.is_some_and(|left| left < NO_MEMORY)).last();
-    out.extend(short.map(|(shown, _)| ("memory-used-up", Some(shown.quote.clone()))));
+    out.extend(short.map(|(shown, _)| (sign::MEMORY_USED_UP, Some(shown.quote.clone()))));
     let twice = facts.members.iter().enumerate().find(|(at, member)| {
         let is_same = |other: &Member| {
             other.id.is_some() && other.id != member.id && other.peers.iter().any(|url| member.peers.contains(url))
         };
         member.id.is_some() && member.expected && facts.members.iter().skip(at + 1).any(|other| other.expected && is_same(other))
     });
-    out.extend(twice.map(|_| ("member-twice", facts.membership.clone())));
-    out.extend(facts.large_entries().map(|(_, quote)| ("entries-large", Some(quote.clone()))));
-    out.extend(many_alone(facts).map(|quote| ("members-differ", Some(quote))));
-    out.extend(facts.lists_of_strangers().map(|(_, other)| ("members-differ", Some(other.quote.clone()))));
-    out.extend(slow_logins(facts).map(|quote| ("login-heavy", Some(quote))));
-    let slow = [(Metric::WalFsync, "disk-sync-slow"), (Metric::BackendCommit, "disk-commit-slow")];
+    out.extend(twice.map(|_| (sign::MEMBER_TWICE, facts.membership.clone())));
+    out.extend(facts.large_entries().map(|(_, quote)| (sign::ENTRIES_LARGE, Some(quote.clone()))));
+    out.extend(many_alone(facts).map(|quote| (sign::MEMBERS_DIFFER, Some(quote))));
+    out.extend(facts.lists_of_strangers().map(|(_, other)| (sign::MEMBERS_DIFFER, Some(other.quote.clone()))));
+    out.extend(slow_logins(facts).map(|quote| (sign::LOGIN_HEAVY, Some(quote))));
+    let slow = [(Metric::WalFsync, sign::DISK_SYNC_SLOW), (Metric::BackendCommit, sign::DISK_COMMIT_SLOW)];
     out.extend(slow.into_iter().filter_map(|(metric, sign)| Some((sign, Some(tail(facts, metric)?)))));
     out
 }
@@ -117,7 +118,7 @@ fn tail(facts: &Facts, metric: Metric) -> Option<Quote> {
 }
 
 /// What the rows of one table show together.
-fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<&'static str> {
+fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignAt> {
     let rows: Vec<&Status> =
         rows.values().map(|row| &row.value).filter(|row| row.index.is_some() && row.is_leader.is_some()).collect();
     let index = || rows.iter().filter_map(|row| row.index);
@@ -133,17 +134,17 @@ fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<&'static 
         |row: &&&Status| row.index.zip(row.applied).is_some_and(|(index, applied)| index.saturating_sub(applied) > BACKLOG);
     let terms = || rows.iter().map(|row| row.term);
     if rows.iter().any(|row| waits(&row)) {
-        Some("applies-behind")
+        Some(sign::APPLIES_BEHIND)
     } else if rows.len() > 1 && leaders.is_empty() {
-        Some("no-leader")
+        Some(sign::NO_LEADER)
     } else if leaders.len() > 1 {
-        Some(if is_deposed() { "member-behind" } else { "members-differ" })
+        Some(if is_deposed() { sign::MEMBER_BEHIND } else { sign::MEMBERS_DIFFER })
     } else if rows.len() > 1 && last - first > FAR_BEHIND {
-        Some("member-behind")
+        Some(sign::MEMBER_BEHIND)
     } else if sizes().max()? > (2 * sizes().min()?).max(SMALL) {
-        Some("file-hollow")
+        Some(sign::FILE_HOLLOW)
     } else {
         let is_one = rows.len() > 1 && terms().min() == terms().max() && rows.iter().all(|row| row.errors.is_empty());
-        is_one.then_some("all-agree")
+        is_one.then_some(sign::ALL_AGREE)
     }
 }

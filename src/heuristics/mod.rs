@@ -20,11 +20,11 @@ pub use scan::scanner::Listener;
 
 use std::collections::BTreeSet;
 
-use rank::{OUTAGE, Opinion};
+use rank::Opinion;
 use signs::{Signs, Standing};
 
 use crate::{
-    catalog::{Degree, SignAt},
+    catalog::{Degree, SignAt, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Weight},
     facts::Facts,
     rules::{Rule, Trait},
@@ -67,10 +67,9 @@ pub fn judge(heard: &Heard, facts: &Facts, knowledge: &Knowledge, words: &Words)
     let mut out = Judgement { harmless, ..Judgement::default() };
     let lead = |cause: &Rule| cause.question(&lines(cause.signs.own().chain(cause.signs.accounts_for), &signs), facts, words);
     let leads = |causes: &[&Rule]| causes.iter().filter_map(|cause| lead(cause)).collect();
-    let is_of_asker =
-        ["asks-at-home", "old-command"].iter().any(|name| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at)));
+    let is_of_asker = [sign::ASKS_AT_HOME, sign::OLD_COMMAND].iter().any(|at| signs.contains_key(at));
     let is_answer = signs.values().any(|standing| standing.kind.is_question);
-    match rank::judge(&signs, knowledge) {
+    match rank::judge(&signs) {
         Opinion::Named { cause, degree, leads: others } => {
             out.finding = finding(cause, degree, &signs, facts, words);
             out.doubt = lead(cause);
@@ -100,7 +99,7 @@ pub struct Weighed {
 /// All causes that account for any sign of trouble, the likelier first.
 pub fn weigh(heard: &Heard, facts: &Facts, knowledge: &Knowledge) -> Vec<Weighed> {
     let signs = signs::signs(heard, facts, knowledge);
-    let (of, causes) = rank::weigh(&signs, knowledge);
+    let (of, causes) = rank::weigh(&signs);
     let weighed = |(cause, its): (&Rule, BTreeSet<SignAt>)| {
         let quotes = its.iter().filter_map(|at| signs.get(at)?.sign.quotes.first().cloned());
         Weighed { code: cause.code, signs: its.len(), of, evidence: quotes.map(Evidence::of).collect() }
@@ -115,7 +114,7 @@ fn harmless(standing: &Standing<'_>, words: &Words) -> Ground {
 
 /// Those of some signs that speak of trouble that goes on.
 fn active<'s, 'k>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s Standing<'k>> {
-    some.filter_map(|at| signs.get(at)).filter(|standing| standing.is_bad && !standing.is_over)
+    some.filter_map(|at| signs.get(at)).filter(|standing| standing.is_active())
 }
 
 /// Most lines that a finding shows.
@@ -140,7 +139,7 @@ fn finding(cause: &Rule, degree: Degree, signs: &Signs<'_>, facts: &Facts, words
     // A state that one line tells of may last a moment, as in an election.
     let is_once = cause.is(Trait::State) && every.len() == 1;
     let sure = confidence(degree, is_told || is_once);
-    let sign = active(cause.signs.own(), signs).next().map(|standing| &*standing.kind.name);
+    let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(Standing::is_active));
     // What follows from a cause shows nothing more where that has lines of its own.
     cause.likely(if shown.is_empty() { every } else { shown }, (sure, impact(cause, sure, felt(signs))), sign, facts, words)
 }
@@ -152,10 +151,9 @@ fn confidence(degree: Degree, is_weak: bool) -> Confidence {
 
 /// What clients have of it by the signs, whatever the cause.
 fn felt(signs: &Signs<'_>) -> Impact {
-    let mut active = signs.values().filter(|standing| !standing.is_over);
-    if active.clone().any(|standing| *standing.kind.name == *OUTAGE) {
+    if signs.get(&sign::OUTAGE_TOLD).is_some_and(|standing| !standing.is_over) {
         Impact::Outage
-    } else if active.any(|standing| standing.kind.is_felt) {
+    } else if signs.values().any(|standing| !standing.is_over && standing.kind.is_felt) {
         Impact::Degraded
     } else {
         Impact::Unknown

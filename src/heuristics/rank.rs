@@ -7,19 +7,18 @@ use super::{
     signs::{Signs, Standing},
 };
 use crate::{
-    catalog::{Degree, SignAt},
-    heuristics::Knowledge,
+    catalog::{Degree, SignAt, sign},
     rules::{CAUSES, Rule, Trait},
 };
 
 /// Signs that excuse what is mild.
-const CALM: [&str; 4] = ["all-healthy", "says-it-works", "asks-if-harmless", "says-it-is-over"];
+const CALM: [SignAt; 4] = [sign::ALL_HEALTHY, sign::SAYS_IT_WORKS, sign::ASKS_IF_HARMLESS, sign::SAYS_IT_IS_OVER];
 /// Signs that make up a member that serves.
-const SERVES: [&str; 2] = ["member-serves", "leader-there"];
+const SERVES: [SignAt; 2] = [sign::MEMBER_SERVES, sign::LEADER_THERE];
 /// Signs of a cluster that works.
-const SOUND: [&str; 3] = ["all-healthy", "all-agree", "says-it-works"];
+const SOUND: [SignAt; 3] = [sign::ALL_HEALTHY, sign::ALL_AGREE, sign::SAYS_IT_WORKS];
 /// Signs that speak of nothing wrong.
-const PLAIN: [&str; 4] = ["status-answers", "routine", "asks-if-harmless", "disk-sync-fine"];
+const PLAIN: [SignAt; 4] = [sign::STATUS_ANSWERS, sign::ROUTINE, sign::ASKS_IF_HARMLESS, sign::DISK_SYNC_FINE];
 
 /// Most leads that help.
 pub(crate) const MOST_LEADS: usize = 3;
@@ -44,25 +43,22 @@ struct Ranking<'s, 'k> {
     bad: BTreeSet<SignAt>,
 }
 
-/// Somebody tells that writes fail: nothing else that he says makes that harmless.
-pub(crate) const OUTAGE: &str = "outage-told";
-
 /// The signs of trouble that go on; none where all of them are mild and others excuse them. That a member serves excuses no requests that failed since, and before
 /// it was stopped.
-fn trouble(signs: &Signs<'_>, knowledge: &Knowledge) -> BTreeSet<SignAt> {
-    let has = |name: &str| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at));
+fn trouble(signs: &Signs<'_>) -> BTreeSet<SignAt> {
+    let has = |at: SignAt| signs.contains_key(&at);
     let is_bad = |(at, standing): (&SignAt, &Standing<'_>)| (standing.is_bad && !standing.is_over).then_some(*at);
     let mut bad: BTreeSet<SignAt> = signs.iter().filter_map(is_bad).collect();
     // Whoever says that requests are slow, and that all is well otherwise, has a complaint.
-    let is_calm_otherwise = !serves(signs, knowledge) && CALM.iter().all(|name| *name == "says-it-works" || !has(name));
-    let late = knowledge.sign("etcd-answers-late").filter(|_| is_calm_otherwise);
+    let is_calm_otherwise = !serves(signs) && CALM.iter().all(|at| *at == sign::SAYS_IT_WORKS || !has(*at));
+    let late = is_calm_otherwise.then_some(sign::ETCD_ANSWERS_LATE);
     let is_light = |s: &Standing<'_>| s.sign.degree == Degree::Points || s.sign.count < s.kind.mild;
-    let outage = knowledge.sign(OUTAGE);
-    let is_grave = |at: &SignAt| outage == Some(*at) || late == Some(*at) && signs.get(at).is_some_and(|s| s.sign.is_told);
+    // No other statement excuses a report that writes fail.
+    let is_grave = |at: &SignAt| *at == sign::OUTAGE_TOLD || late == Some(*at) && signs.get(at).is_some_and(|s| s.sign.is_told);
     let is_mild = |at: &SignAt| signs.get(at).is_some_and(|s| is_light(s) && !is_grave(at));
-    let last = |name: &str| Some(signs.get(&knowledge.sign(name)?)?.sign.last);
-    let served = SERVES.iter().filter_map(|name| last(name)).max();
-    let stopped = last("told-to-stop").filter(|stopped| Some(*stopped) > served);
+    let last = |at: SignAt| Some(signs.get(&at)?.sign.last);
+    let served = SERVES.into_iter().filter_map(last).max();
+    let stopped = last(sign::TOLD_TO_STOP).filter(|stopped| Some(*stopped) > served);
     let is_since = |at: &SignAt| {
         let is_dated = |s: &&Standing<'_>| s.kind.is_felt && !s.sign.is_told && s.sign.last.0 != Moment::NOW;
         let felt = signs.get(at).filter(is_dated).map(|s| s.sign.last);
@@ -70,7 +66,7 @@ fn trouble(signs: &Signs<'_>, knowledge: &Knowledge) -> BTreeSet<SignAt> {
         let is_of_end = felt.zip(stopped).is_some_and(|(felt, stopped)| stopped.0.seconds_since(felt.0) == 0);
         felt > served && !is_of_end
     };
-    let is_calm = CALM.iter().any(|name| has(name)) || serves(signs, knowledge) && !bad.iter().any(is_since);
+    let is_calm = CALM.iter().any(|at| has(*at)) || serves(signs) && !bad.iter().any(is_since);
     if is_calm && bad.iter().all(is_mild) {
         bad.clear();
     }
@@ -78,13 +74,13 @@ fn trouble(signs: &Signs<'_>, knowledge: &Knowledge) -> BTreeSet<SignAt> {
 }
 
 /// Whether a member serves and knows a leader.
-fn serves(signs: &Signs<'_>, knowledge: &Knowledge) -> bool {
-    SERVES.iter().all(|name| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at)))
+fn serves(signs: &Signs<'_>) -> bool {
+    SERVES.iter().all(|at| signs.contains_key(at))
 }
 
 /// The signs of trouble, and the causes that account for any of them, the likelier first, each with those signs.
-pub(crate) fn weigh(signs: &Signs<'_>, knowledge: &Knowledge) -> (usize, Vec<(&'static Rule, BTreeSet<SignAt>)>) {
-    let ranking = Ranking { signs, bad: trouble(signs, knowledge) };
+pub(crate) fn weigh(signs: &Signs<'_>) -> (usize, Vec<(&'static Rule, BTreeSet<SignAt>)>) {
+    let ranking = Ranking { signs, bad: trouble(signs) };
     let explained = CAUSES.iter().copied().map(|cause| (cause, ranking.explains(cause)));
     let mut causes: Vec<_> = explained.filter(|(_, signs)| !signs.is_empty()).collect();
     causes.sort_by_cached_key(|(cause, _)| ranking.rank(cause));
@@ -92,38 +88,38 @@ pub(crate) fn weigh(signs: &Signs<'_>, knowledge: &Knowledge) -> (usize, Vec<(&'
 }
 
 /// Judges signs.
-pub(crate) fn judge(signs: &Signs<'_>, knowledge: &Knowledge) -> Opinion {
-    let has = |name: &str| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at));
-    let (serves, bad) = (serves(signs, knowledge), trouble(signs, knowledge));
+pub(crate) fn judge(signs: &Signs<'_>) -> Opinion {
+    let has = |at: SignAt| signs.contains_key(&at);
+    let (serves, bad) = (serves(signs), trouble(signs));
     if bad.is_empty() {
         let is_past = |s: &Standing<'_>| s.is_bad && s.is_over && !s.kind.is_forgiven && s.sign.degree < Degree::Points;
         // Of a question that has an answer the complaint is known.
-        let is_read = !has("unread") || signs.values().any(|standing| standing.kind.is_question);
+        let is_read = !has(sign::UNREAD) || signs.values().any(|standing| standing.kind.is_question);
         let has_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && is_read;
-        let is_plain = PLAIN.iter().any(|name| has(name)) && !has("unread");
-        return if signs.values().any(is_past) || has("says-it-is-over") {
+        let is_plain = PLAIN.iter().any(|at| has(*at)) && !has(sign::UNREAD);
+        return if signs.values().any(is_past) || has(sign::SAYS_IT_IS_OVER) {
             Opinion::Over
-        } else if serves || has_excused || is_plain || SOUND.iter().any(|name| has(name)) {
+        } else if serves || has_excused || is_plain || SOUND.iter().any(|at| has(*at)) {
             let has_weather = signs.values().any(|standing| !standing.kind.is_good && !standing.is_bad);
             // Who asks whether a line is bad that merely informs gets an answer.
-            let is_asked = has("routine") && has("asks-if-harmless") && !has("unread") && !has_weather;
+            let is_asked = has(sign::ROUTINE) && has(sign::ASKS_IF_HARMLESS) && !has(sign::UNREAD) && !has_weather;
             // "With three nodes all works": whoever says no more than that has another sentence that tells why he writes.
-            let is_said = has("says-it-works") && has("asks-if-harmless");
+            let is_said = has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
             // Who says so beside a line that is known to be harmless asks about that line.
-            let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && !has("unread-print");
-            let is_said = is_said || has("says-it-works") && is_excused;
-            let is_sound = is_said || SOUND.iter().any(|name| *name != "says-it-works" && has(name));
+            let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && !has(sign::UNREAD_PRINT);
+            let is_said = is_said || has(sign::SAYS_IT_WORKS) && is_excused;
+            let is_sound = is_said || SOUND.iter().any(|at| *at != sign::SAYS_IT_WORKS && has(*at));
             let is_shown = serves || is_asked || has_excused && !has_weather || is_sound;
             Opinion::Sound { is_shown }
         } else {
             Opinion::Silent
         };
     }
-    Ranking { signs, bad }.judge(knowledge)
+    Ranking { signs, bad }.judge()
 }
 
 impl Ranking<'_, '_> {
-    fn judge(&self, knowledge: &Knowledge) -> Opinion {
+    fn judge(&self) -> Opinion {
         let is_candidate = |cause: &&Rule| {
             let is_against = cause.signs.against.iter().any(|at| self.signs.contains_key(at));
             let is_suggested =
@@ -154,7 +150,7 @@ impl Ranking<'_, '_> {
         others.sort_by_key(|cause| Reverse((directly(cause), self.explains(cause).intersection(&left).count())));
         leads.extend(others);
         match named.first() {
-            Some(cause) if self.proof(cause) < Degree::Points && !self.is_lived_with(cause, knowledge) => {
+            Some(cause) if self.proof(cause) < Degree::Points && !self.is_lived_with(cause) => {
                 let degree = self.proof(cause);
                 if degree == Degree::Proves && left.is_empty() {
                     // Only rivals with a sign of their own, for which the cause does not account.
@@ -184,9 +180,9 @@ impl Ranking<'_, '_> {
     }
 
     /// Mere slowness of a cluster that has a leader and serves: a lead, and no name.
-    fn is_lived_with(&self, cause: &Rule, knowledge: &Knowledge) -> bool {
-        let has = |name: &str| knowledge.sign(name).is_some_and(|at| self.signs.contains_key(&at));
-        cause.signs.slows && self.proof(cause) > Degree::Proves && has("member-serves") && has("leader-there")
+    fn is_lived_with(&self, cause: &Rule) -> bool {
+        let has = |at: SignAt| self.signs.contains_key(&at);
+        cause.signs.slows && self.proof(cause) > Degree::Proves && has(sign::MEMBER_SERVES) && has(sign::LEADER_THERE)
     }
 
     fn is_pointed_to(&self, cause: &Rule) -> bool {

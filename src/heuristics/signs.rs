@@ -13,7 +13,7 @@ use super::{
 use crate::{
     address::is_loopback,
     bundle::Quote,
-    catalog::{Degree, Kind, SignAt},
+    catalog::{Degree, Kind, SignAt, msg, sign},
     facts::Facts,
     heuristics::Knowledge,
     rules::{health::are_gusts, late_login},
@@ -30,67 +30,65 @@ pub(crate) struct Standing<'k> {
     pub(crate) is_over: bool,
 }
 
+impl Standing<'_> {
+    /// Whether the sign shows trouble that has not ended.
+    pub(crate) fn is_active(&self) -> bool {
+        self.is_bad && !self.is_over
+    }
+}
+
 pub(crate) type Signs<'k> = BTreeMap<SignAt, Standing<'k>>;
 
 /// Signs of a member that does not answer.
-const SILENCE: [&str; 4] = ["refused", "dial-timeout", "requests-time-out", "member-unwell"];
+const SILENCE: [SignAt; 4] = [sign::REFUSED, sign::DIAL_TIMEOUT, sign::REQUESTS_TIME_OUT, sign::MEMBER_UNWELL];
 
 /// All signs of the evidence.
 pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) -> Signs<'k> {
     let mut heard = heard.clone();
-    for (name, quote) in measured(facts) {
-        if let Some(kind) = knowledge.sign(name) {
-            heard.note(kind, Sign { is_told: false, degree: Degree::Proves, ..told(Degree::Proves, quote) });
-        }
+    for (kind, quote) in measured(facts) {
+        heard.note(kind, Sign { is_told: false, degree: Degree::Proves, ..told(Degree::Proves, quote) });
     }
-    let silent = SILENCE.iter().filter_map(|name| heard.signs.get(&knowledge.sign(name)?)).flat_map(|sign| &sign.about);
+    let silent = SILENCE.iter().filter_map(|at| heard.signs.get(at)).flat_map(|sign| &sign.about);
     let runs = runs_all_the_same(facts, silent.map(|address| &**address));
-    if let Some((kind, quote)) = knowledge.sign("runs-all-the-same").zip(runs) {
-        heard.note(kind, told(Degree::Proves, Some(quote)));
+    if let Some(quote) = runs {
+        heard.note(sign::RUNS_ALL_THE_SAME, told(Degree::Proves, Some(quote)));
     }
     let mut addresses = heard.signs.values().flat_map(|sign| &sign.about).peekable();
     let is_at_home = addresses.peek().is_some() && addresses.all(|host| is_loopback(host));
     // Addresses with other ports than etcd's usual ones, and those of IPv6, are not noted.
-    let is_unnamed =
-        |name: &&str| knowledge.sign(name).and_then(|at| heard.signs.get(&at)).is_some_and(|sign| sign.about.is_empty());
-    let is_at_home = is_at_home && !["dial-timeout", "no-route"].iter().any(is_unnamed);
-    if let Some(kind) = knowledge.sign("own-host-alone").filter(|_| is_at_home) {
-        heard.note(kind, told(Degree::Harmless, None));
+    let is_unnamed = |at: &SignAt| heard.signs.get(at).is_some_and(|sign| sign.about.is_empty());
+    let is_at_home = is_at_home && ![sign::DIAL_TIMEOUT, sign::NO_ROUTE].iter().any(is_unnamed);
+    if is_at_home {
+        heard.note(sign::OWN_HOST_ALONE, told(Degree::Harmless, None));
     }
     let (members, gone) = heard.members;
     if gone > 0 {
         let known = facts.voters().and_then(|voters| u8::try_from(voters).ok()).filter(|voters| *voters > 1);
         let expected = if members > 1 { members } else { known.unwrap_or(3) };
-        let name = if 2 * gone >= expected { "majority-gone" } else { "member-unwell" };
-        if let Some(kind) = knowledge.sign(name) {
-            heard.note(kind, told(Degree::Suggests, heard.said_gone.clone()));
-        }
+        let kind = if 2 * gone >= expected { sign::MAJORITY_GONE } else { sign::MEMBER_UNWELL };
+        heard.note(kind, told(Degree::Suggests, heard.said_gone.clone()));
         // One of three is as many as may be missing, and people miscount: of five that are left out the majority is safe.
         let is_safe = members > 1 && 2 * gone + 1 < members;
-        if let Some(kind) = knowledge.sign("minority-gone").filter(|_| is_safe) {
-            heard.note(kind, told(Degree::Harmless, heard.said_gone.clone()));
+        if is_safe {
+            heard.note(sign::MINORITY_GONE, told(Degree::Harmless, heard.said_gone.clone()));
         }
-        if let Some(kind) = knowledge.sign("switched-off").filter(|_| heard.is_stopped) {
-            heard.note(kind, told(Degree::Harmless, heard.said_gone.clone()));
+        if heard.is_stopped {
+            heard.note(sign::SWITCHED_OFF, told(Degree::Harmless, heard.said_gone.clone()));
         }
     }
-    if let Some((kind, quote)) = knowledge.sign("minor-skipped").zip(minor_skipped(&heard)) {
-        heard.note(kind, told(Degree::Suggests, Some(quote)));
+    if let Some(quote) = minor_skipped(&heard) {
+        heard.note(sign::MINOR_SKIPPED, told(Degree::Suggests, Some(quote)));
     }
     if are_gusts(facts) && facts.has_logs() {
-        heard.signs.retain(|at, _| knowledge.kind(*at).is_none_or(|kind| &*kind.name != "apply-slow"));
+        heard.signs.remove(&sign::APPLY_SLOW);
     }
     if let Some((late, is_its)) = late_login(facts) {
-        let refused = knowledge.sign("login-refused");
-        heard.signs.retain(|at, sign| Some(*at) != refused || !sign.quotes.iter().all(&is_its));
-        if let Some(kind) = knowledge.sign("applies-behind") {
-            heard.note(kind, Sign { is_told: false, ..told(Degree::Proves, Some(late.clone())) });
-        }
+        heard.signs.retain(|at, sign| *at != sign::LOGIN_REFUSED || !sign.quotes.iter().all(&is_its));
+        heard.note(sign::APPLIES_BEHIND, Sign { is_told: false, ..told(Degree::Proves, Some(late.clone())) });
     }
     // The records are asked for with TLS and without it, and a cluster has one kind.
-    if facts.sightings("start-srv-found").next().is_some() {
-        let unknown = knowledge.sign("name-unknown");
-        heard.signs.retain(|at, sign| Some(*at) != unknown || !is_of_other_records(sign));
+    if facts.sightings(msg::START_SRV_FOUND).next().is_some() {
+        heard.signs.retain(|at, sign| *at != sign::NAME_UNKNOWN || !is_of_other_records(sign));
     }
     defects::unplaced(&mut heard, knowledge);
     let mut signs: Signs<'k> = BTreeMap::new();
@@ -103,7 +101,7 @@ pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
     }
     add_silent(&mut signs, knowledge);
     add_made_up(&mut signs, knowledge);
-    answer(&mut signs, knowledge);
+    answer(&mut signs);
     let taken: BTreeSet<SignAt> =
         signs.values().filter(|standing| !standing.is_over).flat_map(|standing| standing.kind.takes.iter().copied()).collect();
     signs.retain(|at, _| !taken.contains(at));
@@ -138,17 +136,16 @@ pub(crate) fn fell_silent(kind: &Kind, sign: &Sign) -> bool {
 }
 
 /// Signs of a complaint that no text of the table is in, and of harm that somebody tells: with them a question has more behind it than a misunderstanding.
-pub(crate) const MORE: [&str; 2] = ["unread-print", "harm-told"];
+pub(crate) const MORE: [SignAt; 2] = [sign::UNREAD_PRINT, sign::HARM_TOLD];
 
 /// Leaves questions unanswered where anything is wrong but what they misunderstand.
-fn answer(signs: &mut Signs<'_>, knowledge: &Knowledge) {
+fn answer(signs: &mut Signs<'_>) {
     let asked = signs.values().filter(|standing| standing.kind.is_question);
     let understood: BTreeSet<SignAt> = asked.flat_map(|standing| standing.kind.takes.iter().copied()).collect();
     let is_more = |(at, standing): (&SignAt, &Standing<'_>)| {
         let is_wrong =
             standing.is_bad && !standing.is_over && (standing.sign.is_told || standing.sign.count >= standing.kind.mild);
-        is_wrong && !understood.contains(at)
-            || MORE.iter().any(|name| knowledge.sign(name) == Some(*at) && !understood.contains(at))
+        is_wrong && !understood.contains(at) || MORE.contains(at) && !understood.contains(at)
     };
     if signs.iter().any(is_more) {
         signs.retain(|_, standing| !standing.kind.is_question);
@@ -157,17 +154,15 @@ fn answer(signs: &mut Signs<'_>, knowledge: &Knowledge) {
 
 /// An address that does not answer, where others are healthy.
 fn add_silent<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
-    let of = |name: &str| knowledge.sign(name).and_then(|at| signs.get(&at));
-    let healthy = of("all-healthy").map(|standing| standing.sign.about.clone()).unwrap_or_default();
-    let silent = SILENCE.iter().filter_map(|name| of(name)).filter(|standing| !standing.is_over);
+    let healthy = signs.get(&sign::ALL_HEALTHY).map(|standing| standing.sign.about.clone()).unwrap_or_default();
+    let silent = SILENCE.iter().filter_map(|at| signs.get(at)).filter(|standing| !standing.is_over);
     let silent: Vec<&Sign> = silent.map(|standing| &standing.sign).filter(|sign| !sign.about.is_subset(&healthy)).collect();
     let about: BTreeSet<Box<str>> =
         silent.iter().flat_map(|sign| &sign.about).filter(|host| !healthy.contains(*host)).cloned().collect();
     let quote = silent.first().and_then(|sign| sign.quotes.first().cloned());
-    let Some(at) = knowledge.sign("one-silent").filter(|_| !healthy.is_empty() && !about.is_empty()) else { return };
-    let Some(kind) = knowledge.kind(at) else { return };
+    let Some(kind) = knowledge.kind(sign::ONE_SILENT).filter(|_| !healthy.is_empty() && !about.is_empty()) else { return };
     let sign = Sign { about, is_told: false, degree: Degree::Proves, ..told(Degree::Proves, quote) };
-    signs.insert(at, Standing { kind, sign, is_bad: true, is_over: false });
+    signs.insert(sign::ONE_SILENT, Standing { kind, sign, is_bad: true, is_over: false });
 }
 
 /// Signs that are made of others.

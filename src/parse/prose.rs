@@ -58,7 +58,7 @@ mod tests {
         let source = Source::new("issue.md");
         let mut prose = Prose::default();
         (1..).zip(text.lines()).for_each(|(number, text)| prose.line(source.line(number, text)));
-        prose.quoted().into_iter().flat_map(Log::sightings).map(|sighting| sighting.message.id).collect()
+        prose.quoted().into_iter().flat_map(Log::sightings).map(|sighting| sighting.message.id.as_str()).collect()
     }
 
     #[test]

@@ -25,7 +25,7 @@ const MOST_CUTS: usize = 2;
 const MOST_WHY: usize = 400;
 
 /// Diagnoses of requests that etcd refuses while it serves all others.
-const REFUSED: &[&str] = &["client.auth", "load.large-request"];
+const REFUSED: &[Code] = &[Code::CLIENT_AUTH, Code::LOAD_LARGE_REQUEST];
 
 /// Of what colour an answer is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -135,9 +135,7 @@ impl<'a> Answer<'a> {
         let mut says = match self.diagnosis.verdict.impact {
             // Whom etcd refuses is hurt, though the cluster is well.
             Impact::None if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) => vec![self.clients()],
-            Impact::None
-                if REFUSED.iter().any(|code| self.diagnosis.verdict.primary.is_some_and(|own| own.as_str() == *code)) =>
-            {
+            Impact::None if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) => {
                 vec![self.noticed().to_owned()]
             }
             Impact::None if self.has_cause() && self.margin() == Some(0) => vec![words.unaffected_spent.to_owned()],

@@ -8,7 +8,7 @@ use super::{
     wrap,
 };
 use crate::{
-    diagnosis::{Diagnosis, Finding, MemberRow, Quantile, State},
+    diagnosis::{Code, Diagnosis, Finding, MemberRow, Quantile, State},
     text::Untrusted,
     words::{TextWords, Values, fill},
 };
@@ -155,14 +155,14 @@ fn is_ill(row: &MemberRow) -> bool {
 }
 
 /// Diagnoses whose members are not there.
-const GONE: &[&str] = &["member.down", "quorum.lost"];
+const GONE: &[Code] = &[Code::MEMBER_DOWN, Code::QUORUM_LOST];
 
 fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let Some((row, healthy)) = diagnosis.cluster.as_ref().and_then(|row| Some((row, row.healthy?))) else {
         return words.members.to_owned();
     };
     let is_named = |row: &&MemberRow| {
-        let tells = |finding: &&Finding| finding.state == State::Active && GONE.contains(&finding.code.as_str());
+        let tells = |finding: &&Finding| finding.state == State::Active && GONE.contains(&finding.code);
         diagnosis.findings.iter().filter(tells).any(|finding| finding.members.contains(&row.key))
     };
     let is_voter = |row: &&MemberRow| row.role.is_none_or(|role| role != "learner");

@@ -12,6 +12,7 @@ use super::{
     procedures::Procedure,
 };
 use crate::{
+    catalog::msg,
     diagnosis::{Moment, Risk, Step},
     facts::{Facts, MemberAt, Shown, address_of, host_of},
     parse::tool_output::Run,
@@ -281,7 +282,7 @@ impl Filling<'_> {
             "new-leader" => self.new_leader().map(|at| self.host(at).escaped().to_string()),
             "older-version" => self.older_version(),
             "enabled" => {
-                let (_, enabled) = self.facts.sightings("auth-enabled").last()?;
+                let (_, enabled) = self.facts.sightings(msg::AUTH_ENABLED).last()?;
                 let enabled = moment(&enabled.last)?;
                 // In UTC, as that of the evidence. Without a zone it stays as it is, to the second.
                 let as_read = || enabled.as_read.escaped().to_string().split('.').next().map(str::to_owned);

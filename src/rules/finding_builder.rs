@@ -366,7 +366,7 @@ impl Draft {
         }
         let concerns_clients = rule.is(Trait::OfClients);
         let clients = match (concerns_clients, self.variant) {
-            (true, _) => clients::behind_load(facts, rule.code.as_str(), &self.evidence),
+            (true, _) => clients::behind_load(facts, rule.code, &self.evidence),
             (false, "client" | "bare") => clients::named(&self.evidence, &self.clients),
             _ => Vec::new(),
         };

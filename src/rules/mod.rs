@@ -18,7 +18,7 @@ use jiff::Timestamp;
 
 use crate::{
     bundle::Quote,
-    catalog::SignAt,
+    catalog::{MessageId, SignAt},
     diagnosis::{Code, Evidence, Finding, Impact, Kinship, State, Step},
     facts::{Facts, MemberLog},
     parse::logbook::Sighting,
@@ -66,31 +66,31 @@ pub fn told_before(mut finding: Finding, at: Timestamp, words: &Words) -> Findin
 }
 
 /// Whether a rule reads a message, so that a finding says what it means for the cluster.
-fn is_read(message: &str) -> bool {
+fn is_read(message: MessageId) -> bool {
     RULES.iter().any(|rule| rule.messages.contains(&message))
 }
 
 /// Where the messages were seen that a row names.
-fn named_lines<'f>(facts: &'f Facts, code: &'static str) -> impl Iterator<Item = (&'f MemberLog, &'f Sighting)> {
-    Rule::of(Code::new(code)).into_iter().flat_map(|rule| rule.messages).flat_map(move |id| facts.sightings(id))
+fn named_lines<'f>(facts: &'f Facts, code: Code) -> impl Iterator<Item = (&'f MemberLog, &'f Sighting)> {
+    Rule::of(code).into_iter().flat_map(|rule| rule.messages).flat_map(move |id| facts.sightings(*id))
 }
 
 /// A line of each message by which the rule of a code goes: that of the longest delay, else the last one.
 pub fn lines_of(code: Code, facts: &Facts) -> impl Iterator<Item = Evidence> {
     let worst = |seen: &'_ Sighting| seen.longest.as_ref().map_or(&seen.last, |(_, mark)| mark).clone();
-    named_lines(facts, code.as_str()).map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
+    named_lines(facts, code).map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
 }
 
 /// Whether the rule of a code had lines to judge by. One that also goes by the reasons in lines may always have had some.
 pub fn has_read(code: Code, facts: &Facts) -> bool {
     Rule::of(code).is_none_or(|rule| rule.messages.is_empty() && !rule.is_of_lines())
-        || code.as_str() == "net.corruption"
+        || code == Code::NET_CORRUPTION
         || has_seen(code, facts)
 }
 
 /// Whether one of the messages is there by which the rule of a code goes.
 pub fn has_seen(code: Code, facts: &Facts) -> bool {
-    Rule::of(code).is_some_and(|rule| rule.messages.iter().any(|id| facts.sightings(id).next().is_some()))
+    Rule::of(code).is_some_and(|rule| rule.messages.iter().any(|id| facts.sightings(*id).next().is_some()))
 }
 
 /// Whether lines tell of trouble with certificates that hurts nobody: etcd's own gateway is refused.
@@ -100,9 +100,9 @@ pub fn is_of_gateway(facts: &Facts) -> bool {
 
 /// Whether a cause that hurts no client needs nobody to act now.
 pub fn can_wait(code: Code, facts: &Facts) -> bool {
-    match code.as_str() {
-        "db.fragmented" => checks::db_fragmented::can_wait(facts),
-        "client.compacted" => queries::client_refusals::are_watches(facts),
+    match code {
+        Code::DB_FRAGMENTED => checks::db_fragmented::can_wait(facts),
+        Code::CLIENT_COMPACTED => queries::client_refusals::are_watches(facts),
         _ => false,
     }
 }

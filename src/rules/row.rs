@@ -17,7 +17,7 @@ use super::{
     },
 };
 use crate::{
-    catalog::{SignAt, messages::Reason},
+    catalog::{MessageId, SignAt, messages::Reason},
     diagnosis::{Code, Impact, Outcome, Severity},
     facts::Facts,
     words::{EN, LANGUAGES, Words},
@@ -57,7 +57,7 @@ pub struct Rule {
     pub reads: &'static [&'static str],
     /// Messages of the catalogue that it reads, by id. One that goes by the reason that a line carries names none: with other reasons the same messages stay
     /// trouble that no rule has read.
-    pub messages: &'static [&'static str],
+    pub messages: &'static [MessageId],
     /// Codes that a finding of this rule accounts for.
     pub explains: &'static [Code],
     /// Causes that a log cannot tell from it.
@@ -156,8 +156,8 @@ pub(super) struct Sentence {
 pub(super) enum ShownBy {
     /// Words of a line; `{name}` is one word of it, which the sentence repeats.
     Text(&'static str),
-    /// A sign, by its name.
-    Sign(&'static str),
+    /// A sign of the row.
+    Sign(SignAt),
 }
 
 /// The pages by language and code, each taken apart when it is first asked for: a report needs a few of them.

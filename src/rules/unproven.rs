@@ -9,7 +9,8 @@ use super::{
     row::{Sentence, ShownBy},
 };
 use crate::{
-    diagnosis::{Confidence, Evidence, Finding, Gap, Impact, Outcome, Severity},
+    catalog::{SignAt, sign},
+    diagnosis::{Code, Confidence, Evidence, Finding, Gap, Impact, Outcome, Severity},
     facts::Facts,
     parse::logbook::Mark,
     text::{Untrusted, escape},
@@ -32,26 +33,26 @@ fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted>
 const HOST_NAMES: &[&str] = &["hostname", "host name", "Hostname", "主机名", "ホスト名"];
 
 /// What the lines say, or the platform, asks for other steps than the usual ones.
-fn tell_circumstances(code: &str, sign: Option<&str>, facts: &Facts, draft: &mut Draft) {
+fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &mut Draft) {
     let is_on = |id: &str| facts.platform.as_ref().is_some_and(|known| known.value.id == id);
     let says = |draft: &Draft, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
     let says_any = |draft: &Draft, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
     match code {
         // What one client does not trust, others may.
-        "tls.bad-cert" if draft.is_worded("distrusts") => draft.harms(Harm::Untold),
-        "config.invalid" if draft.is_worded("of-client") || draft.is_worded("flannel") => draft.harms(Harm::Untold),
-        "member.mismatch" if draft.is_worded("no-id") => draft.value("other-way", ""),
-        "member.mismatch" if sign == Some("added-again") && says(draft, &["luster ID mismatch"]) => {
+        Code::TLS_BAD_CERT if draft.is_worded("distrusts") => draft.harms(Harm::Untold),
+        Code::CONFIG_INVALID if draft.is_worded("of-client") || draft.is_worded("flannel") => draft.harms(Harm::Untold),
+        Code::MEMBER_MISMATCH if draft.is_worded("no-id") => draft.value("other-way", ""),
+        Code::MEMBER_MISMATCH if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) => {
             draft.reword("returned").value("other-way", "")
         }
         // Talos names a member after its host.
-        "member.mismatch" if sign == Some("address-changed") && is_on("talos") && says_any(draft, HOST_NAMES) => {
+        Code::MEMBER_MISMATCH if sign == Some(sign::ADDRESS_CHANGED) && is_on("talos") && says_any(draft, HOST_NAMES) => {
             draft.reword("renamed").value("other-way", "")
         }
         // Who joins asks all members that are listed, also those of hosts that were reset.
-        "member.down" if says(draft, &["phase check-etcd"]) && draft.is_worded("refused") => draft.value("joining", ""),
-        "version.skew" if says(draft, &["network config"]) && draft.is_worded("api") => draft.value("flannel", ""),
-        "client.lease" if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
+        Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.is_worded("refused") => draft.value("joining", ""),
+        Code::VERSION_SKEW if says(draft, &["network config"]) && draft.is_worded("api") => draft.value("flannel", ""),
+        Code::CLIENT_LEASE if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
         _ => draft,
     };
 }
@@ -62,11 +63,11 @@ impl Rule {
         &self,
         evidence: Vec<Evidence>,
         (confidence, impact): (Confidence, Impact),
-        sign: Option<&str>,
+        sign: Option<SignAt>,
         facts: &Facts,
         words: &Words,
     ) -> Option<Finding> {
-        let code = self.code.as_str();
+        let code = self.code;
         let host = speaker(&evidence, facts).filter(|_| self.is(Trait::OfAMachine));
         let mut draft = Draft::of(LIKELY, evidence)?;
         draft.agreed(confidence == Confidence::High).guess(confidence == Confidence::Low);
@@ -80,16 +81,16 @@ impl Rule {
         if let Some(host) = host.filter(|_| draft.members.is_empty()) {
             draft.on(facts.member_on(host), Some(host));
         }
-        let is_of_sign = |sentence: &&Sentence| matches!(sentence.shown_by, ShownBy::Sign(name) if sign == Some(name));
+        let is_of_sign = |sentence: &&Sentence| matches!(sentence.shown_by, ShownBy::Sign(own) if sign == Some(own));
         if let Some(Sentence { variant, values, .. }) = self.sentences.iter().find(is_of_sign) {
             draft.reword(variant).values.extend(values.iter().map(|(name, value)| (*name, (*value).to_owned())));
         }
-        if code == "config.invalid" {
+        if code == Code::CONFIG_INVALID {
             setups::tell_addresses(facts, &mut draft);
         }
         let name = draft.lines().find_map(clients::looked_up).map(str::to_owned);
         if let Some(name) = name {
-            if let Some((pod, namespace)) = clients::pod_of(&name).filter(|_| code == "dns.failure") {
+            if let Some((pod, namespace)) = clients::pod_of(&name).filter(|_| code == Code::DNS_FAILURE) {
                 draft.reword("pod").value("pod", pod).value("namespace", namespace);
             }
             draft.value("host-name", name);
@@ -101,8 +102,8 @@ impl Rule {
         // etcdctl 2 numbers what each address answered; its lines come torn.
         let torn = (says("error #0: x509:") && says(UNKNOWN_CA)).then(|| format!("x509: {UNKNOWN_CA}"));
         let refused = draft.lines().find_map(clients::refused_certificate).map(str::to_owned).or(torn);
-        if let Some(error) = refused.filter(|_| code.starts_with("tls.")) {
-            if code == "tls.bad-cert" && error.contains(UNKNOWN_CA) {
+        if let Some(error) = refused.filter(|_| code.as_str().starts_with("tls.")) {
+            if code == Code::TLS_BAD_CERT && error.contains(UNKNOWN_CA) {
                 draft.reword("distrusts").value("clients", "");
             } else {
                 draft.reword("clients");
@@ -111,11 +112,11 @@ impl Rule {
         }
         // Whoever looks for a crash looks for its words.
         let panic = draft.lines().find_map(|line| Some(line.split_once("panic: ")?.1.trim().to_owned()));
-        if let Some(panic) = panic.filter(|words| !words.is_empty() && code == "version.known-bug") {
+        if let Some(panic) = panic.filter(|words| !words.is_empty() && code == Code::VERSION_KNOWN_BUG) {
             draft.reword("crashed").value("panic", escape(&panic));
         }
         let is_listed = |line: &str| line.trim_end().ends_with(".wal");
-        let large = facts.large_entries().filter(|_| code == "load.large-request");
+        let large = facts.large_entries().filter(|_| code == Code::LOAD_LARGE_REQUEST);
         if let Some((size, _)) = large.filter(|_| draft.lines().any(is_listed)) {
             draft.reword("written").value("figure", size / 1000);
         }

@@ -3,13 +3,14 @@
 use super::{Check, steps::guide};
 use crate::{
     bundle::Quote,
+    catalog::{MessageId, msg},
     diagnosis::{Evidence, Readiness, Requirement},
     facts::Facts,
     parse::{logbook::Mark, metrics::Metric},
 };
 
 /// Messages that etcd and its clients print only while authentication is enabled.
-const ENABLED: &[&str] = &["auth-enabled", "auth-authorized", "client-permission", "client-auth-failed"];
+const ENABLED: &[MessageId] = &[msg::AUTH_ENABLED, msg::AUTH_AUTHORIZED, msg::CLIENT_PERMISSION, msg::CLIENT_AUTH_FAILED];
 
 /// etcd 3.4 does not answer `etcdctl auth status`. Its metrics tell whether there ever was a user.
 const ASK_METRICS: &str = "curl -s <CLIENT_URL>/metrics | grep ^etcd_debugging_auth_revision";
@@ -42,12 +43,12 @@ fn by_status(facts: &Facts) -> Option<(bool, &Quote)> {
 
 /// Authentication counts as disabled only if a log says so after every sign that it was enabled.
 fn by_logs(facts: &Facts) -> Option<(bool, &Quote)> {
-    let disabled: Vec<&Mark> = facts.sightings("auth-disabled").map(|(_, seen)| &seen.last).collect();
+    let disabled: Vec<&Mark> = facts.sightings(msg::AUTH_DISABLED).map(|(_, seen)| &seen.last).collect();
     let is_over = |enabled: &Mark| {
         let since = |disabled: &&Mark| disabled.when?.difference(&enabled.when?);
         disabled.iter().filter_map(since).any(|since| since.is_positive())
     };
-    let mut enabled = ENABLED.iter().flat_map(|id| facts.sightings(id)).map(|(_, seen)| &seen.last);
+    let mut enabled = ENABLED.iter().flat_map(|id| facts.sightings(*id)).map(|(_, seen)| &seen.last);
     let enabled = enabled.find(|mark| !is_over(mark)).map(|mark| (true, &mark.quote));
     enabled.or_else(|| disabled.last().map(|mark| (false, &mark.quote)))
 }

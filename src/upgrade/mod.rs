@@ -13,6 +13,7 @@ pub use releases::{Release, is_known, known};
 
 use crate::{
     bundle::Quote,
+    catalog::msg,
     diagnosis::{Code, Confidence, Diagnosis, Evidence, Finding, Impact, Readiness, Requirement, Severity, State, Upgrade},
     facts::{Facts, MemberAt},
     text::Untrusted,
@@ -194,7 +195,7 @@ impl Check<'_> {
     fn is_of_upgrade(&self, finding: &Finding) -> bool {
         let is_done = |release: Release| release.series() >= self.to.series();
         let has_begun = self.members.iter().any(|(_, release)| release.is_some_and(is_done));
-        has_begun && finding.code.as_str() == "version.skew" && finding.impact == Impact::None
+        has_begun && finding.code == Code::VERSION_SKEW && finding.impact == Impact::None
     }
 
     fn health(&self, diagnosis: &Diagnosis) -> Requirement {
@@ -276,8 +277,11 @@ impl Check<'_> {
     /// Members that are there, and that 3.5 has noted as removed: it does so after an upgrade from 3.4 where no key was ever written by API v3. 3.5 itself
     /// goes on; 3.6 goes by that note and refuses them, and they end.
     fn struck_off(&self) -> Option<Requirement> {
-        let noted: Vec<&Quote> =
-            self.facts.sightings("members-zombie-removed").flat_map(|(_, seen)| [&seen.first.quote, &seen.last.quote]).collect();
+        let noted: Vec<&Quote> = self
+            .facts
+            .sightings(msg::MEMBERS_ZOMBIE_REMOVED)
+            .flat_map(|(_, seen)| [&seen.first.quote, &seen.last.quote])
+            .collect();
         let line_of = |at: MemberAt| {
             let id = format!("{{ID:{:x} ", self.facts.member(at)?.id?);
             noted.iter().find(|quote| quote.excerpt().raw().contains(&id)).map(|quote| (at, (*quote).clone()))
@@ -302,7 +306,7 @@ impl Check<'_> {
             logs.find_map(|log| {
                 let is_old =
                     log.log.start.version.as_ref().and_then(|v| Release::read(v.raw())).is_some_and(|v| v.series() < (3, 6));
-                let seen = log.log.sightings().find(|seen| seen.message.id == "snapshot-saved" && !is_old)?;
+                let seen = log.log.sightings().find(|seen| seen.message.id == msg::SNAPSHOT_SAVED && !is_old)?;
                 seen.last.quote.excerpt().raw().contains("to disk").then(|| seen.last.quote.clone())
             })
         };

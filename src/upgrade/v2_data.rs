@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Check;
 use crate::{
+    catalog::msg,
     diagnosis::{Evidence, Readiness, Requirement},
     facts::{MemberAt, Shown},
     text::Untrusted,
@@ -12,7 +13,7 @@ use crate::{
 impl Check<'_> {
     /// The guide to 3.6 ("V2 Store") requires a clean `etcdutl check v2store` on every member.
     pub(super) fn old_data(&self) -> Requirement {
-        let refusals = self.facts.sightings("start-v2-content").map(|(_, seen)| seen.last.quote.clone());
+        let refusals = self.facts.sightings(msg::START_V2_CONTENT).map(|(_, seen)| seen.last.quote.clone());
         let found = self.facts.old_data_checks().filter(|(_, has_data)| **has_data).map(|(shown, _)| shown.quote.clone());
         if let Some(quote) = refusals.chain(found).next() {
             let is_only_logged = quote.excerpt().raw().ends_with("in WAL records");

@@ -38,7 +38,7 @@ const MOST_TEXTS: usize = 8;
 const LEADS: f64 = 0.05;
 
 /// The diagnosis of a published defect of etcd.
-const DEFECT: Code = Code::new("version.known-bug");
+const DEFECT: Code = Code::VERSION_KNOWN_BUG;
 
 /// What earlier reports make of this one.
 enum Opinion {

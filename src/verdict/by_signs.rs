@@ -4,6 +4,7 @@ use jiff::SignedDuration;
 
 use super::Trial;
 use crate::{
+    catalog::msg,
     diagnosis::{Code, Confidence, Finding, Gap, Impact, Kinship, Severity},
     facts::{Facts, MemberLog},
     heuristics::Judgement,
@@ -38,11 +39,11 @@ impl Trial<'_> {
             return None;
         }
         // Whoever tells that it is well now and unwell then knows more than the last answer.
-        let is_restless = self.says(Code::TRANSIENT) && self.case.heard.comes_and_goes(self.case.knowledge);
-        self.judgement().finding.clone().filter(|finding| match finding.code.as_str() {
-            "data.inconsistent" => true,
+        let is_restless = self.says(Code::TRANSIENT) && self.case.heard.comes_and_goes();
+        self.judgement().finding.clone().filter(|finding| match finding.code {
+            Code::DATA_INCONSISTENT => true,
             // A log tells how it went on: members that were strangers may have been joined in the right way since.
-            "member.mismatch" => facts.logs.is_empty(),
+            Code::MEMBER_MISMATCH => facts.logs.is_empty(),
             _ => is_restless && is_slowness(finding.code),
         })
     }
@@ -153,10 +154,10 @@ impl Trial<'_> {
     fn is_of_asker(&self, code: Code) -> bool {
         // Who sends such a line alone asks what is wrong with it.
         let is_bare = !(self.case.is_chosen && self.case.texts < 2) && self.case.facts.asked_bare.is_some();
-        match code.as_str() {
-            "tls.bad-cert" => is_bare || rules::is_of_gateway(self.case.facts),
+        match code {
+            Code::TLS_BAD_CERT => is_bare || rules::is_of_gateway(self.case.facts),
             // What such a request lacks looks like all of these.
-            "tls.plaintext" | "member.down" | "net.partition" | "quorum.lost" => is_bare,
+            Code::TLS_PLAINTEXT | Code::MEMBER_DOWN | Code::NET_PARTITION | Code::QUORUM_LOST => is_bare,
             _ => false,
         }
     }
@@ -180,7 +181,7 @@ impl Trial<'_> {
 
     /// Whether figures know more of it than a line.
     fn is_measured(&self, code: Code) -> bool {
-        is_slowness(code) || code.as_str() == "disk.full" && !self.case.facts.file_systems.is_empty()
+        is_slowness(code) || code == Code::DISK_FULL && !self.case.facts.file_systems.is_empty()
     }
 
     /// What a whole text shows is more than a line, and no rule reads it.
@@ -195,11 +196,11 @@ impl Trial<'_> {
     /// Whether a single log was sent, and its sign is enough, for which the rule wants more.
     fn is_named_by_a_line(&self, finding: &Finding) -> bool {
         let is_alone = self.case.facts.logs.iter().filter(|log| log.log.sightings().next().is_some()).count() < 2;
-        let is_enough = match finding.code.as_str() {
+        let is_enough = match finding.code {
             // A password is mistyped at times: who writes about it has more trouble than that.
-            "client.auth" => self.case.heard.has_speech,
+            Code::CLIENT_AUTH => self.case.heard.has_speech,
             // That the far side refuses a certificate is an echo, and no reason.
-            "tls.bad-cert" => is_proved(finding),
+            Code::TLS_BAD_CERT => is_proved(finding),
             _ => rules::is(finding.code, Trait::NamedByALine),
         };
         is_alone && (is_enough || self.is_recognised(finding))
@@ -217,12 +218,12 @@ fn has_led_again(facts: &Facts) -> bool {
     const SOON: SignedDuration = SignedDuration::from_mins(1);
     let ends = |log: &MemberLog, left: &Mark| {
         log.log.sightings().filter(|s| left.is_before(&s.last)).any(|s| match s.message.id {
-            "raft-leader-elected" | "raft-became-leader" => true,
-            "stop-signal" => s.last.since(left).is_some_and(|gap| gap <= SOON),
+            msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER => true,
+            msg::STOP_SIGNAL => s.last.since(left).is_some_and(|gap| gap <= SOON),
             _ => false,
         })
     };
-    let mut lost = facts.sightings("raft-quorum-inactive").peekable();
+    let mut lost = facts.sightings(msg::RAFT_QUORUM_INACTIVE).peekable();
     lost.peek().is_some() && lost.all(|(log, left)| ends(log, &left.last))
 }
 

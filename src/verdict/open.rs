@@ -2,6 +2,7 @@
 
 use super::Trial;
 use crate::{
+    catalog::msg,
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Kinship, Severity, State},
     heuristics::{MOST_LEADS, weigh},
     rules::{self, Kin, Rule, health::complaints, lines_of},
@@ -49,10 +50,10 @@ impl Trial<'_> {
             return Vec::new();
         }
         let doubt = self.judgement().doubt.as_ref().filter(|doubt| doubt.code != Code::BAD_CERT || !rules::is_of_gateway(facts));
-        let has_elected_again = facts.sightings("raft-leader-elected").any(|(_, elected)| elected.count > 2);
+        let has_elected_again = facts.sightings(msg::RAFT_LEADER_ELECTED).any(|(_, elected)| elected.count > 2);
         let rivals = |gap: &Gap| {
             let codes = Rule::of(gap.code).into_iter().flat_map(|rule| rule.rivals);
-            let codes = codes.filter(|code| has_elected_again || code.as_str() != "leader.flapping");
+            let codes = codes.filter(|code| has_elected_again || **code != Code::LEADER_FLAPPING);
             codes.filter_map(|code| Rule::of(*code)?.question(&[], facts, self.words)).collect::<Vec<_>>()
         };
         let of_cause = asked.iter().filter(|gap| !gap.code.is_healthy()).count();

@@ -136,7 +136,7 @@ fn counts_of_each_message_member_and_minute_are_those_that_grep_and_jq_count() {
         for message in &MESSAGES {
             let (id, msg, _) = *message;
             let words = msg.split("ID").last().unwrap().split("OTHER").next().unwrap();
-            let seen: Vec<_> = log.log.sightings().filter(|sighting| sighting.message.id == id).collect();
+            let seen: Vec<_> = log.log.sightings().filter(|sighting| sighting.message.id.as_str() == id).collect();
             let count: u64 = seen.iter().map(|sighting| sighting.count).sum();
             assert_eq!(count, grep(&file, [words, "\"level\""]), "{id} of {node}");
             let by_jq = jq_by_minute(&file, &msg_of(message));

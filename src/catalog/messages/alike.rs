@@ -185,7 +185,7 @@ mod tests {
     use crate::catalog::messages::{Says, all, find_text};
 
     fn all_said(says: &impl Says) -> (&'static str, Vec<(&'static str, String)>) {
-        (says.message().id, says.captures().map(|(name, text)| (name, text.to_owned())).collect())
+        (says.message().id.as_str(), says.captures().map(|(name, text)| (name, text.to_owned())).collect())
     }
 
     #[test]

@@ -18,6 +18,8 @@ mod template;
 #[cfg(test)]
 mod tests;
 
+use super::MessageId;
+
 pub use alike::{Alike, Scope, steady_fit_of_zap};
 pub(crate) use automaton::Automaton;
 pub use claim::is_guide;
@@ -87,7 +89,7 @@ pub struct Wording {
 #[derive(Debug)]
 pub struct Message {
     /// Its name in kebab-case, like `wal-open-failed`.
-    pub id: &'static str,
+    pub id: MessageId,
     /// What it is to a reader.
     pub class: Class,
     /// Whether the process ends with it.
@@ -107,6 +109,6 @@ pub fn all() -> impl Iterator<Item = &'static Message> {
 }
 
 /// The message of a name.
-pub fn by_id(id: &str) -> Option<&'static Message> {
+pub fn by_id(id: MessageId) -> Option<&'static Message> {
     all().find(|message| message.id == id)
 }

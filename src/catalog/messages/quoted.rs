@@ -13,6 +13,7 @@ use super::{
     by_id,
     claim::{reports, sentence, supposes},
 };
+use crate::catalog::{MessageId, msg};
 
 /// Words that tell a message.
 struct Phrase {
@@ -20,14 +21,14 @@ struct Phrase {
     /// Words of which one must stand in the line too, where the phrase is any program's: an error number of the kernel.
     beside: &'static [&'static str],
     /// The message.
-    id: &'static str,
+    id: MessageId,
 }
 
-const fn phrase(text: &'static str, id: &'static str) -> Phrase {
+const fn phrase(text: &'static str, id: MessageId) -> Phrase {
     Phrase { text, beside: &[], id }
 }
 
-const fn errno(text: &'static str, id: &'static str) -> Phrase {
+const fn errno(text: &'static str, id: MessageId) -> Phrase {
     Phrase { text, beside: OF_ETCD, id }
 }
 
@@ -35,66 +36,66 @@ const fn errno(text: &'static str, id: &'static str) -> Phrase {
 const OF_ETCD: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
 
 const PHRASES: &[Phrase] = &[
-    phrase("database space exceeded", "quota-space-exceeded"),
-    phrase("etcdserver: no space", "quota-request-refused"),
-    phrase("alarm:NOSPACE", "quota-alarm-raised"),
-    phrase("alarm: NOSPACE", "quota-alarm-raised"),
-    phrase("alarm NOSPACE", "quota-alarm-raised"),
-    phrase("NOSPACE alarm", "quota-alarm-raised"),
-    phrase("Active Alarm(s): NOSPACE", "quota-alarm-raised"),
-    phrase("Active Alarm(s): CORRUPT", "corrupt-alarm-raised"),
-    phrase("alarm:CORRUPT", "corrupt-alarm-raised"),
-    phrase("etcdserver: corrupt cluster", "cluster-corrupt"),
-    phrase("etcdserver: request is too large", "client-request-too-large"),
-    phrase("etcdserver: too many operations in txn request", "client-too-many-operations"),
-    phrase("etcdserver: too many requests", "client-too-many-requests"),
+    phrase("database space exceeded", msg::QUOTA_SPACE_EXCEEDED),
+    phrase("etcdserver: no space", msg::QUOTA_REQUEST_REFUSED),
+    phrase("alarm:NOSPACE", msg::QUOTA_ALARM_RAISED),
+    phrase("alarm: NOSPACE", msg::QUOTA_ALARM_RAISED),
+    phrase("alarm NOSPACE", msg::QUOTA_ALARM_RAISED),
+    phrase("NOSPACE alarm", msg::QUOTA_ALARM_RAISED),
+    phrase("Active Alarm(s): NOSPACE", msg::QUOTA_ALARM_RAISED),
+    phrase("Active Alarm(s): CORRUPT", msg::CORRUPT_ALARM_RAISED),
+    phrase("alarm:CORRUPT", msg::CORRUPT_ALARM_RAISED),
+    phrase("etcdserver: corrupt cluster", msg::CLUSTER_CORRUPT),
+    phrase("etcdserver: request is too large", msg::CLIENT_REQUEST_TOO_LARGE),
+    phrase("etcdserver: too many operations in txn request", msg::CLIENT_TOO_MANY_OPERATIONS),
+    phrase("etcdserver: too many requests", msg::CLIENT_TOO_MANY_REQUESTS),
     // What OpenShift's operator measures: the slowest of a hundred syncs took more than a second. The misspelling is its own.
-    phrase("etcd disk metrics exceeded known tresholds", "wal-slow-fsync"),
-    phrase("wal: file not found", "wal-file-not-found"),
-    phrase("open wal error: bad file descriptor", "wal-open-failed"),
-    phrase("max entry size limit exceeded", "wal-unreadable"),
-    phrase("walpb: crc mismatch", "wal-unreadable"),
-    phrase("snap: snapshot file doesn't exist", "snap-db-not-found"),
-    phrase("unexpected empty snapshot", "snap-empty"),
-    phrase("snapshot missing hash but --skip-hash-check=false", "restore-file-damaged"),
-    phrase("is out of range [lastIndex(", "raft-tocommit-out-of-range"),
-    phrase("freepages: failed to get all reachable pages", "db-page-damaged"),
-    phrase("invalid freelist page", "db-page-damaged"),
-    phrase("assertion failed: Page expected to be", "db-page-damaged"),
-    phrase("file descriptor limit is used", "fd-80-percent"),
-    phrase("x509: certificate has expired or is not yet valid", "client-tls-failed"),
-    phrase("the certificate is not valid yet", "client-tls-failed"),
-    phrase("member has been permanently removed from the cluster", "peer-says-removed"),
-    phrase("member count is unequal", "start-member-count"),
-    phrase("unmatched member while checking PeerURLs", "start-peer-urls"),
-    phrase("has already been bootstrapped", "start-already-bootstrapped"),
-    phrase("in the initial cluster configuration", "start-name-unknown"),
-    phrase("request cluster ID mismatch", "peer-cluster-id-mismatch"),
-    phrase("cannot be downgraded", "start-downgrade"),
-    phrase("required revision has been compacted", "client-compacted"),
-    phrase("etcdserver: unhealthy cluster", "member-change-refused"),
-    phrase("etcdserver: re-configuration failed due to not enough started members", "member-change-refused"),
-    phrase("can only promote a learner member which is in sync with leader", "learner-not-ready"),
-    phrase("etcdserver: too many learner members in cluster", "learner-refused"),
-    phrase("membership: too many learner members in cluster", "start-too-many-learners"),
-    phrase("detected disallowed v2 WAL for stage", "start-v2-content"),
-    phrase("detected disallowed custom content in v2store", "start-v2-content"),
-    phrase("etcdserver: rpc not supported for learner", "learner-asked"),
+    phrase("etcd disk metrics exceeded known tresholds", msg::WAL_SLOW_FSYNC),
+    phrase("wal: file not found", msg::WAL_FILE_NOT_FOUND),
+    phrase("open wal error: bad file descriptor", msg::WAL_OPEN_FAILED),
+    phrase("max entry size limit exceeded", msg::WAL_UNREADABLE),
+    phrase("walpb: crc mismatch", msg::WAL_UNREADABLE),
+    phrase("snap: snapshot file doesn't exist", msg::SNAP_DB_NOT_FOUND),
+    phrase("unexpected empty snapshot", msg::SNAP_EMPTY),
+    phrase("snapshot missing hash but --skip-hash-check=false", msg::RESTORE_FILE_DAMAGED),
+    phrase("is out of range [lastIndex(", msg::RAFT_TOCOMMIT_OUT_OF_RANGE),
+    phrase("freepages: failed to get all reachable pages", msg::DB_PAGE_DAMAGED),
+    phrase("invalid freelist page", msg::DB_PAGE_DAMAGED),
+    phrase("assertion failed: Page expected to be", msg::DB_PAGE_DAMAGED),
+    phrase("file descriptor limit is used", msg::FD_80_PERCENT),
+    phrase("x509: certificate has expired or is not yet valid", msg::CLIENT_TLS_FAILED),
+    phrase("the certificate is not valid yet", msg::CLIENT_TLS_FAILED),
+    phrase("member has been permanently removed from the cluster", msg::PEER_SAYS_REMOVED),
+    phrase("member count is unequal", msg::START_MEMBER_COUNT),
+    phrase("unmatched member while checking PeerURLs", msg::START_PEER_URLS),
+    phrase("has already been bootstrapped", msg::START_ALREADY_BOOTSTRAPPED),
+    phrase("in the initial cluster configuration", msg::START_NAME_UNKNOWN),
+    phrase("request cluster ID mismatch", msg::PEER_CLUSTER_ID_MISMATCH),
+    phrase("cannot be downgraded", msg::START_DOWNGRADE),
+    phrase("required revision has been compacted", msg::CLIENT_COMPACTED),
+    phrase("etcdserver: unhealthy cluster", msg::MEMBER_CHANGE_REFUSED),
+    phrase("etcdserver: re-configuration failed due to not enough started members", msg::MEMBER_CHANGE_REFUSED),
+    phrase("can only promote a learner member which is in sync with leader", msg::LEARNER_NOT_READY),
+    phrase("etcdserver: too many learner members in cluster", msg::LEARNER_REFUSED),
+    phrase("membership: too many learner members in cluster", msg::START_TOO_MANY_LEARNERS),
+    phrase("detected disallowed v2 WAL for stage", msg::START_V2_CONTENT),
+    phrase("detected disallowed custom content in v2store", msg::START_V2_CONTENT),
+    phrase("etcdserver: rpc not supported for learner", msg::LEARNER_ASKED),
     // Patroni, and the literal end of line with which Python shows a text.
-    phrase(r"EtcdException('Bad response : 404 page not found\n'", "client-api-absent"),
-    phrase("etcdserver: permission denied", "client-permission"),
-    phrase("etcdserver: user name is empty", "client-permission"),
-    phrase("etcdserver: requested lease not found", "client-lease-not-found"),
-    phrase("mutex: Locked by another session", "client-lock-held"),
-    phrase("client: etcd cluster is unavailable or misconfigured", "client-retry-failed"),
-    errno("file already locked", "wal-locked"),
-    errno("cannot assign requested address", "start-cannot-bind"),
-    errno("bind: address already in use", "start-port-in-use"),
-    errno("too many open files", "fd-exhausted"),
-    errno("no space left on device", "disk-full"),
-    errno("structure needs cleaning", "disk-io-error-fatal"),
-    errno("input/output error", "disk-io-error-fatal"),
-    errno("read-only file system", "disk-read-only"),
+    phrase(r"EtcdException('Bad response : 404 page not found\n'", msg::CLIENT_API_ABSENT),
+    phrase("etcdserver: permission denied", msg::CLIENT_PERMISSION),
+    phrase("etcdserver: user name is empty", msg::CLIENT_PERMISSION),
+    phrase("etcdserver: requested lease not found", msg::CLIENT_LEASE_NOT_FOUND),
+    phrase("mutex: Locked by another session", msg::CLIENT_LOCK_HELD),
+    phrase("client: etcd cluster is unavailable or misconfigured", msg::CLIENT_RETRY_FAILED),
+    errno("file already locked", msg::WAL_LOCKED),
+    errno("cannot assign requested address", msg::START_CANNOT_BIND),
+    errno("bind: address already in use", msg::START_PORT_IN_USE),
+    errno("too many open files", msg::FD_EXHAUSTED),
+    errno("no space left on device", msg::DISK_FULL),
+    errno("structure needs cleaning", msg::DISK_IO_ERROR_FATAL),
+    errno("input/output error", msg::DISK_IO_ERROR_FATAL),
+    errno("read-only file system", msg::DISK_READ_ONLY),
 ];
 
 static WORDS: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(PHRASES.iter().map(|phrase| phrase.text)));
@@ -126,7 +127,7 @@ fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
 }
 
 /// What Go prints before the reason for which a program ends, whatever that is.
-const PANIC: Phrase = errno("panic: ", "go-panic");
+const PANIC: Phrase = errno("panic: ", msg::GO_PANIC);
 
 fn panic(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     let at = find(text, PANIC.text).filter(|_| text.to_ascii_lowercase().contains("etcd"))?;
@@ -134,7 +135,7 @@ fn panic(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
 }
 
 /// The name of the alarm for a full quota: nobody but etcd calls it so, and people write it without more.
-const ALARM: Phrase = phrase("NOSPACE", "quota-alarm-raised");
+const ALARM: Phrase = phrase("NOSPACE", msg::QUOTA_ALARM_RAISED);
 
 /// That name as a word of its own; as a part of another one it is source code.
 fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
@@ -267,7 +268,7 @@ mod tests {
     use crate::catalog::messages::is_guide;
 
     fn quoted(text: &str) -> Option<&'static str> {
-        find_quoted(text, "").map(|hit| hit.message.id)
+        find_quoted(text, "").map(|hit| hit.message.id.as_str())
     }
 
     #[test]
@@ -344,7 +345,7 @@ mod tests {
 
     #[test]
     fn an_error_of_another_program_ends_with_etcds_words() {
-        let id = |text| find_embedded(text).map(|hit| hit.message.id);
+        let id = |text| find_embedded(text).map(|hit| hit.message.id.as_str());
         assert_eq!(
             id("Failed to update status for pod \"a\": etcdserver: mvcc: database space exceeded"),
             Some("quota-space-exceeded")

@@ -13,7 +13,7 @@ const WITHOUT_SAMPLE: usize = 670;
 
 #[test]
 fn a_line_that_a_terminal_cut_says_what_it_says_so_far() {
-    let found = |text: &'static str| find_text(text).map(|hit| (hit.message.id, hit.get("error").map(str::to_owned)));
+    let found = |text: &'static str| find_text(text).map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)));
     let whole = r#"rejected connection from "10.0.0.9:5" (error "remote error: tls: bad certificate", ServerName "")"#;
     let id = found(whole).unwrap().0;
     for (end, error) in [
@@ -83,7 +83,7 @@ text  kernel   [disk] is gone
     let (code, mistakes) = rows::constants(&[("disk.txt".to_owned(), text.to_owned())]);
     assert_eq!(mistakes, [""; 0]);
     let wanted = r#"&[
-Message { id: "disk-gone", class: Class::Fault, fatal: true, means: "The disk is gone.", wordings: &[
+Message { id: crate::catalog::msg::DISK_GONE, class: Class::Fault, fatal: true, means: "The disk is gone.", wordings: &[
 Wording { form: Form::Zap, text: "disk \"{name}\\\" gone", needs: &[("error", " a \\\"b\\\"")], fields: &[("why", "error")], since: "3.4", until: "HEAD", sample: "{\"msg\":\"disk \\\"a\\\" gone\"}" },
 Wording { form: Form::Text, text: "the disk {} is gone | really", needs: &[], fields: &[], since: "2.1", until: "3.4", sample: "" },
 Wording { form: Form::Text, text: "[disk] is gone", needs: &[], fields: &[], since: "kernel", until: "HEAD", sample: "" },
@@ -168,7 +168,7 @@ fn prose_that_quotes_a_message_is_not_one() {
 
 #[test]
 fn the_file_system_and_the_quota_are_not_mixed_up() {
-    let id = |text: &'static str| find_text(text).map(|hit| hit.message.id);
+    let id = |text: &'static str| find_text(text).map(|hit| hit.message.id.as_str());
     assert_eq!(id("open wal error: no space left on device"), Some("disk-full-fatal"));
     assert_eq!(id("etcdserver: mvcc: database space exceeded"), Some("quota-space-exceeded"));
     assert_eq!(id("open wal error: wal: file not found"), Some("wal-file-not-found"));
@@ -178,7 +178,7 @@ fn the_file_system_and_the_quota_are_not_mixed_up() {
 #[test]
 fn a_prefix_of_a_package_or_a_panic_may_stand_before_a_message() {
     for text in ["etcdserver: server is likely overloaded", "server is likely overloaded"] {
-        assert_eq!(find_text(text).map(|hit| hit.message.id), Some("server-overloaded"), "{text}");
+        assert_eq!(find_text(text).map(|hit| hit.message.id.as_str()), Some("server-overloaded"), "{text}");
     }
     let hit = find_text("panic: tocommit(216) is out of range [lastIndex(114)]. Was the raft log corrupted, truncated, or lost?")
         .unwrap();
@@ -190,7 +190,8 @@ fn a_prefix_of_a_package_or_a_panic_may_stand_before_a_message() {
 fn fields_decide_between_messages_that_share_their_words() {
     let find = |error: &'static str| {
         let fields = move |name: &str| (name == "error").then_some(Cow::Borrowed(error));
-        find_zap(&Cow::Borrowed("failed to open WAL"), &fields).map(|hit| (hit.message.id, hit.get("error").map(str::to_owned)))
+        find_zap(&Cow::Borrowed("failed to open WAL"), &fields)
+            .map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)))
     };
     assert_eq!(find("wal: file not found"), Some(("wal-file-not-found", Some("wal: file not found".to_owned()))));
     assert_eq!(find("open x: no space left on device").map(|(id, _)| id), Some("disk-full-fatal"));

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{About, Gathering, hosts::has_ended};
 use crate::{
+    catalog::{MessageId, msg},
     facts::{
         Health, address_of, is_local,
         members::identity::{Claim, Ref},
@@ -55,14 +56,14 @@ impl Gathering {
     }
 
     fn at_its_address(&self, log: &Log) -> Option<Ref> {
-        let serving = log.sightings().filter(|seen| seen.message.id == "serving-insecure");
+        let serving = log.sightings().filter(|seen| seen.message.id == msg::SERVING_INSECURE);
         let lines = serving.flat_map(|seen| [&seen.first, &seen.last]).map(|mark| mark.quote.excerpt().raw());
         lines.flat_map(|line| line.split([' ', ',', '"'])).find_map(|word| self.registry.serving_at(word))
     }
 
     /// Who ends because it was removed, and tells of one removal, tells of its own.
     fn removed_itself(&self, log: &Log) -> Option<Ref> {
-        const ENDS: &[&str] = &["peer-says-removed", "data-dir-must-go"];
+        const ENDS: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
         let mut removed = log.membership.removed().filter(|_| log.sightings().any(|seen| ENDS.contains(&seen.message.id)));
         let (id, _) = removed.next().filter(|_| removed.next().is_none())?;
         self.registry.of_id(hex_id(id.raw())?)
@@ -75,7 +76,7 @@ impl Gathering {
         let leads = |(member, about): &(Ref, About)| {
             matches!(about, About::Leader(known) if known.value) && self.registry.is_same(*member, other)
         };
-        let is_leader = || log.sightings().any(|seen| seen.message.id == "heartbeat-late") && self.about.iter().any(leads);
+        let is_leader = || log.sightings().any(|seen| seen.message.id == msg::HEARTBEAT_LATE) && self.about.iter().any(leads);
         (is_listed || is_leader()).then_some(other)
     }
 

@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use super::{About, Gathering, hosts::has_ended};
 use crate::{
     bundle::Quote,
-    catalog::messages::Class,
+    catalog::{MessageId, messages::Class, msg},
     facts::{
         Known, address_of, is_local,
         members::identity::{Claim, Ref},
@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// What a member logs that the cluster removed.
-const REMOVED: &[&str] = &["peer-says-removed", "data-dir-must-go"];
+const REMOVED: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
 
 /// Loopback addresses that tell members apart: where one initial cluster or one log names several of them, all members share a machine. Where a
 /// single one is named, it is each host's own.

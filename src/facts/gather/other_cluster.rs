@@ -3,6 +3,7 @@
 
 use super::Gathering;
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Health, members::identity::Ref},
     parse::{
         etcdctl::hex_id,
@@ -11,7 +12,7 @@ use crate::{
 };
 
 /// Both sides log this when two clusters meet.
-const MISMATCH: &str = "peer-cluster-id-mismatch";
+const MISMATCH: MessageId = msg::PEER_CLUSTER_ID_MISMATCH;
 
 impl Gathering {
     /// Joins the writer of such a log with the listed member on its host, and drops the peer IDs that only its own cluster uses.

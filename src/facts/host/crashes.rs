@@ -3,7 +3,7 @@
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::Class,
+    catalog::{MessageId, messages::Class, msg},
     facts::{Facts, MemberAt, MemberLog},
     parse::{
         log::When,
@@ -23,7 +23,7 @@ pub struct Crash<'a> {
 }
 
 /// What each start says once: zap's line, and that of older releases.
-const STARTS: &[&str] = &["start-server", "start-version"];
+const STARTS: &[MessageId] = &[msg::START_SERVER, msg::START_VERSION];
 
 impl Facts {
     /// The last start of each member, where it served before and nothing says why that ended.
@@ -40,7 +40,7 @@ impl Facts {
     pub fn restart_of_all(&self) -> Option<&Mark> {
         let again = |at: MemberAt| {
             let own = || self.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| log.log.sightings());
-            let stop = Mark::latest(own().filter(|s| s.message.id == "stop-signal").map(|s| &s.last))?;
+            let stop = Mark::latest(own().filter(|s| s.message.id == msg::STOP_SIGNAL).map(|s| &s.last))?;
             let start = Mark::latest(own().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last))?;
             stop.is_before(start).then_some(start)
         };

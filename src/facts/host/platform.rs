@@ -2,7 +2,7 @@
 
 use crate::{
     bundle::Quote,
-    catalog::{Release, release},
+    catalog::{Release, msg, release},
     facts::{Facts, Known, MemberAt},
     parse::{
         config::cmdline::{EtcdFlags, Origin},
@@ -97,7 +97,7 @@ impl Facts {
         let is_old = |version: &Untrusted| ["0.", "2."].iter().any(|major| version.raw().starts_with(major));
         match versions.peek() {
             // Builds between 2.3 and 3.0 still call themselves 2.3. The quota and its alarm are those of API 3.
-            Some(_) => versions.all(is_old) && self.sightings("quota-alarm-raised").next().is_none(),
+            Some(_) => versions.all(is_old) && self.sightings(msg::QUOTA_ALARM_RAISED).next().is_none(),
             None => self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2"),
         }
     }
@@ -127,7 +127,7 @@ impl Facts {
     /// A member's certificate for peers and the authority for it, as its log names them: flags are not told where variables set them.
     pub fn peer_file_of(&self, at: MemberAt, flag: &str) -> Option<Untrusted> {
         let before = if flag == "peer-cert-file" { "cert = " } else { "trusted-ca = " };
-        let (_, seen) = self.sightings("identity-peer-tls").filter(|(log, _)| log.member == Some(at)).last()?;
+        let (_, seen) = self.sightings(msg::IDENTITY_PEER_TLS).filter(|(log, _)| log.member == Some(at)).last()?;
         let (_, path) = seen.last.quote.excerpt().raw().split_once(before)?;
         path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
     }
@@ -155,7 +155,7 @@ impl Facts {
     /// The data directory with which a member was started before, if its newest start has another one.
     pub fn earlier_data_dir_of(&self, at: MemberAt) -> Option<Untrusted> {
         let own = self.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
-        own.filter(|s| matches!(s.message.id, "start-server" | "identity-data-dir")).find_map(|start| {
+        own.filter(|s| matches!(s.message.id, msg::START_SERVER | msg::IDENTITY_DATA_DIR)).find_map(|start| {
             let told = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
             told(&start.first).filter(|before| told(&start.last).is_some_and(|now| now != *before))
         })

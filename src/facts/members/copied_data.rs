@@ -2,15 +2,16 @@
 
 use super::identity::is_home;
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, Member, MemberAt, MemberLog},
     parse::logbook::{Log, Sighting, is_etcd},
     text::Untrusted,
 };
 
 /// What peers say to whoever answers at an address with another id than they mean.
-const MEANT: &str = "peer-id-mismatch";
+const MEANT: MessageId = msg::PEER_ID_MISMATCH;
 /// What etcd says of `--initial-cluster`, which it reads only where it finds no data.
-const WITHOUT_DATA: &str = "start-name-unknown";
+const WITHOUT_DATA: MessageId = msg::START_NAME_UNKNOWN;
 
 /// Whether peers mean another member than the one of this id, by its own log.
 pub(in crate::facts) fn is_meant_otherwise(log: &Log, id: &Untrusted) -> bool {

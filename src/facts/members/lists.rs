@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 
 use crate::{
     bundle::Quote,
+    catalog::msg,
     facts::{Facts, Member, MemberAt, address_of, host_of, is_local},
     parse::{
         etcdctl::{Answer, Said, hex_id},
@@ -153,7 +154,8 @@ impl Facts {
         let found: Vec<(&MemberList, u64)> =
             lists.into_iter().filter_map(|list| Some((list, list.row_for(member)?.id))).collect();
         // A removed member is in no list, and that contradicts nothing.
-        let is_removed = || self.is_removed(member) || self.sightings("peer-says-removed").any(|(log, _)| log.member == Some(at));
+        let is_removed =
+            || self.is_removed(member) || self.sightings(msg::PEER_SAYS_REMOVED).any(|(log, _)| log.member == Some(at));
         let Some((newest, id)) = found.last() else { return member.id.filter(|_| is_removed()) };
         // Lists of one cluster share a member, even across a replacement.
         found.iter().all(|(list, _)| !list.ids().is_disjoint(&newest.ids())).then_some(*id)
@@ -170,7 +172,7 @@ impl Facts {
     /// Whether a member is refused as one of another cluster, and no other member uses this ID for it.
     fn is_only_own_id(&self, at: MemberAt, id: u64) -> bool {
         let others = self.logs.iter().filter(|log| log.member != Some(at));
-        self.sightings("peer-cluster-id-mismatch").any(|(log, _)| log.member == Some(at))
+        self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).any(|(log, _)| log.member == Some(at))
             && !others.flat_map(|log| log.log.sightings()).any(|seen| seen.peer_id() == Some(id))
     }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     bundle::Quote,
+    catalog::{MessageId, msg},
     facts::{Facts, MemberAt, address_of, host_of},
     parse::config::setup::Setup,
     text::Untrusted,
@@ -117,7 +118,7 @@ pub struct KeyPair {
 const PAIRS: [[&str; 2]; 2] = [["peer-cert-file", "peer-key-file"], ["cert-file", "key-file"]];
 
 /// Lines in which a member names its certificates, each right before it opens the listener for which they are.
-const NAMED: [&str; 2] = ["identity-peer-tls", "identity-client-tls"];
+const NAMED: [MessageId; 2] = [msg::IDENTITY_PEER_TLS, msg::IDENTITY_CLIENT_TLS];
 
 impl Facts {
     /// The pair that a member of these logs, or of any where it is not known, read last; without such a line all that it was told.

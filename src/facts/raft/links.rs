@@ -5,7 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::{Class, Reason},
+    catalog::{
+        messages::{Class, Reason},
+        msg,
+    },
     facts::{Facts, Member, MemberAt, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
@@ -54,8 +57,8 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
     let mark = &sighting.last;
     let is_sign = match sighting.message.class {
         Class::PeerUp => true,
-        _ if sighting.message.id == "peer-clock-difference" => {
-            let complaints = log.log.sightings().filter(|s| s.message.id == "peer-unreachable" && s.peer == sighting.peer);
+        _ if sighting.message.id == msg::PEER_CLOCK_DIFFERENCE => {
+            let complaints = log.log.sightings().filter(|s| s.message.id == msg::PEER_UNREACHABLE && s.peer == sighting.peer);
             complaints.map(|s| &s.last).all(|complaint| mark.since(complaint).is_some_and(|gap| gap >= NEXT_LOOK))
         }
         _ => false,
@@ -70,7 +73,7 @@ const PROBED_BEFORE: SignedDuration = SignedDuration::from_secs(5);
 /// Whether a complaint is the prober's of a probe from before the peer came up: nothing but the prober has complained since.
 fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
     let of_peer = || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
-    let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == "peer-unreachable");
+    let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
     probes.iter().any(|s| s.last.quote == complaint.quote)
         && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= PROBED_BEFORE)
         && !others.iter().any(|s| sign.is_before(&s.last))

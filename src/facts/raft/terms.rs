@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use jiff::SignedDuration;
 
 use crate::{
+    catalog::msg,
     facts::{Facts, MemberAt, MemberLog},
     parse::{
         etcdctl::hex_id,
@@ -51,7 +52,7 @@ impl MemberLog {
         self.log.sightings().any(|probe| {
             // Where nobody listened no answer came late: the first one of a new process is measured anew.
             let told_for = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { REPORTED };
-            probe.message.id == "peer-unreachable"
+            probe.message.id == msg::PEER_UNREACHABLE
                 && probe.peer.as_ref() == peer
                 && since(first, &probe.first).is_some_and(|time| time > -SignedDuration::from_secs(1))
                 && since(last, &probe.last).is_some_and(|time| time < told_for)
@@ -79,7 +80,7 @@ impl Facts {
 
     /// Differences between members' clocks that etcd measured: only a member that sees a peer behind itself tells.
     pub fn clocks_behind(&self) -> Vec<ClockBehind> {
-        let measured = self.sightings("peer-clock-difference");
+        let measured = self.sightings(msg::PEER_CLOCK_DIFFERENCE);
         let measured = measured.filter(|(log, s)| !log.repeats_difference(s.peer.as_ref(), [&s.first, &s.last]));
         let told = measured.filter_map(|(log, sighting)| {
             let of = |s: &Sighting| self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id());

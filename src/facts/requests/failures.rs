@@ -2,7 +2,11 @@
 
 use crate::{
     bundle::Quote,
-    catalog::messages::{Reason, reason_of},
+    catalog::{
+        MessageId,
+        messages::{Reason, reason_of},
+        msg,
+    },
     facts::{Facts, Health, HealthAnswer, MemberAt, MemberLog},
     parse::logbook::{Mark, Sighting},
     text::Untrusted,
@@ -36,13 +40,13 @@ impl Failure<'_> {
 }
 
 /// Messages of client libraries in logs, with the error in their capture.
-const CLIENT_MESSAGES: &[&str] = &["client-retry-failed", "grpc-reconnect", "client-tls-failed"];
+const CLIENT_MESSAGES: &[MessageId] = &[msg::CLIENT_RETRY_FAILED, msg::GRPC_RECONNECT, msg::CLIENT_TLS_FAILED];
 
 /// An error that stands alone in its line is its own reason.
 fn bare<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
     let mark = &sighting.last;
     let words = mark.quote.excerpt();
-    let reason = reason_of(words.raw()).filter(|_| sighting.message.id == "client-tls-failed")?;
+    let reason = reason_of(words.raw()).filter(|_| sighting.message.id == msg::CLIENT_TLS_FAILED)?;
     Some(Failure {
         reason: Some(reason),
         words,
@@ -68,7 +72,7 @@ impl Facts {
     /// Whether etcdctl has to be told a user: it was turned away without one, or the last word of a log on authentication is that it was switched on.
     pub fn asks_for_login(&self) -> bool {
         let said = |id| self.sightings(id).map(|(_, seen)| &seen.last);
-        let is_on = said("auth-enabled").any(|on| !said("auth-disabled").any(|off| on.is_before(off)));
+        let is_on = said(msg::AUTH_ENABLED).any(|on| !said(msg::AUTH_DISABLED).any(|off| on.is_before(off)));
         is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(NO_NAME))
     }
 

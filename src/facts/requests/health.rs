@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{
     bundle::Quote,
-    catalog::messages::Class,
+    catalog::{messages::Class, msg},
     facts::{Facts, Measured, MemberAt, host_of, is_local},
     parse::{log::When, logbook::Mark, metrics::Metric},
     text::Untrusted,
@@ -106,7 +106,7 @@ impl Facts {
             };
             word.rsplit_once(':').is_some_and(|(_, own)| own == port) && is_at(host_of(word))
         };
-        let own = self.sightings("serving-insecure").filter(|(log, _)| log.member == Some(asked.member));
+        let own = self.sightings(msg::SERVING_INSECURE).filter(|(log, _)| log.member == Some(asked.member));
         let present = own.flat_map(|(log, serving)| {
             let starts = log.log.sightings().filter(|s| s.message.class == Class::Start).map(|s| &s.last);
             let start = Mark::latest(starts);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
+    catalog::msg,
     facts::{Facts, address_of, host_of, is_local},
     parse::{
         etcdctl::{Answer, host_port},
@@ -164,7 +165,7 @@ fn told_urls(passage: &Passage) -> impl Iterator<Item = &str> {
 /// The same as logs say it up to 3.4: `advertise client URLs = http://10.0.0.1:2379`.
 fn logged_ports(extract: &Extract) -> Vec<u16> {
     let sightings = extract.logbook.logs().flat_map(|(_, log)| log.sightings());
-    let lines = sightings.filter(|sighting| sighting.message.id == "identity-advertise-client-urls");
+    let lines = sightings.filter(|sighting| sighting.message.id == msg::IDENTITY_ADVERTISE_CLIENT_URLS);
     let urls = lines.flat_map(|sighting| sighting.last.quote.excerpt().raw().split([' ', ',', '=']));
     urls.filter_map(host_port).map(|(_, port)| port).collect()
 }

@@ -1,6 +1,6 @@
 //! What fills a database: old revisions that nobody compacts, or data that a defragmentation does not free.
 
-use crate::facts::Facts;
+use crate::{catalog::msg, facts::Facts};
 
 /// The share of a file from which on what it holds leaves nothing to free.
 const MOST: f64 = 0.8;
@@ -16,8 +16,9 @@ impl Facts {
     pub fn was_defragmented_in_vain(&self) -> bool {
         let lines =
             |id| self.sightings(id).flat_map(|(_, seen)| [&seen.last, &seen.first]).map(|mark| mark.quote.excerpt().raw());
-        let freed = || lines("db-defrag-finished").find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - MOST)));
-        let had = || lines("db-defrag-started").find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * MOST));
+        let freed =
+            || lines(msg::DB_DEFRAG_FINISHED).find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - MOST)));
+        let had = || lines(msg::DB_DEFRAG_STARTED).find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * MOST));
         freed().or_else(had).unwrap_or_default()
     }
 }

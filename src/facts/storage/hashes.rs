@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     bundle::Quote,
+    catalog::msg,
     facts::{Facts, HashOf, MemberAt},
 };
 
@@ -35,7 +36,7 @@ impl Facts {
     /// gave two hashes for one revision, nothing follows from that revision. Members that refuse each other as of different clusters have different data
     /// as a matter of course.
     pub fn comparable_hashes(&self) -> Vec<Vec<&HashOf>> {
-        let is_split = self.sightings("peer-cluster-id-mismatch").next().is_some();
+        let is_split = self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).next().is_some();
         let mut groups = BTreeMap::<_, Vec<&HashOf>>::new();
         for hash in &self.hashes {
             let cluster = hash.cluster.filter(|_| is_split);

@@ -7,13 +7,12 @@ use std::{
 
 use crate::{
     bundle::{Line, Quote},
-    catalog::{Degree, SignAt},
+    catalog::{Degree, SignAt, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Impact},
     facts::Facts,
     heuristics::{
         FeatureAt, Knowledge, Manner,
         measured::measured,
-        rank::OUTAGE,
         scan::observed::{Heard, is_within},
         sentences,
         signs::{MORE, Standing, signs},
@@ -32,7 +31,8 @@ const MOST_SPOKEN: usize = 200;
 const MOST_TELLING: usize = 6;
 
 /// Signs of an etcd that ended, or does not start again.
-const ENDS: [&str; 6] = ["process-ended", "holder-ended", "start-failed", "start-hangs", "start-breaks-off", "ends-again"];
+const ENDS: [SignAt; 6] =
+    [sign::PROCESS_ENDED, sign::HOLDER_ENDED, sign::START_FAILED, sign::START_HANGS, sign::START_BREAKS_OFF, sign::ENDS_AGAIN];
 
 /// Words and ideas with which people and programs say that something went wrong.
 const COMPLAINTS: &[&str] = &[
@@ -220,22 +220,19 @@ impl<'k> Similar<'k> {
         let mut lines: Vec<_> = heard.common.telling.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
         let signs = signs(heard, facts, knowledge);
         let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty());
-        let is_wrong = |(at, standing): (&SignAt, &Standing<'_>)| {
-            standing.is_bad && !standing.is_over || MORE.iter().any(|name| knowledge.sign(name) == Some(*at))
-        };
+        let is_wrong = |(at, standing): (&SignAt, &Standing<'_>)| standing.is_bad && !standing.is_over || MORE.contains(at);
         let is_explained = is_excused && !signs.iter().any(is_wrong);
         let is_answered = signs.values().any(|standing| standing.kind.is_question);
         let is_hurt = signs.values().any(|standing| {
             standing.is_bad && !standing.is_over && !standing.sign.is_told && standing.sign.degree < Degree::Points
         });
-        let is_hurt = is_hurt || knowledge.sign(OUTAGE).is_some_and(|at| signs.contains_key(&at));
-        let has = |name: &str| knowledge.sign(name).is_some_and(|at| signs.contains_key(&at));
-        let is_curious = is_explained && has("says-it-works") && has("asks-if-harmless");
-        let serves = has("member-serves") && has("leader-there");
+        let is_hurt = is_hurt || signs.contains_key(&sign::OUTAGE_TOLD);
+        let has = |at: SignAt| signs.contains_key(&at);
+        let is_curious = is_explained && has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
+        let serves = has(sign::MEMBER_SERVES) && has(sign::LEADER_THERE);
         let is_serving = serves && !signs.iter().any(is_wrong);
-        let is_running = serves && !ENDS.iter().any(|name| has(name));
-        let counted = ["majority-gone"].into_iter().chain(measured(facts).into_iter().map(|(name, _)| name));
-        let counted = counted.filter_map(|name| knowledge.sign(name));
+        let is_running = serves && !ENDS.iter().any(|at| has(*at));
+        let counted = [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
         // What is made of a recognised sign is as firm.
         let is_made = |standing: &Standing<'_>| standing.kind.all_of.iter().any(|part| heard.recognised.contains(part));
         let made = signs.iter().filter(|(_, standing)| is_made(standing)).map(|(at, _)| *at);

@@ -3,8 +3,8 @@
 use super::observed::Heard;
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
-    heuristics::{Knowledge, prose::paragraphs::told},
+    catalog::{Degree, sign},
+    heuristics::prose::paragraphs::told,
 };
 
 /// Year, month and day.
@@ -31,10 +31,10 @@ impl Dated {
     }
 
     /// Adds that the certificate has expired, where the day is its last one or a later one.
-    pub(crate) fn tell(self, knowledge: &Knowledge, heard: &mut Heard) {
+    pub(crate) fn tell(self, heard: &mut Heard) {
         let over = self.end.filter(|(end, _)| self.today.is_some_and(|today| *end <= today));
-        if let Some(((_, quote), kind)) = over.zip(knowledge.sign("cert-expired")) {
-            heard.note(kind, told(Degree::Suggests, Some(quote)));
+        if let Some((_, quote)) = over {
+            heard.note(sign::CERT_EXPIRED, told(Degree::Suggests, Some(quote)));
         }
     }
 }
@@ -55,10 +55,10 @@ fn day(words: &str, most: usize) -> Option<Day> {
 fn a_certificate_is_over_on_the_day_that_somebody_names() {
     use crate::{bundle::Source, catalog::plain};
     let is_over = |text: &str| {
-        let (source, knowledge, mut heard) = (Source::new("curl.txt"), Knowledge::built_in(), Heard::default());
+        let (source, mut heard) = (Source::new("curl.txt"), Heard::default());
         let mut dated = Dated::default();
         (1..).zip(text.lines()).for_each(|(number, line)| dated.line(source.line(number, line), &plain(line)));
-        dated.tell(&knowledge, &mut heard);
+        dated.tell(&mut heard);
         !heard.signs.is_empty()
     };
     assert!(is_over("25 March 2022. It is refused.\n*  expire date: Mar 25 11:45:52 2022 GMT"));

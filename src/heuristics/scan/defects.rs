@@ -3,7 +3,7 @@
 use super::observed::{Heard, Sign};
 use crate::{
     bundle::Quote,
-    catalog::{Defect, Degree, SignAt},
+    catalog::{Defect, Degree, SignAt, sign},
     facts::{DefectLine, Defects},
     heuristics::Knowledge,
     rules::{RULES, Trait},
@@ -52,7 +52,7 @@ pub(crate) fn unplaced(heard: &mut Heard, knowledge: &Knowledge) {
     let is_its_own = |sign: &Sign| sign.degree == Degree::Proves && !is_harmless(sign);
     let line = heard.signs.iter().find(|(sign, heard)| knowledge.defect_of(**sign).is_some() && is_its_own(heard));
     let found = line.map(|(_, heard)| heard.clone()).filter(|_| heard.releases.is_empty());
-    if let Some((kind, sign)) = knowledge.sign("defect-known").zip(found) {
-        heard.note(kind, Sign { degree: Degree::Points, ..sign });
+    if let Some(sign) = found {
+        heard.note(sign::DEFECT_KNOWN, Sign { degree: Degree::Points, ..sign });
     }
 }

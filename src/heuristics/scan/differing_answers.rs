@@ -3,8 +3,8 @@
 use super::observed::{Heard, Sign};
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
-    heuristics::{Knowledge, prose::paragraphs::told},
+    catalog::{Degree, sign},
+    heuristics::prose::paragraphs::told,
 };
 
 /// Nobody types more.
@@ -41,13 +41,16 @@ impl Answers {
     }
 
     /// Adds that members disagree, where they do.
-    pub(crate) fn tell(self, knowledge: &Knowledge, heard: &mut Heard) {
+    pub(crate) fn tell(self, heard: &mut Heard) {
         let all = &self.0;
         let differs = |a: &Asked, b: &Asked| a.question == b.question && a.endpoint != b.endpoint && a.answer != b.answer;
         let pair = all.iter().enumerate().find_map(|(at, a)| all.iter().skip(at + 1).find(|b| differs(a, b)).map(|b| (a, b)));
-        if let Some(((a, b), kind)) = pair.zip(knowledge.sign("members-disagree")) {
+        if let Some((a, b)) = pair {
             let quotes = vec![a.quote.clone(), b.quote.clone()];
-            heard.note(kind, Sign { degree: Degree::Proves, is_told: false, quotes, ..told(Degree::Proves, None) });
+            heard.note(
+                sign::MEMBERS_DISAGREE,
+                Sign { degree: Degree::Proves, is_told: false, quotes, ..told(Degree::Proves, None) },
+            );
         }
     }
 }
@@ -76,10 +79,10 @@ fn question(words: &str) -> Option<(String, String)> {
 fn members_that_answer_differently_disagree() {
     use crate::{bundle::Source, catalog::plain};
     let disagrees = |text: &str| {
-        let (source, knowledge, mut heard) = (Source::new("shell.txt"), Knowledge::built_in(), Heard::default());
+        let (source, mut heard) = (Source::new("shell.txt"), Heard::default());
         let mut answers = Answers::default();
         (1..).zip(text.lines()).for_each(|(number, line)| answers.line(source.line(number, line), &plain(line)));
-        answers.tell(&knowledge, &mut heard);
+        answers.tell(&mut heard);
         !heard.signs.is_empty()
     };
     assert!(disagrees("$ etcdctl --endpoints a:2379 get /k\n/k\n1\n$ etcdctl --endpoints b:2379 get /k\n/k\n2"));

@@ -3,8 +3,8 @@
 use super::observed::Heard;
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
-    heuristics::{Knowledge, prose::paragraphs::told},
+    catalog::{Degree, sign},
+    heuristics::prose::paragraphs::told,
 };
 
 /// So many objects of one kind few clusters have: each listing of them reads all.
@@ -28,9 +28,9 @@ impl Counted {
     }
 
     /// Adds that there are many of one kind.
-    pub(crate) fn tell(self, knowledge: &Knowledge, heard: &mut Heard) {
-        if let Some((quote, kind)) = self.many.zip(knowledge.sign("objects-many")) {
-            heard.note(kind, told(Degree::Suggests, Some(quote)));
+    pub(crate) fn tell(self, heard: &mut Heard) {
+        if let Some(quote) = self.many {
+            heard.note(sign::OBJECTS_MANY, told(Degree::Suggests, Some(quote)));
         }
     }
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use super::observed::{Heard, Sign};
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
-    heuristics::{Knowledge, prose::paragraphs::told},
+    catalog::{Degree, sign},
+    heuristics::prose::paragraphs::told,
 };
 
 /// Nobody types more.
@@ -117,16 +117,18 @@ impl Typed {
     }
 
     /// Adds that data is gone, where a key is, and that the v3 API was asked.
-    pub(crate) fn tell(mut self, knowledge: &Knowledge, heard: &mut Heard) {
+    pub(crate) fn tell(mut self, heard: &mut Heard) {
         if let Some(open) = self.open.take() {
             self.answer(open, None);
         }
-        if let Some((quote, kind)) = self.by_v3.take().zip(knowledge.sign("read-by-v3")) {
-            heard.note(kind, told(Degree::Harmless, Some(quote)));
+        if let Some(quote) = self.by_v3.take() {
+            heard.note(sign::READ_BY_V3, told(Degree::Harmless, Some(quote)));
         }
-        if let Some((quotes, kind)) = self.gone.zip(knowledge.sign("data-gone")) {
-            heard
-                .note(kind, Sign { degree: Degree::Proves, is_told: false, quotes: quotes.into(), ..told(Degree::Proves, None) });
+        if let Some(quotes) = self.gone {
+            heard.note(
+                sign::DATA_GONE,
+                Sign { degree: Degree::Proves, is_told: false, quotes: quotes.into(), ..told(Degree::Proves, None) },
+            );
         }
     }
 }
@@ -145,12 +147,12 @@ fn command(words: &str) -> Option<(&str, &str)> {
 fn a_key_that_was_there_before_a_restart_is_missed() {
     use crate::{bundle::Source, catalog::plain};
     let is_gone = |text: &str| {
-        let (source, knowledge, mut heard) = (Source::new("shell.txt"), Knowledge::built_in(), Heard::default());
+        let (source, mut heard) = (Source::new("shell.txt"), Heard::default());
         let mut typed = Typed::default();
         let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.is_empty());
         lines.for_each(|(number, line)| typed.line(source.line(number, line), &plain(line)));
-        typed.tell(&knowledge, &mut heard);
-        knowledge.sign("data-gone").is_some_and(|kind| heard.signs.contains_key(&kind))
+        typed.tell(&mut heard);
+        heard.signs.contains_key(&sign::DATA_GONE)
     };
     assert!(is_gone("$ etcdctl put a 1\nOK\n$ systemctl restart etcd\n$ etcdctl get a\n$ date"));
     assert!(is_gone("etcdctl get a\na\n1\n\n(rebooted the host)\n\netcdctl get a\n\nWhy?"));

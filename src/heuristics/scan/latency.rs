@@ -3,8 +3,8 @@
 use super::observed::{Heard, Sign};
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
-    heuristics::{Knowledge, Manner, Speech, prose::paragraphs::told, sentences},
+    catalog::{Degree, SignAt, sign},
+    heuristics::{Manner, Speech, prose::paragraphs::told, sentences},
 };
 
 /// What took that long.
@@ -43,12 +43,12 @@ const WORDS: [(What, &[&str]); 3] = [
 ];
 
 /// Slow in seconds, and so much that a cluster that serves well may have it.
-const LIMITS: [(What, f64, &str); 5] = [
-    (What::Sync, 0.1, "disk-sync-slow"),
-    (What::Sync, 0.02, "disk-sync-late"),
-    (What::Commit, 0.1, "disk-commit-slow"),
-    (What::Trip, 0.1, "round-trips-slow"),
-    (What::Trip, 0.04, "far-apart"),
+const LIMITS: [(What, f64, SignAt); 5] = [
+    (What::Sync, 0.1, sign::DISK_SYNC_SLOW),
+    (What::Sync, 0.02, sign::DISK_SYNC_LATE),
+    (What::Commit, 0.1, sign::DISK_COMMIT_SLOW),
+    (What::Trip, 0.1, sign::ROUND_TRIPS_SLOW),
+    (What::Trip, 0.04, sign::FAR_APART),
 ];
 
 /// Words behind which a limit stands.
@@ -192,26 +192,24 @@ impl Latencies {
     }
 
     /// Adds the signs that the figures show.
-    pub(crate) fn tell(mut self, knowledge: &Knowledge, heard: &mut Heard) {
+    pub(crate) fn tell(mut self, heard: &mut Heard) {
         if let Some((what, seconds, quote)) = self.latest.take() {
             self.note(what, seconds, quote);
         }
-        let mut add = |name: &str, quote: Quote| {
-            if let Some(kind) = knowledge.sign(name) {
-                heard.note(kind, Sign { is_told: true, ..told(Degree::Suggests, Some(quote)) });
-            }
+        let mut add = |name: SignAt, quote: Quote| {
+            heard.note(name, Sign { is_told: true, ..told(Degree::Suggests, Some(quote)) });
         };
         for (what, seconds, quote) in self.longest {
             let limit = LIMITS.iter().find(|(of, limit, _)| *of == what && seconds >= *limit);
             if let Some((.., name)) = limit {
-                add(name, quote);
+                add(*name, quote);
             }
         }
         if let Some(((seconds, quote), plain)) = self.logged_in.zip(self.plain)
             && (HASHED..1.0).contains(&seconds)
             && seconds >= plain * TIMES
         {
-            add("login-heavy", quote);
+            add(sign::LOGIN_HEAVY, quote);
         }
     }
 }
@@ -306,14 +304,14 @@ mod tests {
     use crate::{bundle::Source, catalog::plain};
 
     fn signs(text: &str) -> Vec<String> {
-        let knowledge = Knowledge::built_in();
+        let knowledge = crate::heuristics::Knowledge::built_in();
         let source = Source::new("told.txt");
         let (mut latencies, mut heard) = (Latencies::default(), Heard::default());
         for (number, line) in (1..).zip(text.lines()) {
             latencies.command(&plain(line));
             latencies.line(source.line(number, line), &plain(line), knowledge.speech());
         }
-        latencies.tell(&knowledge, &mut heard);
+        latencies.tell(&mut heard);
         heard.signs.keys().filter_map(|at| Some(knowledge.kind(*at)?.name.to_string())).collect()
     }
 

@@ -8,7 +8,7 @@ use std::{
 use super::moment::Moment;
 use crate::{
     bundle::Quote,
-    catalog::{Degree, SignAt, TextAt},
+    catalog::{Degree, SignAt, TextAt, sign},
     diagnosis::Code,
     heuristics::{Knowledge, classifier::features::Common, signs::fell_silent},
     rules::Rule,
@@ -96,7 +96,7 @@ impl Heard {
 
     /// Whether etcd needs about half a second or more for a read, and not only as its host booted.
     pub fn reads_late(&self, knowledge: &Knowledge) -> bool {
-        let late = knowledge.sign("read-late").and_then(|at| Some((knowledge.kind(at)?, self.signs.get(&at)?)));
+        let late = knowledge.kind(sign::READ_LATE).zip(self.signs.get(&sign::READ_LATE));
         late.is_some_and(|(kind, sign)| !fell_silent(kind, sign))
     }
 
@@ -111,10 +111,8 @@ impl Heard {
     }
 
     /// Whether the alert was sent that takes ended watches for failed requests.
-    pub fn has_alert_of_watches(&self, knowledge: &Knowledge) -> bool {
-        ["failed-calls-alert", "watch-alert"]
-            .iter()
-            .all(|name| knowledge.sign(name).is_some_and(|at| self.signs.contains_key(&at)))
+    pub fn has_alert_of_watches(&self) -> bool {
+        [sign::FAILED_CALLS_ALERT, sign::WATCH_ALERT].iter().all(|at| self.signs.contains_key(at))
     }
 
     /// Whether somebody tells that so many members are gone that no majority is left. A cluster has three where nobody says how many.
@@ -129,8 +127,8 @@ impl Heard {
     }
 
     /// Whether somebody tells that the trouble comes and goes.
-    pub fn comes_and_goes(&self, knowledge: &Knowledge) -> bool {
-        knowledge.sign("comes-and-goes").is_some_and(|at| self.signs.contains_key(&at))
+    pub fn comes_and_goes(&self) -> bool {
+        self.signs.contains_key(&sign::COMES_AND_GOES)
     }
 
     /// A later log of the same program shows how it went on.

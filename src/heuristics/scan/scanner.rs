@@ -22,7 +22,7 @@ use super::{
 };
 use crate::{
     bundle::{Block, Line, Source},
-    catalog::{Degree, Kind, SignAt, Text, TextAt, is_of_etcd, plain},
+    catalog::{Degree, Kind, SignAt, Text, TextAt, is_of_etcd, plain, sign},
     heuristics::{
         Knowledge, Manner,
         classifier::features::Draft,
@@ -59,26 +59,9 @@ pub(crate) struct Said {
     is_others: bool,
 }
 
-/// Signs that lines show which no text of the table is in.
-#[derive(Clone, Copy, Debug)]
-struct Own {
-    /// A complaint that no text knows.
-    unread: Option<SignAt>,
-    /// The same where no person said it.
-    printed: Option<SignAt>,
-    /// A program merely informs.
-    routine: Option<SignAt>,
-    all_healthy: Option<SignAt>,
-    /// A name that leads to the wrong host.
-    led_astray: Option<SignAt>,
-    /// A candidate's own vote, and another's.
-    votes: [Option<SignAt>; 2],
-}
-
 /// Listens to one text.
 pub struct Listener<'k> {
     knowledge: &'k Knowledge,
-    own: Own,
     heard: Heard,
     /// What lines say that were read.
     known: Shapes,
@@ -108,17 +91,8 @@ pub struct Listener<'k> {
 impl<'k> Listener<'k> {
     /// To the first line.
     pub fn new(knowledge: &'k Knowledge) -> Self {
-        let own = Own {
-            unread: knowledge.sign("unread"),
-            printed: knowledge.sign("unread-print"),
-            routine: knowledge.sign("routine"),
-            all_healthy: knowledge.sign("all-healthy"),
-            led_astray: knowledge.sign("name-misleads"),
-            votes: ["own-vote", "others-vote"].map(|name| knowledge.sign(name)),
-        };
         Self {
             knowledge,
-            own,
             heard: Heard::default(),
             known: Shapes::default(),
             prose: Prose::default(),
@@ -221,7 +195,7 @@ impl<'k> Listener<'k> {
             // What it asked for stands below.
             self.latencies.line(line, &plain(raw), self.knowledge.speech());
         }
-        let is_understood = said.signs.iter().any(|(kind, ..)| ![self.own.unread, self.own.printed].contains(&Some(*kind)));
+        let is_understood = said.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
         self.last.0.clear();
         self.last.0.push_str(raw);
         (self.last.1, self.last.2) = (line.number(), is_understood || said.is_metric);
@@ -277,7 +251,7 @@ impl<'k> Listener<'k> {
         let is_said = |at: &TextAt| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_no(line, text.key()));
             text.is_some_and(|text| {
-                is_programs && Some(text.sign) != self.own.all_healthy || self.is_stated(text.key(), text.degree, line)
+                is_programs && text.sign != sign::ALL_HEALTHY || self.is_stated(text.key(), text.degree, line)
             })
         };
         let mut found: Vec<TextAt> = found.into_iter().filter(|at| !is_no_statement(line) && is_said(at)).collect();
@@ -299,7 +273,9 @@ impl<'k> Listener<'k> {
         };
         let text = |at: TextAt| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
-        signs.extend(self.own.led_astray.filter(|_| is_led_astray(line)).map(|sign| (sign, Degree::Proves, None)));
+        if is_led_astray(line) {
+            signs.push((sign::NAME_MISLEADS, Degree::Proves, None));
+        }
         // A sentence is taken apart only where somebody speaks: that takes long.
         let somebody_complains = || {
             let sentence = self.knowledge.speech().sentence(line);
@@ -307,9 +283,12 @@ impl<'k> Listener<'k> {
         };
         let complains = || if is_programs { is_complaint(line) && of_etcd } else { somebody_complains() };
         if !is_any && complains() {
-            signs.extend(self.own.unread.map(|sign| (sign, Degree::Harmless, None)));
+            // No text of the table matches this complaint.
+            signs.push((sign::UNREAD, Degree::Harmless, None));
             let is_printed = is_programs || is_complaint(line) || !is_spoken(line);
-            signs.extend(self.own.printed.filter(|_| is_printed).map(|sign| (sign, Degree::Harmless, None)));
+            if is_printed {
+                signs.push((sign::UNREAD_PRINT, Degree::Harmless, None));
+            }
         }
         // The error in a wrapper that is known, or in none, by an unknown program: its words still count.
         let is_unexplained =
@@ -320,11 +299,10 @@ impl<'k> Listener<'k> {
             signs.extend(told.map(|(sign, degree)| (sign, degree, None)));
         }
         if signs.is_empty() && !is_any && is_programs && is_informing(line) {
-            signs.extend(self.own.routine.map(|sign| (sign, Degree::Harmless, None)));
+            signs.push((sign::ROUTINE, Degree::Harmless, None));
         }
         if let Some(is_own) = is_own_vote(line) {
-            let [own, others] = self.own.votes;
-            signs.extend(if is_own { own } else { others }.map(|sign| (sign, Degree::Harmless, None)));
+            signs.push((if is_own { sign::OWN_VOTE } else { sign::OTHERS_VOTE }, Degree::Harmless, None));
             varies = true;
         }
         (Said { signs, within, is_programs, is_metric: false, is_others: !of_etcd }, varies)
@@ -457,7 +435,7 @@ impl<'k> Listener<'k> {
 
     /// Whether etcd itself tells that it serves.
     fn serves(&self) -> bool {
-        self.knowledge.sign("member-serves").is_some_and(|at| self.heard.signs.contains_key(&at))
+        self.heard.signs.contains_key(&sign::MEMBER_SERVES)
     }
 
     /// In a whole log others' troubles stand too, with whatever they wanted to reach or to start. Where etcd itself tells that it serves, what they say
@@ -516,11 +494,11 @@ impl<'k> Listener<'k> {
             &mut self.latencies,
             &mut self.heard,
         );
-        self.latencies.tell(self.knowledge, &mut self.heard);
-        self.answers.tell(self.knowledge, &mut self.heard);
-        self.typed.tell(self.knowledge, &mut self.heard);
-        self.counted.tell(self.knowledge, &mut self.heard);
-        self.dated.tell(self.knowledge, &mut self.heard);
+        self.latencies.tell(&mut self.heard);
+        self.answers.tell(&mut self.heard);
+        self.typed.tell(&mut self.heard);
+        self.counted.tell(&mut self.heard);
+        self.dated.tell(&mut self.heard);
         self.programs.tell(&mut self.heard);
         self.heard.leave_out(measured);
         self.heard

@@ -121,7 +121,7 @@ mod tests {
             (Some("db-1"), Some("etcd"), Some(24490), Some(Level::Critical))
         );
         assert_eq!(line.stamp.unwrap().instant().unwrap().to_string(), "2026-11-22T15:46:52.403309Z");
-        assert_eq!(line.message().unwrap().message.id, "wal-file-not-found");
+        assert_eq!(line.message().unwrap().message.id.as_str(), "wal-file-not-found");
         assert!(message_in(text).starts_with("\"MESSAGE\":\"open wal error"));
     }
 

@@ -3,16 +3,16 @@
 use std::mem::swap;
 
 use super::{Mark, Moment};
-use crate::catalog::messages::Says;
+use crate::catalog::{MessageId, messages::Says, msg};
 
 /// A member heard no leader, and asks for votes.
-const CALLED: &str = "raft-election-started";
+const CALLED: MessageId = msg::RAFT_ELECTION_STARTED;
 
 /// It asks another one, and tells the term of its last entry.
-const ASKED: &str = "raft-vote-asked";
+const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
 
 /// Somebody leads.
-const ELECTED: &[&str] = &["raft-leader-elected", "raft-leader-changed", "raft-became-leader"];
+const ELECTED: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
 
 /// Elections in vain from which on it is no change of leaders any more: one takes one or two timeouts (1 s by default).
 const FEWEST: u64 = 5;
@@ -53,7 +53,7 @@ pub struct Elections {
 
 impl Elections {
     /// Whether a message tells nothing of them.
-    pub(in crate::parse) fn passes(id: &str) -> bool {
+    pub(in crate::parse) fn passes(id: MessageId) -> bool {
         id != CALLED && id != ASKED && !ELECTED.contains(&id)
     }
 

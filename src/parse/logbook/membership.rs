@@ -3,18 +3,22 @@
 use std::{collections::BTreeMap, mem::swap};
 
 use super::{Mark, Moment};
-use crate::{catalog::messages::Says, parse::etcdctl::hex_id, text::Untrusted};
+use crate::{
+    catalog::{MessageId, messages::Says, msg},
+    parse::etcdctl::hex_id,
+    text::Untrusted,
+};
 
 /// Most members that are kept. A cluster has seven at most.
 const MOST: usize = 64;
 
 /// Messages that tell who belongs to the cluster: at a start for each member that the data name, later for each that comes.
-const COMES: &[&str] = &["member-added", "member-recovered"];
-const GOES: &str = "member-removed";
+const COMES: &[MessageId] = &[msg::MEMBER_ADDED, msg::MEMBER_RECOVERED];
+const GOES: MessageId = msg::MEMBER_REMOVED;
 
 /// An election begins; then each other voter is asked.
-const ELECTION: &str = "raft-election-started";
-const ASKED: &str = "raft-vote-asked";
+const ELECTION: MessageId = msg::RAFT_ELECTION_STARTED;
+const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
 
 /// What the lines of one log say of one member.
 #[derive(Clone, Debug)]
@@ -44,7 +48,7 @@ pub struct Membership {
 
 impl Membership {
     /// Whether a message tells nothing of who belongs to the cluster.
-    pub(in crate::parse) fn passes(id: &str) -> bool {
+    pub(in crate::parse) fn passes(id: MessageId) -> bool {
         !COMES.contains(&id) && id != GOES && id != ELECTION && id != ASKED
     }
 

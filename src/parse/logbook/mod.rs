@@ -28,7 +28,7 @@ use super::{
 };
 use crate::{
     bundle::{Line, Quote},
-    catalog::messages::compare::is_equal,
+    catalog::{MessageId, messages::compare::is_equal},
     text::Untrusted,
 };
 
@@ -125,7 +125,7 @@ pub struct Log {
     pub last: Option<Mark>,
     sightings: Vec<Sighting>,
     /// Where they stand in that list, by message and peer.
-    index: BTreeMap<(&'static str, Option<Untrusted>), usize>,
+    index: BTreeMap<(MessageId, Option<Untrusted>), usize>,
     /// etcd's `--name`, where a line says it.
     pub names: BTreeSet<Untrusted>,
     /// Where peers are told to reach it, where a line says it.
@@ -151,7 +151,7 @@ pub struct Log {
     /// The arguments of etcd that were read last: most starts have the same.
     args: Option<Untrusted>,
     /// The message that was told last, and whether Go's `panic: ` told it.
-    told: Option<(&'static str, bool)>,
+    told: Option<(MessageId, bool)>,
     /// Whether some message names about as many peers as are told apart.
     is_crowded: bool,
 }

@@ -5,7 +5,11 @@ use std::{cell::LazyCell, mem::take, sync::LazyLock};
 use super::{Amounts, Log, MOST_PEERS, MOST_UNKNOWN, Mark, Moment, Named, Read, Sighting, Start, insert_bounded};
 use crate::{
     bundle::Quote,
-    catalog::messages::{Automaton, Class, Hit, Message, Reason, Says},
+    catalog::{
+        MessageId,
+        messages::{Automaton, Class, Hit, Message, Reason, Says},
+        msg,
+    },
     parse::{
         config::{cmdline::etcd_flags, setup::Setup},
         duration::go_duration,
@@ -36,17 +40,23 @@ pub(in crate::parse) fn is_trouble(read: &LogLine<'_>) -> bool {
 }
 
 /// Messages in which a member tells its own name, and those (by the beginning of their ids) in which it tells its own id.
-const NAMES_ITSELF: &[&str] = &["identity-name", "start-server"];
-const PUBLISHES_ITSELF: &[&str] = &["serving-published", "publish-failed"];
-const IDS_ITSELF: &[&str] = &["raft-", "serving-", "member-starting-new", "member-restarting", "member-forced-restart"];
+const NAMES_ITSELF: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
+const PUBLISHES_ITSELF: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
+const IDS_ITSELF: &[&str] = &[
+    "raft-",
+    "serving-",
+    msg::MEMBER_STARTING_NEW.as_str(),
+    msg::MEMBER_RESTARTING.as_str(),
+    msg::MEMBER_FORCED_RESTART.as_str(),
+];
 
 /// Messages in which it tells its settings.
-const SETTINGS: &[&str] = &[
-    "identity-heartbeat",
-    "identity-election",
-    "identity-initial-cluster",
-    "identity-cluster-told",
-    "identity-cluster-token",
+const SETTINGS: &[MessageId] = &[
+    msg::IDENTITY_HEARTBEAT,
+    msg::IDENTITY_ELECTION,
+    msg::IDENTITY_INITIAL_CLUSTER,
+    msg::IDENTITY_CLUSTER_TOLD,
+    msg::IDENTITY_CLUSTER_TOKEN,
     PEER_URLS,
 ];
 
@@ -63,7 +73,7 @@ const SETUP: &[(&str, &str)] = &[
 ];
 
 /// The message in which it tells where its peers reach it.
-const PEER_URLS: &str = "identity-advertise-peer-urls";
+const PEER_URLS: MessageId = msg::IDENTITY_ADVERTISE_PEER_URLS;
 
 impl Log {
     /// Takes a line in that is of this log. `hit` is what the catalogue knows of it.
@@ -122,7 +132,7 @@ impl Log {
 
     /// Whether the line says once more what was just said: a logger's last line, and Go's `panic: ` with the same words. In a log that
     /// runs backwards the panic comes first. Lines of the stack may lie between.
-    fn is_echo(&mut self, id: &'static str, read: &LogLine<'_>) -> bool {
+    fn is_echo(&mut self, id: MessageId, read: &LogLine<'_>) -> bool {
         let is_panic = read.form == Form::Bare && read.words().starts_with("panic: ");
         let is_echo = self.told.take().is_some_and(|(told, by_panic)| told == id && by_panic != is_panic);
         self.told = (!is_echo).then_some((id, is_panic));
@@ -158,11 +168,11 @@ impl Log {
             Some((duration, quote.clone()))
         };
         let (heartbeat, election) = match hit.message.id {
-            "identity-heartbeat" => (known("interval"), None),
-            "identity-election" => (None, known("timeout")),
-            "start-server" => (known("heartbeat"), known("election")),
+            msg::IDENTITY_HEARTBEAT => (known("interval"), None),
+            msg::IDENTITY_ELECTION => (None, known("timeout")),
+            msg::START_SERVER => (known("heartbeat"), known("election")),
             // A late heartbeat names the interval too; a line at the start is the better one to show.
-            "heartbeat-late" if self.start.heartbeat.is_none() => {
+            msg::HEARTBEAT_LATE if self.start.heartbeat.is_none() => {
                 self.start.heartbeat = known("interval");
                 return;
             }
@@ -223,7 +233,7 @@ fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
 /// What a line says of how the cluster is formed.
 fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
     // A member with data goes on without a list.
-    let is_founding = hit.message.id != "start-server" || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
+    let is_founding = hit.message.id != msg::START_SERVER || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
     if !is_founding || !SETTINGS.iter().chain(NAMES_ITSELF).any(|id| *id == hit.message.id) {
         return Setup::default();
     }
@@ -257,7 +267,7 @@ impl Log {
     }
 
     /// Whether a line with this message says once more what Go's panic said.
-    pub(in crate::parse) fn is_echo_of_panic(&self, id: &str) -> bool {
+    pub(in crate::parse) fn is_echo_of_panic(&self, id: MessageId) -> bool {
         self.told.is_some_and(|(told, by_panic)| by_panic && told == id)
     }
 
@@ -266,7 +276,7 @@ impl Log {
     pub(in crate::parse) fn knows_the_rest(&self, says: &impl Says) -> bool {
         let message = says.message();
         let is_known = match message.id {
-            "heartbeat-late" => self.start.heartbeat.is_some(),
+            msg::HEARTBEAT_LATE => self.start.heartbeat.is_some(),
             id => !SETTINGS.contains(&id),
         };
         let is_identity = |name: &str| matches!(name, "name" | "attributes" | "member" | "cluster" | "initial-cluster");
@@ -386,9 +396,9 @@ impl Tells {
 
     pub(in crate::parse) fn of(message: &Message) -> Self {
         let id = message.id;
-        let has_settings = id == "heartbeat-late" || SETTINGS.contains(&id);
+        let has_settings = id == msg::HEARTBEAT_LATE || SETTINGS.contains(&id);
         Self {
-            ids: IDS_ITSELF.iter().any(|begin| id.starts_with(begin)),
+            ids: IDS_ITSELF.iter().any(|begin| id.as_str().starts_with(begin)),
             setup: NAMES_ITSELF.contains(&id) || PUBLISHES_ITSELF.contains(&id) || has_settings || message.class == Class::Start,
             raft: !(Raft::passes(id) && Elections::passes(id) && Membership::passes(id)),
         }

@@ -4,7 +4,10 @@ use std::{cmp::Ordering, collections::VecDeque, time::Duration};
 
 use jiff::tz::Offset;
 
-use crate::parse::log::When;
+use crate::{
+    catalog::{MessageId, msg},
+    parse::log::When,
+};
 
 /// Most moments that are kept of one message: what matters is whether the present is calm.
 const MOST_BEATS: usize = 64;
@@ -14,33 +17,33 @@ const MOST_BEATS: usize = 64;
 const ONE_MOMENT_NANOS: i64 = 20_000_000;
 
 /// Messages whose pace is kept.
-const PACED: &[&str] = &[
-    "apply-entries-too-long",
-    "apply-too-long",
-    "auth-authorized",
-    "client-auth-failed",
-    "client-auth-invalid-request",
-    "client-tls-rejected",
-    "heartbeat-late",
-    "peer-active",
-    "peer-inactive",
-    "peer-tls-rejected",
-    "raft-leader-elected",
-    "raft-leader-lost",
-    "raft-leader-changed",
-    "raft-term-started",
-    "raft-transfer-started",
-    "raft-transfer-finished",
-    "raft-transfer-taken",
-    "request-stats",
-    "snap-raft-progress-failed",
-    "stop-signal",
-    "start-version",
-    "start-server",
+const PACED: &[MessageId] = &[
+    msg::APPLY_ENTRIES_TOO_LONG,
+    msg::APPLY_TOO_LONG,
+    msg::AUTH_AUTHORIZED,
+    msg::CLIENT_AUTH_FAILED,
+    msg::CLIENT_AUTH_INVALID_REQUEST,
+    msg::CLIENT_TLS_REJECTED,
+    msg::HEARTBEAT_LATE,
+    msg::PEER_ACTIVE,
+    msg::PEER_INACTIVE,
+    msg::PEER_TLS_REJECTED,
+    msg::RAFT_LEADER_ELECTED,
+    msg::RAFT_LEADER_LOST,
+    msg::RAFT_LEADER_CHANGED,
+    msg::RAFT_TERM_STARTED,
+    msg::RAFT_TRANSFER_STARTED,
+    msg::RAFT_TRANSFER_FINISHED,
+    msg::RAFT_TRANSFER_TAKEN,
+    msg::REQUEST_STATS,
+    msg::SNAP_RAFT_PROGRESS_FAILED,
+    msg::STOP_SIGNAL,
+    msg::START_VERSION,
+    msg::START_SERVER,
 ];
 
 /// Whether the pace of a message is kept.
-pub(in crate::parse) fn is_paced(id: &str) -> bool {
+pub(in crate::parse) fn is_paced(id: MessageId) -> bool {
     PACED.contains(&id)
 }
 

@@ -3,17 +3,21 @@
 use std::{collections::BTreeMap, mem::swap};
 
 use super::{Mark, Moment};
-use crate::{catalog::messages::Says, parse::etcdctl::hex_id, text::Untrusted};
+use crate::{
+    catalog::{MessageId, messages::Says, msg},
+    parse::etcdctl::hex_id,
+    text::Untrusted,
+};
 
 /// Most terms that are kept of one log, the newest ones. A cluster that loses its leader each minute makes 60 an hour.
 const MOST_TERMS: usize = 64;
 
 /// Messages that name the leader of a term, with the capture that holds it.
-const NAMES_LEADER: &[(&str, &str)] =
-    &[("raft-became-leader", "member"), ("raft-leader-elected", "leader"), ("raft-leader-changed", "leader")];
+const NAMES_LEADER: &[(MessageId, &str)] =
+    &[(msg::RAFT_BECAME_LEADER, "member"), (msg::RAFT_LEADER_ELECTED, "leader"), (msg::RAFT_LEADER_CHANGED, "leader")];
 
 /// The message with which raft starts, and says where its log ends.
-const STARTS: &str = "raft-new";
+const STARTS: MessageId = msg::RAFT_NEW;
 
 /// Who was elected.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,7 +52,7 @@ pub struct Raft {
 
 impl Raft {
     /// Whether a message tells nothing of elections and of the log's end.
-    pub(in crate::parse) fn passes(id: &str) -> bool {
+    pub(in crate::parse) fn passes(id: MessageId) -> bool {
         id != STARTS && NAMES_LEADER.iter().all(|(names, _)| *names != id)
     }
 

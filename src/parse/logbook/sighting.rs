@@ -12,7 +12,10 @@ use super::{
     note::Tells,
 };
 use crate::{
-    catalog::messages::{Hit, Message, Reason, Says, reason_of},
+    catalog::{
+        messages::{Hit, Message, Reason, Says, reason_of},
+        msg,
+    },
     parse::{
         etcdctl::hex_id,
         logbook::pace::{self, Pace},
@@ -227,7 +230,7 @@ impl Sighting {
         let index = |digits: Option<&str>| digits.and_then(|digits| digits.parse().ok());
         let reach = index(named.tocommit).zip(index(named.last));
         (self.first_reach, self.reach) = (self.first_reach.or(reach), reach.or(self.reach));
-        if let Some(kind) = named.kind.filter(|_| self.message.id == "peer-send-buffer-full") {
+        if let Some(kind) = named.kind.filter(|_| self.message.id == msg::PEER_SEND_BUFFER_FULL) {
             insert_bounded(&mut self.kinds, kind);
         }
         let remote = named.remote.or(named.user);

@@ -43,7 +43,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     draft.harms(Harm::None).value("granted", most).counted(most as u64);
     draft.values.extend(seconds.map(|seconds| ("within", seconds)));
     // Who uses leases that are gone already is the one who makes so many.
-    let failed = facts.sightings("request-failed");
+    let failed = facts.sightings(msg::REQUEST_FAILED);
     let failed = failed.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
     let says = |line: &Evidence, words| line.quote.excerpt().raw().contains(words);
     draft.show(failed.filter(|line| says(line, " lease:") && says(line, "lease not found")).take(1));

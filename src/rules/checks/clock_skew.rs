@@ -6,7 +6,7 @@ use super::prelude::*;
 
 /// etcd 2.2 and later, from a difference of one second on (`rafthttp/probing_status.go`). Only a member that sees its peer behind
 /// itself prints it: a fast member blames innocent peers, a slow one is blamed by the others.
-const MESSAGE: &str = "peer-clock-difference";
+const MESSAGE: MessageId = msg::PEER_CLOCK_DIFFERENCE;
 
 /// The same second, for what a time service says of its own clock.
 const SKEW_US: u64 = 1_000_000;

@@ -112,7 +112,7 @@ fn deaf(facts: &Facts) -> Option<Draft> {
             None => {
                 // The log of a few lines has all of its addresses: of more the first and the last are kept.
                 let mut own = facts
-                    .sightings("listening-peers")
+                    .sightings(msg::LISTENING_PEERS)
                     .filter(|(log, seen)| seen.count <= 2 && (at.is_none() || log.member == at));
                 let (_, seen) = own.next().filter(|_| own.next().is_none())?;
                 let url = |mark: &Mark| mark.quote.excerpt().raw().split_once(LISTENS).map(|(_, url)| url.trim().to_owned());
@@ -198,7 +198,7 @@ fn asked_elsewhere(facts: &Facts) -> Option<Draft> {
 
 /// Members that all look for a cluster to join: there is none yet, or their data is elsewhere.
 fn founding(facts: &Facts) -> Option<Draft> {
-    let seen: Vec<_> = facts.sightings("start-no-cluster").filter(|(log, _)| log.member.is_some()).collect();
+    let seen: Vec<_> = facts.sightings(msg::START_NO_CLUSTER).filter(|(log, _)| log.member.is_some()).collect();
     let joins = |at: MemberAt| facts.flag_of(at, "initial-cluster-state").is_some_and(|state| state.raw() == "existing");
     let are_all = facts.expected().all(|at| joins(at) && seen.iter().any(|(log, _)| log.member == Some(at)));
     let serves = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| s.message.class == Class::Serving);

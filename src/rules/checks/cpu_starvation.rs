@@ -79,7 +79,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         drafts.extend(facts.machines.iter().filter_map(|machine| by_quota(machine, None)));
     }
     // Lines that say that the process was not there when raft's clock ticked.
-    let missed = facts.sightings("raft-tick-missed").map(|(_, sighting)| sighting.count).sum::<u64>();
+    let missed = facts.sightings(msg::RAFT_TICK_MISSED).map(|(_, sighting)| sighting.count).sum::<u64>();
     match open {
         _ if !drafts.is_empty() => Ruling::Fail(drafts),
         Some(open) => Ruling::Unknown(Some(open)),

@@ -29,7 +29,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     };
     let odd = if odd.is_empty() && entries.is_some() { outnumbered(&revisions) } else { odd };
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
-    let logged: Vec<_> = named_lines(facts, "data.inconsistent").collect();
+    let logged: Vec<_> = named_lines(facts, Code::DATA_INCONSISTENT).collect();
     let told = facts.errors.iter().filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
     let failures = facts.answered_failures();
     let lacking: Vec<_> = failures.iter().filter(|failure| failure.lacks_data()).collect();
@@ -128,7 +128,7 @@ fn outpaced(facts: &Facts) -> Option<Draft> {
         let (_, behind) = mark.quote.excerpt().raw().split_once("compaction:<revision:")?;
         behind.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()
     };
-    let mut seen = facts.sightings("revision-not-reached");
+    let mut seen = facts.sightings(msg::REVISION_NOT_REACHED);
     let (Some((log, sighting)), None) = (seen.next(), seen.next()) else { return None };
     let (first, last) = revision(&sighting.first).zip(revision(&sighting.last))?;
     if sighting.count < SEVERAL || last <= first || facts.voters() == Some(1) {
@@ -144,7 +144,7 @@ fn outpaced(facts: &Facts) -> Option<Draft> {
 /// A member was told to compact up to a revision that it does not have: a client's mistake, which all members log, or it holds less than the
 /// others.
 fn behind(facts: &Facts) -> Option<Open> {
-    let seen: Vec<&MemberLog> = facts.sightings("revision-not-reached").map(|(log, _)| log).collect();
+    let seen: Vec<&MemberLog> = facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
     let log = seen.first()?;
     if seen.len() > 1 && facts.logs.iter().all(|log| log.log.understood == 0 || seen.iter().any(|same| std::ptr::eq(*same, log)))
     {

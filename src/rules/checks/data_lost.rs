@@ -34,7 +34,7 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
         draft.value("asked", asked).value("held", held).number("asked_index", asked).number("last_index", held);
         draft.reword_active(match id {
             // Its own note of what is agreed on lies in the log whose end is lost: no other copy's.
-            "raft-commit-beyond-log" => "torn",
+            msg::RAFT_COMMIT_BEYOND_LOG => "torn",
             _ if is_cut_short(facts, draft) => "torn",
             _ if held <= fresh => "wiped",
             _ => "older",
@@ -47,8 +47,8 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
 fn is_cut_short(facts: &Facts, draft: &Draft) -> bool {
     const SOON: SignedDuration = SignedDuration::from_mins(1);
     let is_its = |log: &MemberLog| log.member.is_none_or(|at| draft.members.contains(&at));
-    let repaired = || facts.sightings("wal-repaired").filter(|(log, _)| is_its(log)).filter_map(|(_, seen)| seen.last.when);
-    let panics = lines::DATA_LOST.messages.iter().flat_map(|id| facts.sightings(id)).filter(|(log, _)| is_its(log));
+    let repaired = || facts.sightings(msg::WAL_REPAIRED).filter(|(log, _)| is_its(log)).filter_map(|(_, seen)| seen.last.when);
+    let panics = lines::DATA_LOST.messages.iter().flat_map(|id| facts.sightings(*id)).filter(|(log, _)| is_its(log));
     let mut firsts = panics.filter_map(|(_, seen)| seen.first.when);
     firsts.any(|first| {
         repaired().any(|cut| first.difference(&cut).is_some_and(|since| since >= SignedDuration::ZERO && since < SOON))
@@ -66,7 +66,7 @@ fn founded_again(facts: &Facts) -> Option<Draft> {
             && served.into_iter().any(|s| start.first.is_before(&s.first) && s.first.is_before(&start.last))
             && log.until.zip(start.last.when).and_then(|(end, last)| end.difference(&last)).is_some_and(|age| age <= A_DAY)
     };
-    let found: Vec<_> = facts.sightings("member-starting-new").filter(|(log, start)| is_again(log, start)).collect();
+    let found: Vec<_> = facts.sightings(msg::MEMBER_STARTING_NEW).filter(|(log, start)| is_again(log, start)).collect();
     let (_, first) = found.first()?;
     let mut draft =
         Draft::of("founded", found.iter().flat_map(|(log, s)| [&s.first, &s.last].map(|mark| line_of(facts, log, mark))))?;
@@ -85,7 +85,7 @@ fn founded_again(facts: &Facts) -> Option<Draft> {
 
 /// Where a member that took itself for new found an old database: the WAL alone is gone. etcd skips each entry whose index the database has already had.
 fn had_database<'a>(log: &'a MemberLog, start: &Sighting) -> Option<(&'a MemberLog, &'a Mark)> {
-    let restored = log.log.sightings().find(|s| s.message.id == "start-database-index").map(|s| &s.last)?;
+    let restored = log.log.sightings().find(|s| s.message.id == msg::START_DATABASE_INDEX).map(|s| &s.last)?;
     // A container's log has the record as a string, and a copy may have blanks in it: only a number that was read counts.
     let line = restored.quote.excerpt().raw().replace(['\\', ' '], "");
     let index = line.rsplit_once("\"index\":")?.1.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()?;

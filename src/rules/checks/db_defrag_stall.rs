@@ -11,14 +11,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, facts.logs.iter().filter_map(|log| running(facts, log).or_else(|| ended(facts, log))))
 }
 
-fn told<'l>(log: &'l MemberLog, message: &str) -> Option<&'l Sighting> {
+fn told<'l>(log: &'l MemberLog, message: MessageId) -> Option<&'l Sighting> {
     log.log.sightings().find(|seen| seen.message.id == message)
 }
 
 /// The log goes on, and does not say that it ended.
 fn running(facts: &Facts, log: &MemberLog) -> Option<Draft> {
-    let start = &told(log, "db-defrag-started")?.last;
-    let ends = ["db-defrag-finished", "db-defrag-failed"].iter().filter_map(|end| told(log, end));
+    let start = &told(log, msg::DB_DEFRAG_STARTED)?.last;
+    let ends = [msg::DB_DEFRAG_FINISHED, msg::DB_DEFRAG_FAILED].iter().filter_map(|end| told(log, *end));
     let lasts = Duration::try_from(log.until?.difference(&start.when?)?).ok()?;
     let is_over = ends.into_iter().any(|end| start.is_before(&end.last)) || facts.cure_of_start(log, start).is_some();
     let mut draft = Draft::new("active", line_of(facts, log, start));
@@ -29,8 +29,8 @@ fn running(facts: &Facts, log: &MemberLog) -> Option<Draft> {
 
 /// The longest one, by what etcd measured (3.5 and later), else by the dates of its lines.
 fn ended(facts: &Facts, log: &MemberLog) -> Option<Draft> {
-    let end = told(log, "db-defrag-finished")?;
-    let start = told(log, "db-defrag-started").map(|start| &start.last);
+    let end = told(log, msg::DB_DEFRAG_FINISHED)?;
+    let start = told(log, msg::DB_DEFRAG_STARTED).map(|start| &start.last);
     let by_dates = || Some((Duration::try_from(end.last.since(start?)?).ok()?, end.last.clone()));
     let (took, mark) = end.longest.clone().or_else(by_dates).filter(|(took, _)| *took >= LONG)?;
     // A planned one that nobody noticed needs no attention.

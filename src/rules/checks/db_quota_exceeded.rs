@@ -10,7 +10,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::NoSpace).collect();
     let refused: Vec<_> = facts.errors.iter().filter(|error| error.text.raw().contains("database space exceeded")).collect();
     // `no space left on device` is the file system and none of these.
-    let logged: Vec<_> = named_lines(facts, "db.quota-exceeded").collect();
+    let logged: Vec<_> = named_lines(facts, Code::DB_QUOTA_EXCEEDED).collect();
 
     let listed = alarms.iter().map(|alarm| told_of(facts, alarm.member, &alarm.quote));
     let printed = refused.iter().map(|error| Evidence::of(error.quote.clone()));
@@ -73,7 +73,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 
 /// The line with which the alarm was taken back, if nothing was refused after it.
 fn disarmed(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> {
-    let (_, end) = facts.sightings("alarm-disarmed").next()?;
+    let (_, end) = facts.sightings(msg::ALARM_DISARMED).next()?;
     logged.iter().all(|(_, sighting)| sighting.last.is_before(&end.last)).then(|| end.last.quote.clone())
 }
 

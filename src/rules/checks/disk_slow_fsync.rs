@@ -27,7 +27,7 @@ const FIO_WISH: Duration = Duration::from_millis(10);
 const FIO_SLOW: Duration = Duration::from_millis(100);
 
 /// Messages of slow requests; none of them says why.
-const REQUESTS: &[&str] = &["apply-too-long", "apply-entries-too-long", "request-stats"];
+const REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::REQUEST_STATS];
 
 /// One as slow as this after a slow sync, whose reason nothing else tells, is the same disk.
 const STILL_SLOW: Duration = Duration::from_millis(500);
@@ -78,7 +78,8 @@ fn slowest(log: &MemberLog) -> impl Iterator<Item = &Mark> {
 fn slow_requests(facts: &Facts) -> Option<Open> {
     let seen = || facts.logs.iter().flat_map(|log| log.log.sightings());
     let told = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
-    let is_explained = told(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == "auth-authorized");
+    let is_explained =
+        told(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == msg::AUTH_AUTHORIZED);
     if is_explained || facts.all_healthy().is_some() {
         return None;
     }

@@ -9,14 +9,14 @@ use crate::{
 };
 
 /// Messages of a start that failed, or waits, for a name.
-const NAMES: &[&str] = &["start-host-unresolved", "start-host-gave-up", "start-srv-failed"];
+const NAMES: &[MessageId] = &[msg::START_HOST_UNRESOLVED, msg::START_HOST_GAVE_UP, msg::START_SRV_FAILED];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::NameUnresolved]);
     // The records are asked for with TLS and without it: a cluster has one kind.
-    let is_found = facts.sightings("start-srv-found").next().is_some();
-    let names = NAMES.iter().filter(|id| !is_found || **id != "start-srv-failed");
-    complaints.extend(names.flat_map(|id| peer_complaints::with_message(facts, id)));
+    let is_found = facts.sightings(msg::START_SRV_FOUND).next().is_some();
+    let names = NAMES.iter().filter(|id| !is_found || **id != msg::START_SRV_FAILED);
+    complaints.extend(names.flat_map(|id| peer_complaints::with_message(facts, *id)));
     let Some(first) = complaints.first() else { return Ruling::of_logs(facts, by_clients(facts)) };
     // A name server serves the host that asks: that host is where to act.
     let named: BTreeSet<Party> = complaints.iter().filter_map(|a| a.by.clone()).collect();

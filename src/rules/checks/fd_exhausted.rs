@@ -4,7 +4,7 @@ use super::prelude::*;
 use crate::parse::tool_output::Listener;
 
 /// The warning ahead of it, from four fifths of the limit on (`etcdserver/metrics.go`, 2.1 to 3.7; looked at every 5 s, later every 10 min).
-const NEAR: Lines = Lines { messages: &["fd-80-percent"], course: Course::StopsLater, ..LINES };
+const NEAR: Lines = Lines { messages: &[msg::FD_80_PERCENT], course: Course::StopsLater, ..LINES };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut drafts = lines::FD_EXHAUSTED.search(facts);
@@ -39,7 +39,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 
 /// The kubelet ends where it cannot watch files, and starts no pod: etcd's neither.
 fn by_inotify(facts: &Facts) -> Option<Draft> {
-    let (log, seen) = facts.sightings("kubelet-no-inotify").next().filter(|_| facts.all_healthy().is_none())?;
+    let (log, seen) = facts.sightings(msg::KUBELET_NO_INOTIFY).next().filter(|_| facts.all_healthy().is_none())?;
     let mut draft = Draft::new("inotify", line_of(facts, log, &seen.last));
     draft.on(log.member, log.writer.host.as_ref()).harms(Harm::Untold).over(is_long_over(log, &seen.last));
     draft.counted(seen.count).seen(moment(&seen.first), moment(&seen.last));
@@ -50,7 +50,7 @@ fn by_inotify(facts: &Facts) -> Option<Draft> {
 const MANY_LATE: u64 = 20;
 
 fn is_overloaded(facts: &Facts) -> bool {
-    facts.sightings("heartbeat-late").map(|(_, late)| late.count).sum::<u64>() >= MANY_LATE
+    facts.sightings(msg::HEARTBEAT_LATE).map(|(_, late)| late.count).sum::<u64>() >= MANY_LATE
 }
 
 /// Says that etcd does not run any more, or that it never got so far.

@@ -48,7 +48,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 /// Whether a member counts the same leader anew each time that it finds it again, as etcd does (`etcdserver/raft.go`, 3.0 to 3.7): its log names one term
 /// for all of them, or the leader was measured at the same time, and led all the while.
 fn finds_it_again(facts: &Facts, measured: &Measured) -> bool {
-    let own = facts.sightings("raft-leader-elected").filter(|(log, _)| log.member.is_some() && log.member == measured.member);
+    let own = facts.sightings(msg::RAFT_LEADER_ELECTED).filter(|(log, _)| log.member.is_some() && log.member == measured.member);
     let mut terms = own.flat_map(|(_, found)| found.pace.recent()).map(|found| found.term).collect::<Vec<_>>();
     let count = terms.len();
     terms.dedup();

@@ -18,20 +18,20 @@ const FEWEST: u64 = 3;
 const MANY: f64 = 100.0;
 
 /// Somebody logged in.
-const LOGIN: &[&str] = &["auth-authorized"];
+const LOGIN: &[MessageId] = &[msg::AUTH_AUTHORIZED];
 
 /// Up to 3.0 the check is a part of applying, on each member; later only the member that was asked checks.
-const SLOW: &[&str] = &["apply-entries-too-long", "apply-too-long"];
+const SLOW: &[MessageId] = &[msg::APPLY_ENTRIES_TOO_LONG, msg::APPLY_TOO_LONG];
 
 /// The leader did not get to run.
-const LATE: &[&str] = &["heartbeat-late"];
+const LATE: &[MessageId] = &[msg::HEARTBEAT_LATE];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let measured = || facts.measured.iter().find_map(|measured| by_metrics(facts, measured));
     Ruling::of_logs(facts, by_log(facts).or_else(measured).or_else(|| by_requests(facts)))
 }
 
-fn seen<'a>(log: &'a MemberLog, ids: &'static [&'static str]) -> impl Iterator<Item = &'a Sighting> {
+fn seen<'a>(log: &'a MemberLog, ids: &'static [MessageId]) -> impl Iterator<Item = &'a Sighting> {
     log.log.sightings().filter(move |s| ids.contains(&s.message.id))
 }
 

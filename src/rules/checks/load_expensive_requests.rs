@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::prelude::*;
 
 /// Messages that carry the size of an answer.
-const SIZED: &[&str] = &["apply-too-long", "request-stats"];
+const SIZED: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 
 /// Slow requests with a large answer from which on it is no single list at a client's start.
 const FEWEST: u64 = 10;
@@ -15,7 +15,7 @@ const HUGE_KEYS: u64 = 100_000;
 const HUGE_BYTES: u64 = 32 << 20;
 
 /// Messages of slow requests, and of a leader that is late itself.
-const SLOW: &[&str] = &["apply-too-long", "apply-entries-too-long", "heartbeat-late", "server-overloaded"];
+const SLOW: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::HEARTBEAT_LATE, msg::SERVER_OVERLOADED];
 
 /// A read of everything that takes so long is long because of its size, where nothing else is slow.
 const LONG: Duration = Duration::from_secs(1);
@@ -30,7 +30,7 @@ fn refused(facts: &Facts) -> Option<Draft> {
     for log in &facts.logs {
         seen.extend(log.log.sightings().filter_map(|s| {
             let reasoned = s.reasons.get(&Reason::AnswerTooLarge).map(|reasoned| (log, reasoned.count, &reasoned.last));
-            (s.message.id == "answer-too-large").then_some((log, s.count, &s.last)).or(reasoned)
+            (s.message.id == msg::ANSWER_TOO_LARGE).then_some((log, s.count, &s.last)).or(reasoned)
         }));
     }
     let mut draft = Draft::of("refused", seen.iter().map(|(log, _, last)| line_of(facts, log, last)))?;

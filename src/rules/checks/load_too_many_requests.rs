@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 
-const CODE: &str = "load.too-many-requests";
+const CODE: Code = Code::LOAD_TOO_MANY_REQUESTS;
 
 /// Entries that are agreed on and not applied, from which on etcd turns requests away (`maxGapBetweenApplyAndCommitIndex`, v3_server.go of
 /// 3.1 to 3.7: 5000).

@@ -7,11 +7,11 @@ use crate::{
 };
 
 /// The kernel's words with the process that it killed, that it looked for memory for, and Go's own end.
-const MESSAGES: &[&str] = &[KILLED, "kernel-oom-invoked", "systemd-oom-killed", "go-out-of-memory"];
-const KILLED: &str = "kernel-oom-killed";
+const MESSAGES: &[MessageId] = &[KILLED, msg::KERNEL_OOM_INVOKED, msg::SYSTEMD_OOM_KILLED, msg::GO_OUT_OF_MEMORY];
+const KILLED: MessageId = msg::KERNEL_OOM_KILLED;
 
 /// The kernel's words with the group that reached its limit; who of it was killed stands in a later line, if that was sent.
-const GROUP: &str = "kernel-oom-group";
+const GROUP: MessageId = msg::KERNEL_OOM_GROUP;
 
 /// Programs that are etcd or carry it. The kernel cuts a name after 15 letters.
 const ETCD: &[&str] = &["etcd", "k3s", "rke2", "k0s"];
@@ -91,7 +91,7 @@ fn by_log(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let seen: Vec<&Sighting> = log.log.sightings().filter(is_it).collect();
     let killed = seen.iter().find(|s| s.message.id == KILLED).or(seen.first())?;
     // Who asks for memory is not always who is killed.
-    if killed.message.id == "kernel-oom-invoked" && names_killed {
+    if killed.message.id == msg::KERNEL_OOM_INVOKED && names_killed {
         return None;
     }
     let host = || peer_complaints::of_host(facts, log.writer.host.as_ref()?);
@@ -108,7 +108,7 @@ fn by_log(facts: &Facts, log: &MemberLog) -> Option<Draft> {
         draft.values.extend((killed.count > 1).then(|| ("times", killed.count.to_string())));
     }
     // Who asks for memory need not be the one that is killed.
-    if killed.message.id == "kernel-oom-invoked" && !stands {
+    if killed.message.id == msg::KERNEL_OOM_INVOKED && !stands {
         draft.reword_active("asked");
     }
     Some(draft)

@@ -280,7 +280,7 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     draft.counted(sighting.count).seen(moment(&sighting.first), moment(sighting.last_refused()));
     // Whoever asked it for its vote in two terms, and is refused to the end, has not met it at a bad moment.
     let is_to_it = |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
-    let mut votes = log.log.sightings().filter(|s| s.message.id == "raft-vote-asked" && s.count > 1);
+    let mut votes = log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
     let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last)) && peer_complaints::calls_in_vain(log);
     // One line of one peer: nobody listened at that moment, or a firewall sent a reset.
     draft.at([at]).guess(sighting.refused < MANY_REFUSALS && !is_missed).over(back.is_some());
@@ -296,7 +296,7 @@ fn by_snapshots(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0) {
         return None;
     }
-    let failed = facts.sightings("snap-raft-progress-failed").find(|(_, s)| s.peer_id() == Some(id) && is_at_once(s))?;
+    let failed = facts.sightings(msg::SNAP_RAFT_PROGRESS_FAILED).find(|(_, s)| s.peer_id() == Some(id) && is_at_once(s))?;
     let (log, sighting) = failed;
     let is_back = |s: &&Sighting| s.message.class == Class::PeerUp && s.peer_id() == Some(id);
     let last = &sighting.last;
@@ -322,13 +322,13 @@ fn is_at_once(sighting: &Sighting) -> bool {
 /// etcd refuses to change its members while one of them is not connected, or was added and never started (`isConnectedFullySince` and
 /// `IsReadyToAddVotingMember`, `server.go` of 3.0 to 3.7). Right after another change that is so for some seconds: then a later try goes well.
 fn by_change(facts: &Facts) -> Option<Draft> {
-    const REFUSED: &str = "member-change-refused";
+    const REFUSED: MessageId = msg::MEMBER_CHANGE_REFUSED;
     const WORDS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members"];
     let is_well = !facts.statuses.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
     let goes_on = |s: &Sighting| {
         s.message.fatal
             || matches!(s.message.class, Class::Fault | Class::Serving | Class::PeerUp)
-            || s.message.id == "member-added"
+            || s.message.id == msg::MEMBER_ADDED
     };
     if is_well || facts.logs.iter().flat_map(|log| log.log.sightings()).any(goes_on) {
         return None;
@@ -369,7 +369,7 @@ fn by_back_off(facts: &Facts) -> Option<Draft> {
         let end = log.log.last.as_ref().and_then(|end| end.since(&s.last));
         end.is_none_or(|gap| gap.abs() <= LONGEST_BACK_OFF)
     };
-    let (log, sighting) = facts.sightings("kubelet-back-off").find(|(log, s)| s.count > 1 && is_last(log, s))?;
+    let (log, sighting) = facts.sightings(msg::KUBELET_BACK_OFF).find(|(log, s)| s.count > 1 && is_last(log, s))?;
     let host = log.writer.host.as_ref();
     let member = host.and_then(|host| facts.member_on(host));
     if member.is_some_and(|at| facts.healthy_answer(at).is_some()) {
@@ -382,14 +382,14 @@ fn by_back_off(facts: &Facts) -> Option<Draft> {
 
 /// A start that waits for a discovery service, longer after each try, and has not gone on since.
 fn by_discovery(facts: &Facts) -> Option<Draft> {
-    let (log, sighting) = facts.sightings("start-discovery-waits").next()?;
+    let (log, sighting) = facts.sightings(msg::START_DISCOVERY_WAITS).next()?;
     facts.cure_of_start(log, &sighting.last).is_none().then(|| by_line(facts, "discovery", log, sighting))
 }
 
 /// A member that wants to join was refused where it asked for the others, and ended: at least at that moment none of them listened there.
 fn by_joiner(facts: &Facts) -> Option<Draft> {
-    let (ended, end) = facts.sightings("start-no-cluster").next()?;
-    let mut asked = facts.sightings("cluster-response-failed").filter(|(log, _)| std::ptr::eq(*log, ended));
+    let (ended, end) = facts.sightings(msg::START_NO_CLUSTER).next()?;
+    let mut asked = facts.sightings(msg::CLUSTER_RESPONSE_FAILED).filter(|(log, _)| std::ptr::eq(*log, ended));
     let (log, sighting) =
         asked.next().filter(|(_, s)| s.reasons.keys().all(|reason| *reason == Reason::Refused) && !s.reasons.is_empty())?;
     if asked.next().is_some() || facts.cure_of_start(ended, &end.last).is_some() {

@@ -101,8 +101,10 @@ fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Opt
 
 /// Whether it says after a line that it has a snapshot.
 fn has_taken(facts: &Facts, at: MemberAt, begin: &Mark) -> bool {
-    let own =
-        ["snap-received", "snap-applied"].iter().flat_map(|id| facts.sightings(id)).filter(|(log, _)| log.member == Some(at));
+    let own = [msg::SNAP_RECEIVED, msg::SNAP_APPLIED]
+        .iter()
+        .flat_map(|id| facts.sightings(*id))
+        .filter(|(log, _)| log.member == Some(at));
     own.into_iter().any(|(_, taken)| begin.is_before(&taken.last))
 }
 
@@ -118,11 +120,11 @@ fn told(facts: &Facts, at: MemberAt, mut draft: Draft, snapshots: &Snapshots<'_>
 /// Sent by others, or received by itself: the larger count of the two, for both tell of the same ones.
 fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
     let id = facts.member(at).and_then(|m| m.id);
-    let of = |message: &'static str, own: bool| -> Vec<(&MemberLog, &Sighting)> {
+    let of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
         let seen = facts.sightings(message);
         seen.filter(|(log, s)| if own { log.member == Some(at) } else { id.is_some() && s.peer_id() == id }).collect()
     };
-    let (sent, received) = (of("snap-sending", false), of("snap-receiving", true));
+    let (sent, received) = (of(msg::SNAP_SENDING, false), of(msg::SNAP_RECEIVING, true));
     let count = |seen: &[(&MemberLog, &Sighting)]| seen.iter().map(|(_, s)| s.count).sum::<u64>();
     let count = count(&sent).max(count(&received));
     Snapshots { count, seen: received.into_iter().chain(sent).collect() }
@@ -132,9 +134,9 @@ fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
 fn is_dropped_to(facts: &Facts, at: MemberAt) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     facts.logs.iter().filter(|log| log.member != Some(at)).any(|log| {
-        let to_it =
-            |message: &'static str| log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id));
-        to_it("snap-sending").next().is_some() && to_it("peer-send-buffer-full").map(|s| s.count).sum::<u64>() >= MANY_DROPPED
+        let to_it = |message: MessageId| log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id));
+        to_it(msg::SNAP_SENDING).next().is_some()
+            && to_it(msg::PEER_SEND_BUFFER_FULL).map(|s| s.count).sum::<u64>() >= MANY_DROPPED
     })
 }
 
@@ -189,7 +191,7 @@ fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
 /// A follower's own answers to its leader are dropped, though the connection is there.
 fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let is_answer =
-        |s: &&Sighting| s.message.id == "peer-send-buffer-full" && s.kinds.iter().any(|kind| ANSWERS.contains(&kind.raw()));
+        |s: &&Sighting| s.message.id == msg::PEER_SEND_BUFFER_FULL && s.kinds.iter().any(|kind| ANSWERS.contains(&kind.raw()));
     let dropped = log.log.sightings().filter(is_answer).max_by_key(|s| s.count).filter(|s| s.count >= MANY_DROPPED)?;
     let is_link_down = log.log.sightings().any(|s| s.message.class == Class::PeerDown && s.peer == dropped.peer);
     if is_link_down || is_long_over(log, &dropped.last) || facts.all_healthy().is_some() {
@@ -211,7 +213,7 @@ fn is_joining(facts: &Facts, at: MemberAt) -> bool {
     let is_learner = facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|learns| learns.value);
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
     let started = own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Start);
-    let received = || own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.id == "snap-receiving");
+    let received = || own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SNAP_RECEIVING);
     let is_soon = |start: &Sighting, snap: &Sighting| {
         snap.first.since(&start.last).is_some_and(|between| !between.is_negative() && between <= SOON)
     };
@@ -225,11 +227,11 @@ fn has_joined(facts: &Facts, at: MemberAt) -> bool {
     let is_first = |log: &MemberLog, sent: &Sighting| {
         let mut serving = log.log.sightings().filter(|s| s.message.class == Class::Serving);
         let mut has_served = |added: &Mark| serving.any(|s| s.first.is_before(added));
-        let met = log.log.sightings().find(|s| s.message.id == "peer-active" && s.peer_id() == Some(id));
+        let met = log.log.sightings().find(|s| s.message.id == msg::PEER_ACTIVE && s.peer_id() == Some(id));
         log.log.membership.arrival_of(id).is_some_and(&mut has_served)
             && met.and_then(|met| sent.last.since(&met.first)).is_some_and(|between| between.abs() <= SOON)
     };
-    let mut sent = facts.sightings("snap-sending").filter(|(_, s)| s.peer_id() == Some(id)).peekable();
+    let mut sent = facts.sightings(msg::SNAP_SENDING).filter(|(_, s)| s.peer_id() == Some(id)).peekable();
     sent.peek().is_some() && sent.all(|(log, sent)| is_first(log, sent))
 }
 

@@ -17,15 +17,15 @@ use crate::{
 };
 
 /// Starts that the cluster's own list of members refuses, with the reason.
-const REFUSED: &[(&str, &str)] = &[
+const REFUSED: &[(MessageId, &str)] = &[
     (emptied::BOOTSTRAPPED, EMPTIED),
-    ("start-discovery-registered", "the discovery service knows this name already, but the data directory is empty"),
+    (msg::START_DISCOVERY_REGISTERED, "the discovery service knows this name already, but the data directory is empty"),
     (emptied::MEMBER_COUNT, "its initial cluster does not match the members of the cluster"),
-    ("start-names-twice", "two members in its initial cluster have the same name"),
-    ("start-not-listed", "its own data does not name it as a member"),
+    (msg::START_NAMES_TWICE, "two members in its initial cluster have the same name"),
+    (msg::START_NOT_LISTED, "its own data does not name it as a member"),
 ];
 /// Those that a correct list of members cures.
-const UNEQUAL: &[&str] = &[emptied::MEMBER_COUNT, "start-names-twice"];
+const UNEQUAL: &[MessageId] = &[emptied::MEMBER_COUNT, msg::START_NAMES_TWICE];
 const EMPTIED: &str = "its data directory is empty, but the cluster knows this member already";
 /// A member that serves as a cluster of its own, as after a restore on one host.
 const OWN: &str = "own";
@@ -33,7 +33,7 @@ const OWN: &str = "own";
 /// Peer addresses that are not those of the cluster; where a name does not resolve it is no wonder, and another fault.
 const OTHER_URLS: Lines = Lines {
     worded: &[Line {
-        messages: &["start-peer-urls"],
+        messages: &[msg::START_PEER_URLS],
         but: &["lookup ", "no such host", "server misbehaving", "i/o timeout", "failed to resolve"],
         ..LINE
     }],
@@ -44,7 +44,7 @@ const OTHER_URLS: Lines = Lines {
 /// the two is right such a line does not tell.
 const OTHER_IDS: Lines = Lines {
     // Who is told that it was removed meets at its address the ids of who came in its place.
-    worded: &[Line { messages: &["peer-id-mismatch"], without: &["peer-says-removed"], ..LINE }],
+    worded: &[Line { messages: &[msg::PEER_ID_MISMATCH], without: &[msg::PEER_SAYS_REMOVED], ..LINE }],
     course: Course::StopsLater,
     ..LINES
 };
@@ -121,7 +121,7 @@ fn refused_starts(facts: &Facts) -> Vec<Draft> {
 
 /// The ids of who answers at an address and of whom his peers mean there, once each.
 fn unequal_ids(facts: &Facts) -> Vec<(Untrusted, Untrusted)> {
-    let pairs = facts.sightings("peer-id-mismatch").flat_map(|(_, seen)| &seen.unequal);
+    let pairs = facts.sightings(msg::PEER_ID_MISMATCH).flat_map(|(_, seen)| &seen.unequal);
     pairs.cloned().collect::<BTreeSet<_>>().into_iter().collect()
 }
 
@@ -266,7 +266,7 @@ impl Side {
 }
 
 fn by_ids(facts: &Facts) -> Option<Draft> {
-    let seen: Vec<(&MemberLog, &Sighting)> = facts.sightings("peer-cluster-id-mismatch").collect();
+    let seen: Vec<(&MemberLog, &Sighting)> = facts.sightings(msg::PEER_CLUSTER_ID_MISMATCH).collect();
     let sides = sides(facts, &seen);
     let right = right_side(facts, &sides);
     // Whose log it is nobody knows: then the only one whom it names is the other one, and as likely the right one.
@@ -335,7 +335,7 @@ fn is_first_term(facts: &Facts) -> bool {
         let (_, term) = mark.quote.excerpt().raw().split_once(" at term ")?;
         term.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()
     };
-    let mut terms = facts.sightings("raft-became-candidate").map(|(_, seen)| term(&seen.last)).peekable();
+    let mut terms = facts.sightings(msg::RAFT_BECAME_CANDIDATE).map(|(_, seen)| term(&seen.last)).peekable();
     terms.peek().is_some() && terms.all(|term| term == Some(2)) && facts.health.is_empty() && facts.statuses.is_empty()
 }
 
@@ -383,13 +383,13 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
 }
 
 /// What a member says that gets the data from its leader.
-const FED: &[&str] = &["raft-restored-snapshot", "snap-received", "snap-applied"];
+const FED: &[MessageId] = &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
 
 /// Everybody is healthy, and nothing was seen of it for long; or who was refused takes part since, whatever became of the other members.
 fn is_over(facts: &Facts, odd: &BTreeSet<MemberAt>, log: &MemberLog, newest: &Mark) -> bool {
     let serves = |at: &MemberAt| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        let published = own.flat_map(|log| log.log.sightings()).filter(|s| s.message.id == "serving-published");
+        let published = own.flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SERVING_PUBLISHED);
         // Peers try again every few seconds: a while without a refusal says that there is none any more. Of two logs that tell seconds alone the last refusal
         // and the start can have one time.
         published.filter(|s| !s.last.is_before(newest)).any(|s| {

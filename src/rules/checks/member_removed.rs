@@ -5,7 +5,7 @@ use jiff::SignedDuration;
 use super::prelude::*;
 
 /// What the others say of one that still knocks.
-const REJECTED: &str = "peer-removed-rejected";
+const REJECTED: MessageId = msg::PEER_REMOVED_REJECTED;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut drafts = lines::MEMBER_REMOVED.search(facts);
@@ -47,8 +47,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 /// Whether a member ended because its peers are another cluster: etcd 2.0 has it remove its data directory then too (`etcdserver/server.go`), and tells a
 /// removal by its reason.
 fn is_stranger(facts: &Facts, at: MemberAt) -> bool {
-    let says = |id: &str| facts.sightings(id).any(|(log, _)| log.member == Some(at));
-    says("peer-cluster-id-mismatch") && !says("peer-says-removed")
+    let says = |id: MessageId| facts.sightings(id).any(|(log, _)| log.member == Some(at));
+    says(msg::PEER_CLUSTER_ID_MISMATCH) && !says(msg::PEER_SAYS_REMOVED)
 }
 
 /// A peer that refuses a removed member: more evidence for what its own log says, or the only one.

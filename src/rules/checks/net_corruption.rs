@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 /// What a member says that took a message and could not make sense of it.
-const MESSAGES: &[&str] = &["raft-message-unreadable", "raft-snapshot-message-unreadable"];
+const MESSAGES: &[MessageId] = &[msg::RAFT_MESSAGE_UNREADABLE, msg::RAFT_SNAPSHOT_MESSAGE_UNREADABLE];
 
 /// TCP's checksum lets one in 65 536 altered segments pass, and none is looked at where a card or a virtual one promises to have done so.
 /// One such line can be a stranger on the port for peers; broken links to a peer, or several lines, are none.
@@ -15,7 +15,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::Altered]);
     complaints.retain(|complaint| !complaint.is_of_client(&lost));
     let is_link = complaints.iter().any(|a| a.peer.is_some());
-    complaints.extend(MESSAGES.iter().flat_map(|id| peer_complaints::with_message(facts, id)));
+    complaints.extend(MESSAGES.iter().flat_map(|id| peer_complaints::with_message(facts, *id)));
     let is_enough = is_link || complaints.iter().map(|a| a.count).sum::<u64>() >= FEWEST;
     let Some(first) = complaints.first().filter(|_| is_enough) else { return Ruling::of_logs(facts, None) };
     let named = peer_complaints::odd_ones(&complaints);

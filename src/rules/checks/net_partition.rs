@@ -175,11 +175,11 @@ const ALONE: u64 = 4;
 /// Whether who found a link silent calls for votes in vain: since then and not for a moment, or again and again while the link comes and goes.
 fn calls_since(complaint: &Complaint<'_>) -> bool {
     let log = complaint.log;
-    let of = |id: &'static str| log.log.sightings().filter(move |sighting| sighting.message.id == id);
+    let of = |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
     let count = |id| of(id).map(|sighting| sighting.count).sum::<u64>();
-    let mut calls = of("raft-election-started").flat_map(|sighting| [&sighting.first, &sighting.last]);
+    let mut calls = of(msg::RAFT_ELECTION_STARTED).flat_map(|sighting| [&sighting.first, &sighting.last]);
     let lasts = calls.any(|called| called.since(complaint.first).is_some_and(|since| since >= LASTING));
-    let is_alone = count("raft-election-started") >= ALONE * count("raft-leader-elected").max(1);
+    let is_alone = count(msg::RAFT_ELECTION_STARTED) >= ALONE * count(msg::RAFT_LEADER_ELECTED).max(1);
     lasts && (is_alone || peer_complaints::calls_in_vain(log))
 }
 
@@ -194,7 +194,8 @@ fn lasts(unreached: &[Complaint<'_>]) -> bool {
 
 /// Whether a member that wants to join ended over it: it asks each of the others once (`GetClusterFromRemotePeers`, 2.1 to 3.7).
 fn gave_up(complaint: &Complaint<'_>) -> bool {
-    complaint.message.id == "cluster-response-failed" && complaint.log.log.sightings().any(|s| s.message.id == "start-no-cluster")
+    complaint.message.id == msg::CLUSTER_RESPONSE_FAILED
+        && complaint.log.log.sightings().any(|s| s.message.id == msg::START_NO_CLUSTER)
 }
 
 /// Whether who is not reached did not answer a client either, by a time limit.
@@ -229,7 +230,7 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let ups: Vec<When> = log
         .log
         .sightings()
-        .filter(|s| s.message.id == "peer-active" && s.peer == lost.peer)
+        .filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer)
         .flat_map(|s| s.pace.recent().map(|beat| beat.when))
         .collect();
     let had_just_come =
@@ -246,7 +247,7 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
 /// How often a link went down that had come up again, where the last time is no more than ten minutes before the end of that log.
 fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
     let mut most = None;
-    for (log, lost) in facts.sightings("peer-inactive") {
+    for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {
         let is_same = |a: &&Complaint<'_>| std::ptr::eq(a.log, log) && a.peer == lost.peer;
         // etcd says that a link is lost only when it was there: twice means that it came back.
         let times = losses(log, lost);

@@ -2,8 +2,12 @@
 
 pub(in crate::rules) use crate::{
     bundle::Quote,
-    catalog::messages::{Class, Reason},
-    diagnosis::{Evidence, Severity},
+    catalog::{
+        MessageId,
+        messages::{Class, Reason},
+        msg,
+    },
+    diagnosis::{Code, Evidence, Severity},
     facts::{Facts, Health, HealthAnswer, Known, LostLink, Measured, MemberAt, MemberLog, Shown, Window},
     parse::{
         logbook::{Mark, Sighting},

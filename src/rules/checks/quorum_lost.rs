@@ -189,9 +189,9 @@ fn without_waiting(facts: &Facts, missing: Vec<MemberAt>, voters: usize) -> Vec<
 
 /// When the members that are left lost their leader, and found no other one since.
 fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberAt]) -> Option<&'f Mark> {
-    let is_found = |s: &Sighting| matches!(s.message.id, "raft-leader-elected" | "raft-became-leader");
+    let is_found = |s: &Sighting| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER);
     let is_open = |log: &MemberLog, lost: &Mark| !log.log.sightings().filter(|s| is_found(s)).any(|s| lost.is_before(&s.last));
-    let left = facts.sightings("raft-leader-lost").filter(|(log, _)| log.member.is_some_and(|at| !gone.contains(&at)));
+    let left = facts.sightings(msg::RAFT_LEADER_LOST).filter(|(log, _)| log.member.is_some_and(|at| !gone.contains(&at)));
     left.filter(|(log, s)| is_open(log, &s.last)).map(|(_, s)| &s.last).reduce(|a, b| if b.is_before(a) { b } else { a })
 }
 
@@ -326,11 +326,11 @@ fn by_addition(facts: &Facts) -> Option<Draft> {
 /// A leader adds a member, and hears no majority right after it: the new one counts at once, and does not run yet.
 fn alone_since_added(facts: &Facts) -> Option<Draft> {
     const SOON: SignedDuration = SignedDuration::from_secs(30);
-    facts.sightings("raft-quorum-inactive").find_map(|(log, left)| {
-        let of = |ids: &'static [&str]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
-        let is_back = of(&["raft-leader-elected", "raft-became-leader"]).any(|s| left.last.is_before(&s.last));
+    facts.sightings(msg::RAFT_QUORUM_INACTIVE).find_map(|(log, left)| {
+        let of = |ids: &'static [MessageId]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
+        let is_back = of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).any(|s| left.last.is_before(&s.last));
         let is_soon = |added: &Mark| left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON);
-        let added = of(&["member-added"]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
+        let added = of(&[msg::MEMBER_ADDED]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
         let mut draft = Draft::new("added", line_of(facts, log, &left.last));
         draft.show([line_of(facts, log, added)]).harms(Harm::All).seen(moment(&left.first), moment(&left.last));
         draft.seen_by = Vec::from_iter(log.member);
@@ -374,8 +374,8 @@ struct Vain<'a> {
 /// Logs that tell of at least so many.
 fn elections_in_vain(facts: &Facts, fewest: u64) -> impl Iterator<Item = Vain<'_>> {
     facts.logs.iter().filter_map(move |log| {
-        let started = || log.log.sightings().filter(|s| s.message.id == "raft-election-started");
-        let elected = log.log.sightings().filter(|s| matches!(s.message.id, "raft-leader-elected" | "raft-became-leader"));
+        let started = || log.log.sightings().filter(|s| s.message.id == msg::RAFT_ELECTION_STARTED);
+        let elected = log.log.sightings().filter(|s| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER));
         let count = started().map(|s| s.count).sum::<u64>();
         let last = started().next().map(|s| &s.last).filter(|_| count >= fewest)?;
         let is_over = elected.into_iter().any(|s| last.is_before(&s.last));
@@ -449,7 +449,7 @@ fn finds_no_leader(facts: &Facts, vain: &Vain<'_>) -> Open {
     let mut values = Values::from([("count", vain.count.to_string())]);
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());
     values.extend(open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))));
-    let failed = vain.log.log.sightings().filter(|s| s.message.id == "server-error-response").map(|s| s.count).sum::<u64>();
+    let failed = vain.log.log.sightings().filter(|s| s.message.id == msg::SERVER_ERROR_RESPONSE).map(|s| s.count).sum::<u64>();
     values.extend((failed > 0).then(|| ("failed", failed.to_string())));
     Open::new("alone", values, vec!["etcdctl endpoint status of all members"]).at(facts, vain.log.member)
 }

@@ -23,5 +23,10 @@ fn damaged_snapshots(facts: &Facts, drafts: &mut Vec<Draft>) {
             return drafts.push(draft);
         }
     }
-    drafts.extend(restores::refused(facts, "of-backup", "restore-file-damaged", &["snapshot missing hash", "expected sha256 ["]));
+    drafts.extend(restores::refused(
+        facts,
+        "of-backup",
+        msg::RESTORE_FILE_DAMAGED,
+        &["snapshot missing hash", "expected sha256 ["],
+    ));
 }

@@ -154,7 +154,7 @@ pub(in crate::rules) const UNKNOWN_CA: &str = "certificate signed by unknown aut
 
 /// A log of nothing but etcd's refusals of its own gateway. Whoever sends these lines alone asks about them.
 fn by_gateway_alone(facts: &Facts, of_gateway: &[peer_complaints::Complaint<'_>]) -> Option<Draft> {
-    let is_its = |s: &Sighting| s.message.id == "grpc-reconnect" || of_gateway.iter().any(|of| of.message.id == s.message.id);
+    let is_its = |s: &Sighting| s.message.id == msg::GRPC_RECONNECT || of_gateway.iter().any(|of| of.message.id == s.message.id);
     let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_its(s));
     if says_more || !facts.health.is_empty() || !facts.statuses.is_empty() {
         return None;
@@ -172,7 +172,7 @@ const FEWEST_ECHOES: u64 = 3;
 fn by_echoes_alone(facts: &Facts) -> Option<Draft> {
     let echoes = peer_complaints::with_reason(facts, ECHOES);
     let count = echoes.iter().map(|echo| echo.count).sum::<u64>();
-    let is_echo = |id: &str| echoes.iter().any(|echo| echo.message.id == id);
+    let is_echo = |id: MessageId| echoes.iter().any(|echo| echo.message.id == id);
     let is_plain = |s: &Sighting| matches!(s.message.class, Class::Harmless | Class::Start) || is_echo(s.message.id);
     let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_plain(s));
     // One is a scanner's try, unless a client's own error stands beside it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
-use crate::rules::{exact_sentence::exact, find};
+use crate::rules::{Rule, exact_sentence::exact};
 
 /// What clients are told where a certificate is outside its time: the member's, or their own.
 const OUTSIDE: &[Reason] = &[Reason::CertExpired, Reason::CertOutsideTime, Reason::CertEchoOutsideTime];
@@ -52,5 +52,5 @@ fn of_members(facts: &Facts, complaints: &[Complaint<'_>], clear: &[Complaint<'_
 
 /// The end dates of the certificates that the quoted lines refuse.
 fn end_dates(draft: &Draft) -> BTreeSet<String> {
-    draft.lines().filter_map(|line| exact(find("tls.expired")?, &[line])?.values.remove("end")).collect()
+    draft.lines().filter_map(|line| exact(Rule::of(Code::TLS_EXPIRED)?, &[line])?.values.remove("end")).collect()
 }

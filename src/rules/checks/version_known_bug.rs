@@ -83,7 +83,7 @@ fn release_before(facts: &Facts, quote: &Quote) -> Option<Of> {
     let is_it = |mark: &&Mark| mark.quote.citation() == quote.citation();
     let find = |log: &MemberLog| log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned();
     let (log, fault) = facts.logs.iter().find_map(|log| Some((log, find(log)?)))?;
-    let mut starts = log.log.sightings().filter(|seen| matches!(seen.message.id, "start-server" | "start-version"));
+    let mut starts = log.log.sightings().filter(|seen| matches!(seen.message.id, msg::START_SERVER | msg::START_VERSION));
     let start = starts.find(|seen| seen.first.is_before(&fault) && fault.is_before(&seen.last))?;
     let line = start.first.quote.excerpt().raw();
     let (_, version) = ["\"etcd-version\":\"", "etcd Version: "].iter().find_map(|before| line.split_once(before))?;
@@ -98,7 +98,7 @@ fn needed_line(facts: &Facts, need: &Need) -> Option<Evidence> {
 /// Whether a refused change of members shows no defect: nobody is down, the member had just started, or a later try went well.
 fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     let is_it = |mark: &Mark| mark.quote.citation() == quote.citation();
-    let mut refused = facts.sightings("member-change-refused");
+    let mut refused = facts.sightings(msg::MEMBER_CHANGE_REFUSED);
     let Some((log, refused)) = refused.find(|(_, seen)| is_it(&seen.first) || is_it(&seen.last)) else { return false };
     // From the last refusal to a line, where both have a date.
     let later = |mark: &Mark| mark.since(&refused.last);
@@ -108,7 +108,7 @@ fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     // A start reads again how members were added.
     let is_restarted = starts().filter_map(later).any(|gap| gap > SignedDuration::ZERO);
     let is_added =
-        || facts.sightings("member-added").filter_map(|(_, seen)| later(&seen.last)).any(|gap| gap > SignedDuration::ZERO);
+        || facts.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| later(&seen.last)).any(|gap| gap > SignedDuration::ZERO);
     facts.is_all_healthy() || is_young || (!is_restarted && is_added())
 }
 
@@ -324,7 +324,7 @@ fn running(facts: &Facts) -> Vec<Running> {
         }
     }
     for log in &facts.logs {
-        let start = log.log.sightings().find(|s| s.message.class == Class::Start && s.message.id != "start-args");
+        let start = log.log.sightings().find(|s| s.message.class == Class::Start && s.message.id != msg::START_ARGS);
         if let Some((version, start)) = log.log.start.version.as_ref().zip(start) {
             note(version, log.member, line_of(facts, log, &start.last));
         }

@@ -9,7 +9,7 @@ use crate::words::ITEM;
 const V2_DATA: &str = "v2-data";
 
 /// What members say whose peers refuse them, or who refuse a peer, for its version.
-const BY_PEERS: Lines = Lines { messages: &["peer-version-incompatible"], course: Course::StopsLater, ..LINES };
+const BY_PEERS: Lines = Lines { messages: &[msg::PEER_VERSION_INCOMPATIBLE], course: Course::StopsLater, ..LINES };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut drafts = lines::VERSION_SKEW.search(facts);
@@ -57,7 +57,7 @@ fn tell_versions(facts: &Facts, draft: &mut Draft, own: &str, agreed: &str) {
 
 /// A client that speaks the API of etcd 2: off since 3.4 unless `--enable-v2` is given, and gone in 3.6.
 fn by_client(facts: &Facts) -> Option<Draft> {
-    let (log, sighting) = facts.sightings("client-api-absent").next()?;
+    let (log, sighting) = facts.sightings(msg::CLIENT_API_ABSENT).next()?;
     let mut draft = Draft::new("api", line_of(facts, log, &sighting.last));
     draft.harms(Harm::None).counted(sighting.count);
     Some(draft)

@@ -10,7 +10,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 
 /// A member that does not run, and whose data directory lacks the beginning of its log: no line tells why it ended, the listing does.
 fn missing_wals(facts: &Facts, drafts: &mut Vec<Draft>) {
-    if facts.sightings("wal-file-not-found").next().is_none() {
+    if facts.sightings(msg::WAL_FILE_NOT_FOUND).next().is_none() {
         for draft in drafts.iter_mut() {
             draft.value("words", "wal: crc mismatch");
         }

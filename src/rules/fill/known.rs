@@ -2,6 +2,7 @@
 
 use super::Filling;
 use crate::{
+    catalog::msg,
     facts::{Health, Measured, Member, MemberAt, Window, address_of, host_of, is_local},
     parse::metrics::Metric,
     platform::Kind,
@@ -112,7 +113,7 @@ impl Filling<'_> {
 
     /// A folder of the WAL that etcd finds in its data directory, and takes for a stranger's.
     fn stray_wal(&self) -> Option<Untrusted> {
-        let mut seen = self.facts.sightings("data-dir-stray-file").flat_map(|(_, seen)| [&seen.first, &seen.last]);
+        let mut seen = self.facts.sightings(msg::DATA_DIR_STRAY_FILE).flat_map(|(_, seen)| [&seen.first, &seen.last]);
         seen.find_map(|mark| {
             let (_, behind) = mark.quote.excerpt().raw().split_once("invalid file/dir wal under data dir ")?;
             behind.split(' ').next().filter(|dir| dir.starts_with('/')).map(|dir| format!("{dir}/wal").into())

@@ -5,6 +5,7 @@ use jiff::SignedDuration;
 use super::unexplained::{Trouble, say};
 use crate::{
     bundle::Quote,
+    catalog::msg,
     facts::{Facts, MemberLog},
     parse::logbook::Mark,
     text::escape,
@@ -21,7 +22,7 @@ const MOST_WORDS: usize = 200;
 pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
     const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
     let is_last = |log: &MemberLog, last: &Mark| {
-        let failed = facts.sightings("systemd-failed").filter(|(unit, _)| unit.writer.host == log.writer.host);
+        let failed = facts.sightings(msg::SYSTEMD_FAILED).filter(|(unit, _)| unit.writer.host == log.writer.host);
         let mut ends = failed.filter_map(|(_, failed)| failed.last.since(last));
         ends.any(|since| !since.is_negative() && since <= AT_ONCE)
             || FATAL.iter().any(|level| last.quote.excerpt().raw().contains(level))

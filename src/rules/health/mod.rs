@@ -16,7 +16,7 @@ use super::{
     queries::majority::{impact_without, quorum},
 };
 use crate::{
-    catalog::messages::Class,
+    catalog::{MessageId, messages::Class, msg},
     diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
     facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
     parse::{
@@ -107,7 +107,7 @@ fn serves_alone(facts: &Facts) -> bool {
         seen.last.since(&seen.first).is_some_and(|long| long >= LONG) && end.is_some_and(|end| end <= LATE)
     };
     let is_listed = facts.membership.is_some() && !facts.membership_by_asking;
-    is_listed && facts.voters() == Some(1) && facts.sightings("db-compaction-finished").any(goes_on)
+    is_listed && facts.voters() == Some(1) && facts.sightings(msg::DB_COMPACTION_FINISHED).any(goes_on)
 }
 
 /// A learner has no vote, and serves nobody: the cluster is the same without it.
@@ -120,7 +120,7 @@ fn is_torn(facts: &Facts) -> bool {
     let url = |answer: &HealthAnswer| {
         answer.quote.excerpt().raw().split_once(" got healthy result from ").map(|(_, url)| !url.contains("://"))
     };
-    facts.health.iter().any(|answer| url(answer) == Some(true)) || facts.sightings("client-retry-failed").any(is_cut(facts))
+    facts.health.iter().any(|answer| url(answer) == Some(true)) || facts.sightings(msg::CLIENT_RETRY_FAILED).any(is_cut(facts))
 }
 
 /// Whether a copy ends within a warning of the client that asked for the health, behind its last answer: what it was told then, nobody knows.
@@ -161,7 +161,7 @@ fn are_syncs_late(facts: &Facts) -> bool {
 }
 
 /// What etcd says of itself before it has read its data.
-const BEGINS: &[&str] = &["identity-name", "identity-data-dir", "start-initialized"];
+const BEGINS: &[MessageId] = &[msg::IDENTITY_NAME, msg::IDENTITY_DATA_DIR, msg::START_INITIALIZED];
 
 /// Whether a member's log ends while etcd starts: how that went, it does not tell. A single line is no log that ends; somebody shows a version.
 fn only_begins(facts: &Facts) -> bool {
@@ -169,7 +169,7 @@ fn only_begins(facts: &Facts) -> bool {
         Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last)).cloned()
     };
     let lives = |s: &Sighting| {
-        matches!(s.message.class, Class::Serving | Class::PeerUp | Class::Stop) || s.message.id.starts_with("raft-")
+        matches!(s.message.class, Class::Serving | Class::PeerUp | Class::Stop) || s.message.id.as_str().starts_with("raft-")
     };
     facts.logs.iter().filter(|log| log.log.lines > 1).any(|log| {
         let Some(begins) = latest(log, &|s| s.message.class == Class::Start || BEGINS.contains(&s.message.id)) else {
@@ -265,13 +265,13 @@ const MOST_HARMLESS: usize = 6;
 
 /// Lines that look bad and are not: people send them because they look bad.
 fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
-    let mut kinds: BTreeMap<&str, (u64, &'static str, Evidence)> = BTreeMap::new();
+    let mut kinds: BTreeMap<MessageId, (u64, &'static str, Evidence)> = BTreeMap::new();
     for log in facts.logs.iter().filter(|log| !log.is_prose) {
         for sighting in log.log.sightings().filter(|s| s.message.class == Class::Harmless) {
             let line = || Evidence::of(sighting.last.quote.clone()).member(log.member.map(|at| facts.key(at)));
             let (count, ..) = kinds
                 .entry(sighting.message.id)
-                .or_insert_with(|| (0, words.message(sighting.message.id).unwrap_or(sighting.message.means), line()));
+                .or_insert_with(|| (0, words.message(sighting.message.id.as_str()).unwrap_or(sighting.message.means), line()));
             *count += sighting.count;
         }
     }

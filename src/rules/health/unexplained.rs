@@ -14,7 +14,11 @@ use jiff::SignedDuration;
 
 use crate::{
     bundle::Quote,
-    catalog::messages::{Class, Reason},
+    catalog::{
+        MessageId,
+        messages::{Class, Reason},
+        msg,
+    },
     diagnosis::Evidence,
     facts::{Facts, Health, HealthAnswer, Known, MemberAt, MemberLog, sign_of_link},
     parse::{
@@ -346,7 +350,7 @@ fn logged(facts: &Facts, words: &Words) -> Option<Trouble> {
     let unknown = if facts.all_healthy().is_none() { facts.logs.iter().map(|log| log.log.unknown_count).sum() } else { 0 };
     let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|seen| seen.count).sum::<u64>() + unknown;
     let (_, mark, seen) = complained(facts).next()?;
-    let means = seen.map(|seen| words.message(seen.message.id).unwrap_or(seen.message.means).to_owned());
+    let means = seen.map(|seen| words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned());
     let means = means.unwrap_or_else(|| words_of(&mark.quote));
     Some(say(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
 }
@@ -400,7 +404,7 @@ fn is_of_gateway(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
     // Whose certificate is for servers alone cannot show it as a client.
     let says_so = || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
-    let is_clients = sighting.message.id == "grpc-reconnect";
+    let is_clients = sighting.message.id == msg::GRPC_RECONNECT;
     (is_refused || is_clients) && are_of_gateway(facts) || is_clients && says_so()
 }
 
@@ -408,7 +412,7 @@ fn is_of_gateway(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
 fn is_of_distrust(sighting: &Sighting) -> bool {
     let told = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
     let count = told.map(|told| told.count).sum::<u64>();
-    sighting.message.id == "client-tls-rejected" && count == sighting.count && is_brief(sighting)
+    sighting.message.id == msg::CLIENT_TLS_REJECTED && count == sighting.count && is_brief(sighting)
 }
 
 /// Whether all members answered healthy, not before this time; of a stranger's log, who is none of them, that says nothing.
@@ -422,7 +426,7 @@ pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>)
 }
 
 /// What etcd prints of a request that took long: a line as it applies it, and from 3.4 on another one that says what it was.
-const SLOW_REQUESTS: &[&str] = &["apply-too-long", "request-stats"];
+const SLOW_REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 
 /// Whether all slow requests that logs tell of are such gusts.
 pub fn are_gusts(facts: &Facts) -> bool {
@@ -466,7 +470,7 @@ fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
 fn is_weather(log: &MemberLog, sighting: &Sighting) -> bool {
     let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < WEATHER_US) || is_gust(log, sighting);
     // The advice that etcd prints under each slow apply, and under each late heartbeat, says nothing by itself.
-    small || ["avoid-large-range", "server-overloaded"].contains(&sighting.message.id)
+    small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
 }
 
 /// A later good sign of the same member's logs that the trouble would have prevented: the peer came up, the member serves again, a leader was
@@ -478,7 +482,7 @@ fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
         let logs = facts.logs.iter().filter(of_host);
         logs.flat_map(|other| other.log.sightings().filter(serving).map(|s| &s.last)).any(|mark| sighting.last.is_before(mark))
     };
-    if was_reached_since(log, sighting) || sighting.message.id.starts_with("systemd-") && serves_again() {
+    if was_reached_since(log, sighting) || sighting.message.id.as_str().starts_with("systemd-") && serves_again() {
         return true;
     }
     let own = |other: &&MemberLog| std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member);
@@ -489,8 +493,8 @@ fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
                 sighting.message.class == Class::PeerDown && (other.peer == sighting.peer || sighting.peer.is_none())
             }
             Class::Serving => sighting.message.fatal || sighting.message.class == Class::Symptom,
-            _ if sighting.message.id == "snap-receiving" => matches!(other.message.id, "snap-received" | "snap-applied"),
-            _ => other.message.id == "raft-leader-elected" && sighting.message.id.starts_with("raft-"),
+            _ if sighting.message.id == msg::SNAP_RECEIVING => matches!(other.message.id, msg::SNAP_RECEIVED | msg::SNAP_APPLIED),
+            _ => other.message.id == msg::RAFT_LEADER_ELECTED && sighting.message.id.as_str().starts_with("raft-"),
         };
         let last = &sighting.last;
         good && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::{
+    catalog::msg,
     diagnosis::{Code, Gap},
     facts::{DEFAULT_ELECTION, Facts, Health, MemberAt, MemberLog},
     parse::logbook::Sighting,
@@ -45,10 +46,10 @@ fn unheard(facts: &Facts) -> Option<Doubt> {
         if lost.error.as_ref().is_some_and(|error| error.raw().contains(STRANGER)) {
             return false;
         }
-        let mut heard = log.log.sightings().filter(|s| s.message.id == "peer-active" && s.peer == lost.peer);
+        let mut heard = log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
         heard.any(|heard| lost.last.is_before(&heard.last))
     };
-    let lost = facts.sightings("peer-inactive");
+    let lost = facts.sightings(msg::PEER_INACTIVE);
     let lost = lost.filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !is_back(log, lost));
     let members = lost.filter_map(|(_, lost)| facts.members.iter().position(|m| m.id.is_some() && m.id == lost.peer_id()));
     let at = members.into_iter().find(|at| facts.member(*at).is_some_and(|m| m.expected) && !has_log(*at))?;
@@ -103,7 +104,7 @@ fn uncompared(facts: &Facts) -> Option<Doubt> {
         return None;
     }
     let is_old = |version: &str| WITHOUT_HASHES.iter().any(|old| version.starts_with(old));
-    let starts = STARTS.iter().flat_map(|id| facts.sightings(id));
+    let starts = STARTS.iter().flat_map(|id| facts.sightings(*id));
     let (log, _) = starts.into_iter().find(|(_, start)| start.count > 1 && is_collected_soon(facts, &start.last))?;
     let member = facts.member(log.member?)?;
     let has_hashes = member.version.as_ref().is_some_and(|version| !is_old(version.raw()));

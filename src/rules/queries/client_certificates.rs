@@ -7,7 +7,7 @@ use super::{
     presence::{is_fresh, is_long_over},
 };
 use crate::{
-    catalog::messages::Reason,
+    catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
     facts::{Facts, MemberLog, address_of, host_of, is_local},
     parse::logbook::Mark,
@@ -59,7 +59,7 @@ fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
 
 /// Log lines in which a gRPC client says that its certificate was refused, with their number.
 fn told_refusals(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)> {
-    facts.sightings("grpc-reconnect").flat_map(|(log, seen)| {
+    facts.sightings(msg::GRPC_RECONNECT).flat_map(|(log, seen)| {
         let echoes = [Reason::CertEcho, Reason::CertEchoOutsideTime].into_iter().filter_map(|reason| seen.reasons.get(&reason));
         echoes.map(move |echo| (log, &echo.last, echo.count))
     })

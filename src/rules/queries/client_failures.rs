@@ -2,7 +2,7 @@
 
 use crate::{
     bundle::Quote,
-    catalog::messages::Reason,
+    catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, MemberAt, MemberLog, address_of},
     parse::logbook::Sighting,
@@ -57,7 +57,7 @@ pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quo
     let here = ["->127.0.0.1:", "{127.0.0.1:", "Addr: \"127.0.0.1:", "Addr: \"[::]:", "Addr: \"[::1]:", "Addr: \"0.0.0.0:"];
     let is_here = here.iter().any(|dialled| line.contains(dialled));
     own.is_some_and(|member| is_here || member.endpoints.iter().any(|url| is_named(url.raw())))
-        || facts.sightings("serving-published").any(|(other, seen)| other.writer.host == log.writer.host && is_published(seen))
+        || facts.sightings(msg::SERVING_PUBLISHED).any(|(other, seen)| other.writer.host == log.writer.host && is_published(seen))
 }
 
 /// Whether nobody was refused for a certificate but that gateway.

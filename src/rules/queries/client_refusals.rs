@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     bundle::Quote,
-    catalog::messages::Reason,
+    catalog::{MessageId, messages::Reason, msg},
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, Measured},
     parse::{
@@ -24,7 +24,7 @@ use crate::{
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Refusal {
     /// Messages that tell it by themselves.
-    pub(in crate::rules) messages: &'static [&'static str],
+    pub(in crate::rules) messages: &'static [MessageId],
     /// A reason with which `request-failed`, and who was refused, tells it.
     pub(in crate::rules) reason: Reason,
     /// Lines from which on it is more than one client's slip.
@@ -138,7 +138,7 @@ const MOST_CHOSEN: u64 = 100;
 pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     let failures = facts.failures();
     let told = failures.iter().filter(|failure| failure.reason == Some(Reason::Compacted)).map(|failure| failure.quote);
-    let logged = facts.sightings("client-compacted").map(|(_, sighting)| &sighting.last.quote);
+    let logged = facts.sightings(msg::CLIENT_COMPACTED).map(|(_, sighting)| &sighting.last.quote);
     let mut lines = told.chain(logged).map(|quote| quote.excerpt().raw().contains(WATCH)).peekable();
     lines.peek().is_some() && lines.all(|is_watch| is_watch)
 }
@@ -159,7 +159,7 @@ pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut Draft) {
 pub(in crate::rules) fn is_run_out(facts: &Facts) -> bool {
     let says_so = |line: &str| EXPIRED.iter().any(|words| line.contains(words));
     let is_chosen = facts.lines <= MOST_CHOSEN && !facts.is_served();
-    is_chosen && facts.sightings("auth-token-unreadable").any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
+    is_chosen && facts.sightings(msg::AUTH_TOKEN_UNREADABLE).any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
 }
 
 /// What the library for signed tokens says of one whose time is over (`jwt-go` in 3.2 to 3.5, `golang-jwt` since).
@@ -174,9 +174,9 @@ pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut Draft) {
 
 /// Whether it is the number of operations that is too large, however small they are.
 pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut Draft) {
-    let is_seen = |id: &str| facts.sightings(id).next().is_some();
+    let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
     let is_told = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
-    if (is_seen("client-too-many-operations") || is_told()) && !is_seen("client-request-too-large") {
+    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || is_told()) && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE) {
         draft.reword_active("operations");
     }
 }
@@ -189,7 +189,7 @@ const UNNAMED: &[&str] = &["user name is empty", "user name not found", "auth: u
 const UNKNOWN_TOKEN: &str = "invalid auth token";
 
 /// The same in a member's log.
-const INVALID_TOKEN: &str = "client-invalid-token";
+const INVALID_TOKEN: MessageId = msg::CLIENT_INVALID_TOKEN;
 
 /// Lines of that in one log from which on a client does not get over it.
 const FEWEST_TOKENS: u64 = 5;
@@ -197,7 +197,7 @@ const FEWEST_TOKENS: u64 = 5;
 /// The line by which a member shows that it refuses good tokens, since it is slow to apply the logins that gave them (`isValidSimpleToken`,
 /// etcdserver/v3_server.go, 3.0).
 pub(in crate::rules) fn late_login(facts: &Facts) -> Option<&Quote> {
-    facts.sightings("auth-login-late").next().map(|(_, seen)| &seen.last.quote)
+    facts.sightings(msg::AUTH_LOGIN_LATE).next().map(|(_, seen)| &seen.last.quote)
 }
 
 /// Whether a line tells of such a token.
@@ -239,10 +239,10 @@ fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
 }
 
 /// Messages that tell of a failed request, with the reason in their error.
-const FAILED: &[&str] = &["request-failed", REVOKED];
+const FAILED: &[MessageId] = &[msg::REQUEST_FAILED, REVOKED];
 
 /// The leader could not end a lease that ran out.
-const REVOKED: &str = "lease-revoke-failed";
+const REVOKED: MessageId = msg::LEASE_REVOKE_FAILED;
 
 fn is_used(facts: &Facts, method: &str) -> bool {
     let rows = facts.measured.iter().filter_map(|m| m.last()).flat_map(|sample| sample.labelled(Metric::GrpcHandled));

@@ -1,7 +1,8 @@
 //! Who is behind a request: addresses, user agents and names, the keys that were asked for, and the busiest kind of request.
 
 use crate::{
-    diagnosis::Evidence,
+    catalog::msg,
+    diagnosis::{Code, Evidence},
     facts::{Facts, MemberAt, address_of, host_of, is_local},
     parse::{
         metrics::{Metric, Sample},
@@ -71,14 +72,14 @@ fn writer(text: &str) -> Option<&str> {
 type Weight = fn(&Connected) -> u64;
 
 /// Diagnoses whose culprit is who is connected, and what counts there.
-const BY_CONNECTIONS: &[(&str, Weight)] = &[
-    ("fd.exhausted", |client| client.connections),
-    ("load.expensive-requests", |client| client.bytes),
-    ("load.too-many-requests", |client| client.bytes),
+const BY_CONNECTIONS: &[(Code, Weight)] = &[
+    (Code::FD_EXHAUSTED, |client| client.connections),
+    (Code::LOAD_EXPENSIVE_REQUESTS, |client| client.bytes),
+    (Code::LOAD_TOO_MANY_REQUESTS, |client| client.bytes),
 ];
 
 /// Who is behind a finding of clients: the lines tell it, else a command that was typed, else who was connected.
-pub(in crate::rules) fn behind_load(facts: &Facts, code: &str, evidence: &[Evidence]) -> Vec<Untrusted> {
+pub(in crate::rules) fn behind_load(facts: &Facts, code: Code, evidence: &[Evidence]) -> Vec<Untrusted> {
     let mut clients = named(evidence, &[]);
     if clients.is_empty() {
         clients.extend(typed(facts, evidence));
@@ -191,7 +192,7 @@ pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
 
 /// A slow request of a member's log that tells for which keys it was.
 pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberAt>) -> Option<Evidence> {
-    let of_member = ["apply-too-long", "request-stats"].into_iter().flat_map(|id| facts.sightings(id));
+    let of_member = [msg::APPLY_TOO_LONG, msg::REQUEST_STATS].into_iter().flat_map(|id| facts.sightings(id));
     let of_member = of_member.filter(|(log, _)| log.member == member);
     let mut lines = of_member.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
     lines.find(|line| keys(std::slice::from_ref(line)).is_some())

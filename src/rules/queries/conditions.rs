@@ -3,7 +3,7 @@
 use super::{disk_errors::by_kernel, log_lines::is_etcds};
 use crate::{
     bundle::Quote,
-    catalog::messages::Class,
+    catalog::{messages::Class, msg},
     facts::{Facts, MemberLog},
     parse::logbook::Sighting,
     text::Untrusted,
@@ -54,7 +54,7 @@ pub(in crate::rules) fn hole_in_wal<'f>(facts: &'f Facts, host: Option<&Untruste
 
 /// A hole, or an emptied folder. That is told apart from a new one by the others, who know the member.
 pub(in crate::rules) fn wal_lacking<'f>(facts: &'f Facts, host: Option<&Untrusted>) -> Listed<'f> {
-    let is_known = facts.sightings("start-already-bootstrapped").next().is_some();
+    let is_known = facts.sightings(msg::START_ALREADY_BOOTSTRAPPED).next().is_some();
     let emptied = || Some((facts.has_emptied_wal(host?).filter(|_| is_known)?, "no WAL file in this folder"));
     hole_in_wal(facts, host).or_else(emptied)
 }

@@ -1,35 +1,37 @@
 //! What published defects need, in the evidence: what a cluster uses, and what happened to it.
 
 use crate::{
-    catalog::{Event, Need, State},
+    catalog::{Event, MessageId, Need, State, msg},
     diagnosis::Evidence,
     facts::{Facts, Measured, MemberLog},
     parse::{etcdctl::AlarmKind, logbook::Sighting, metrics::Metric},
     rules::finding_builder::{line_of, told_of},
 };
 
-const CRASH: &[&str] = &["systemd-oom-killed", "systemd-main-sigkill", "go-panic", "go-out-of-memory", "db-fault"];
-const STOP: &[&str] = &["stop-signal", "stop-closing", "stop-closed"];
-const DEFRAG: &[&str] = &["db-defrag-started", "db-defrag-finished"];
-const SNAPSHOT: &[&str] = &["snap-receiving", "snap-received", "snap-applied"];
-const AUTH: &[&str] = &[
-    "auth-enabled",
-    "auth-authorized",
-    "auth-revision-old",
-    "client-invalid-token",
-    "client-permission",
-    "client-auth-failed",
-    "client-auth-invalid-request",
+const CRASH: &[MessageId] =
+    &[msg::SYSTEMD_OOM_KILLED, msg::SYSTEMD_MAIN_SIGKILL, msg::GO_PANIC, msg::GO_OUT_OF_MEMORY, msg::DB_FAULT];
+const STOP: &[MessageId] = &[msg::STOP_SIGNAL, msg::STOP_CLOSING, msg::STOP_CLOSED];
+const DEFRAG: &[MessageId] = &[msg::DB_DEFRAG_STARTED, msg::DB_DEFRAG_FINISHED];
+const SNAPSHOT: &[MessageId] = &[msg::SNAP_RECEIVING, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
+const AUTH: &[MessageId] = &[
+    msg::AUTH_ENABLED,
+    msg::AUTH_AUTHORIZED,
+    msg::AUTH_REVISION_OLD,
+    msg::CLIENT_INVALID_TOKEN,
+    msg::CLIENT_PERMISSION,
+    msg::CLIENT_AUTH_FAILED,
+    msg::CLIENT_AUTH_INVALID_REQUEST,
 ];
-const LEARNER: &[&str] = &["learner-not-ready", "learner-refused", "learner-asked"];
-const DIFFER: &[&str] = &["corrupt-alarm-raised", "content-differs", "content-check-failed-at-start", "db-txn-failed-midway"];
-const DAMAGE: &[&str] =
-    &["db-page-freed", "db-page-damaged", "db-restore-failed", "db-revision-missing", "db-revision-backwards"];
-const BACKWARDS: &[&str] = &["content-revision-ahead", "db-revision-backwards"];
+const LEARNER: &[MessageId] = &[msg::LEARNER_NOT_READY, msg::LEARNER_REFUSED, msg::LEARNER_ASKED];
+const DIFFER: &[MessageId] =
+    &[msg::CORRUPT_ALARM_RAISED, msg::CONTENT_DIFFERS, msg::CONTENT_CHECK_FAILED_AT_START, msg::DB_TXN_FAILED_MIDWAY];
+const DAMAGE: &[MessageId] =
+    &[msg::DB_PAGE_FREED, msg::DB_PAGE_DAMAGED, msg::DB_RESTORE_FAILED, msg::DB_REVISION_MISSING, msg::DB_REVISION_BACKWARDS];
+const BACKWARDS: &[MessageId] = &[msg::CONTENT_REVISION_AHEAD, msg::DB_REVISION_BACKWARDS];
 
 /// The first of these messages that was seen.
-fn first(facts: &Facts, ids: &[&str]) -> Option<Evidence> {
-    ids.iter().find_map(|id| facts.sightings(id).next().map(|(log, seen)| line_of(facts, log, &seen.last)))
+fn first(facts: &Facts, ids: &[MessageId]) -> Option<Evidence> {
+    ids.iter().find_map(|id| facts.sightings(*id).next().map(|(log, seen)| line_of(facts, log, &seen.last)))
 }
 
 /// Whether a cluster uses what a defect needs. An event can hit any cluster.
@@ -57,7 +59,7 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
         }
         Need::Single => facts.expected().count() == 1 && !facts.membership_by_asking,
         // Usually it is gone again from the command line.
-        Need::Flag(name) if &**name == "force-new-cluster" && first(facts, &["member-forced-restart"]).is_some() => true,
+        Need::Flag(name) if &**name == "force-new-cluster" && first(facts, &[msg::MEMBER_FORCED_RESTART]).is_some() => true,
         // On the command line, or in a file of settings.
         Need::Flag(name) => {
             flags().any(|flags| flags.all.iter().any(|(flag, _)| flag.raw() == &**name))
@@ -71,14 +73,14 @@ pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evi
     match event {
         Event::Crash => first(facts, CRASH).or_else(|| {
             let is_etcd = |seen: &Sighting| seen.peer.as_ref().is_some_and(|process| process.raw().starts_with("etcd"));
-            let killed = facts.sightings("kernel-oom-killed").find(|(_, seen)| is_etcd(seen));
+            let killed = facts.sightings(msg::KERNEL_OOM_KILLED).find(|(_, seen)| is_etcd(seen));
             killed.map(|(log, seen): (&MemberLog, _)| line_of(facts, log, &seen.last))
         }),
         Event::Stop => first(facts, STOP),
         Event::Defrag => first(facts, DEFRAG),
         Event::Snapshot => first(facts, SNAPSHOT),
-        Event::Addition => first(facts, &["member-added"]),
-        Event::Removal => first(facts, &["member-removed"]),
+        Event::Addition => first(facts, &[msg::MEMBER_ADDED]),
+        Event::Removal => first(facts, &[msg::MEMBER_REMOVED]),
     }
 }
 

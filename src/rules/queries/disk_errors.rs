@@ -1,14 +1,15 @@
 //! What the kernel says of disks that fail.
 
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
 
-pub(in crate::rules) const KERNEL: &[&str] = &["kernel-io-error", "kernel-fs-error"];
+pub(in crate::rules) const KERNEL: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 
 pub(in crate::rules) fn by_kernel(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-    KERNEL.iter().flat_map(move |id| facts.sightings(id)).filter(|(log, sighting)| !is_of_detached(log, sighting))
+    KERNEL.iter().flat_map(move |id| facts.sightings(*id)).filter(|(log, sighting)| !is_of_detached(log, sighting))
 }
 
 /// The device of which a line of the kernel speaks.
@@ -21,7 +22,8 @@ pub(in crate::rules) fn device_in(words: &str) -> Option<String> {
 /// Whether the kernel speaks of a disk that WSL2 took away before it was unmounted, as at each of its stops.
 fn is_of_detached(log: &MemberLog, sighting: &Sighting) -> bool {
     let device = |mark: &Mark| device_in(mark.quote.excerpt().raw());
-    let detached = log.log.sightings().filter(|seen| seen.message.id == "kernel-disk-detached").flat_map(|s| [&s.first, &s.last]);
+    let detached =
+        log.log.sightings().filter(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED).flat_map(|s| [&s.first, &s.last]);
     let detached: Vec<Option<String>> = detached.map(device).collect();
     [&sighting.first, &sighting.last].iter().all(|mark| device(mark).is_some_and(|name| detached.contains(&Some(name))))
 }

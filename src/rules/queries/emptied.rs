@@ -5,15 +5,16 @@
 
 use super::majority::quorum;
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, MemberAt, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
 
 /// The refusal with `--initial-cluster-state=new`. etcd prints it only for a member that has run before.
-pub(in crate::rules) const BOOTSTRAPPED: &str = "start-already-bootstrapped";
+pub(in crate::rules) const BOOTSTRAPPED: MessageId = msg::START_ALREADY_BOOTSTRAPPED;
 
 /// The refusal with `--initial-cluster-state=existing` and an old `--initial-cluster`. kubeadm leaves such a list on every node but the last to join.
-pub(in crate::rules) const MEMBER_COUNT: &str = "start-member-count";
+pub(in crate::rules) const MEMBER_COUNT: MessageId = msg::START_MEMBER_COUNT;
 
 /// A member without its data.
 pub(in crate::rules) struct Emptied<'a> {

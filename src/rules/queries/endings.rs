@@ -2,7 +2,7 @@
 
 use super::presence::last_end;
 use crate::{
-    catalog::messages::Class,
+    catalog::{messages::Class, msg},
     facts::{Facts, MemberAt, MemberLog},
     parse::logbook::{Mark, Sighting},
     rules::finding_builder::{Draft, line_of},
@@ -40,7 +40,7 @@ fn ending_of(facts: &Facts, at: MemberAt) -> Option<(Ending, &MemberLog, &Mark)>
     let log = own.next().filter(|_| own.next().is_none())?;
     let latest = |is_it: &dyn Fn(&Sighting) -> bool| Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last));
     let lived = latest(&|s| matches!(s.message.class, Class::Start | Class::Serving));
-    let stop = latest(&|s| s.message.id == "stop-signal").filter(|stop| lived.is_none_or(|lived| lived.is_before(stop)));
+    let stop = latest(&|s| s.message.id == msg::STOP_SIGNAL).filter(|stop| lived.is_none_or(|lived| lived.is_before(stop)));
     if let Some(stop) = stop {
         return Some((Ending::Asked, log, stop));
     }

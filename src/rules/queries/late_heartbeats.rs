@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 
 use super::presence::is_long_over;
 use crate::{
+    catalog::msg,
     facts::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Facts, MemberLog},
     parse::logbook::{Mark, Sighting, pace::Beat},
 };
@@ -52,7 +53,7 @@ impl<'a> Late<'a> {
     }
 
     fn of(facts: &'a Facts, log: &'a MemberLog) -> Option<Self> {
-        let seen: Vec<&Sighting> = log.log.sightings().filter(|s| s.message.id == "heartbeat-late").collect();
+        let seen: Vec<&Sighting> = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
         let timing = facts.timing_of(log.member);
         let heartbeat = timing.and_then(|timing| timing.heartbeat.as_ref()).map_or(DEFAULT_HEARTBEAT, |known| known.value);
         // A member whose own timeout is shorter than the default is judged by the default: what that would bear is the setting's fault.

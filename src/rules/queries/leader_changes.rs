@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 
 use super::presence::is_long_over;
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, MemberAt, MemberLog},
     parse::{
         log::When,
@@ -20,10 +21,10 @@ const WINDOW: SignedDuration = SignedDuration::from_mins(15);
 pub(in crate::rules) const MANY: u64 = 4;
 
 /// Messages that tell who leads from now on; each change of leaders is a term.
-const CHANGES: &[&str] = &["raft-leader-elected", "raft-leader-changed", "raft-leader-lost"];
+const CHANGES: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
 
 /// Lines that each start writes, before 3.5 and since.
-pub(in crate::rules) const STARTS: &[&str] = &["start-version", "start-server"];
+pub(in crate::rules) const STARTS: &[MessageId] = &[msg::START_VERSION, msg::START_SERVER];
 
 /// Changes that one start of a member can bring: it was stopped while it led, and its return can disturb where pre-vote is off.
 const BY_START: u64 = 2;
@@ -47,11 +48,11 @@ pub(in crate::rules) fn most(facts: &Facts) -> Option<Changes<'_>> {
 fn of<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a>> {
     let seen: Vec<&Sighting> = log.log.sightings().filter(|s| CHANGES.contains(&s.message.id)).collect();
     let beats: Vec<&Beat> = seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
-    let of = |ids: &[&str]| -> Vec<&Beat> {
+    let of = |ids: &[MessageId]| -> Vec<&Beat> {
         let seen = facts.logs.iter().flat_map(|log| log.log.sightings()).filter(|s| ids.contains(&s.message.id));
         seen.flat_map(|s| s.pace.recent()).collect()
     };
-    let reasons = [of(STARTS), of(&["raft-transfer-started"]), of(&["raft-transfer-taken"])];
+    let reasons = [of(STARTS), of(&[msg::RAFT_TRANSFER_STARTED]), of(&[msg::RAFT_TRANSFER_TAKEN])];
     let count = beats.iter().map(|end| in_window(&beats, &reasons, end)).max().filter(|count| *count > 0)?;
     let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.place())?;
     let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.place())?;
@@ -101,10 +102,10 @@ fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
         leader.split_once('\'').map(|(leader, _)| leader.to_owned())
     };
     let log = facts.logs.iter().find(|log| {
-        let losses = log.log.sightings().filter(|s| s.message.id == "raft-leader-lost");
+        let losses = log.log.sightings().filter(|s| s.message.id == msg::RAFT_LEADER_LOST);
         losses.into_iter().any(|s| lost(&s.first).zip(lost(&s.last)).is_some_and(|(first, last)| first != last))
     })?;
-    let terms = log.log.sightings().find(|s| s.message.id == "raft-term-started")?;
+    let terms = log.log.sightings().find(|s| s.message.id == msg::RAFT_TERM_STARTED)?;
     let (start, end) = (terms.pace.recent().next()?, terms.pace.recent().next_back()?);
     let risen = end.term?.saturating_sub(start.term?);
     let lasted = end.when.difference(&start.when).filter(|lasted| risen >= SEVERAL && *lasted <= A_DAY)?;
@@ -157,12 +158,12 @@ fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
 /// How often the members beside some had to elect a leader since a line, and for how long they had none at most.
 pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[MemberAt]) -> Option<(usize, SignedDuration)> {
     let start = first.when?;
-    let seen = |log: &MemberLog, id: &str| -> Vec<When> {
+    let seen = |log: &MemberLog, id: MessageId| -> Vec<When> {
         let beats = log.log.sightings().filter(|s| s.message.id == id).flat_map(|s| s.pace.recent()).map(|beat| beat.when);
         beats.filter(|when| when.difference(&start).is_some_and(|since| !since.is_negative())).collect()
     };
     let told = facts.logs.iter().filter(|log| log.member.is_some_and(|at| !but.contains(&at))).map(|log| {
-        let (lost, found) = (seen(log, "raft-leader-lost"), seen(log, "raft-leader-elected"));
+        let (lost, found) = (seen(log, msg::RAFT_LEADER_LOST), seen(log, msg::RAFT_LEADER_ELECTED));
         let without = |found: &When| {
             let gaps = lost.iter().filter_map(|lost| found.difference(lost));
             gaps.filter(|gap| !gap.is_negative()).min()
@@ -179,7 +180,7 @@ fn is_within(when: &When, end: &When) -> bool {
 /// How often the member that lost its leader most often did so, in the quarter of an hour up to the last time, with its log and that line;
 /// none where that is long over. In one and the same term it is no change of leaders: the member alone does not hear its leader.
 pub(in crate::rules) fn losses(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
-    let lost = facts.sightings("raft-leader-lost").filter_map(|(log, sighting)| {
+    let lost = facts.sightings(msg::RAFT_LEADER_LOST).filter_map(|(log, sighting)| {
         let end = sighting.last.when?;
         let count = sighting.pace.recent().filter(|beat| is_within(&beat.when, &end)).count() as u64;
         (!is_long_over(log, &sighting.last)).then_some((log, &sighting.last, count))
@@ -189,5 +190,5 @@ pub(in crate::rules) fn losses(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)
 
 /// Elections that members started, in all logs.
 pub(in crate::rules) fn started(facts: &Facts) -> u64 {
-    facts.sightings("raft-election-started").map(|(_, sighting)| sighting.count).sum()
+    facts.sightings(msg::RAFT_ELECTION_STARTED).map(|(_, sighting)| sighting.count).sum()
 }

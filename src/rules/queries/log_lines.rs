@@ -3,7 +3,7 @@
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::Class,
+    catalog::{MessageId, messages::Class, msg},
     diagnosis::Evidence,
     facts::{Cure, Facts, MemberLog},
     parse::logbook::{Mark, Sighting},
@@ -35,11 +35,11 @@ pub(in crate::rules) type Listing = for<'f> fn(&'f Facts, Option<&Untrusted>) ->
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Lines {
     /// Messages that prove it by themselves, unless `worded` says with which words alone.
-    pub(in crate::rules) messages: &'static [&'static str],
+    pub(in crate::rules) messages: &'static [MessageId],
     /// Messages that prove it in certain cases. What those say that stand here alone stays trouble that no rule has read.
     pub(in crate::rules) worded: &'static [Line],
     /// The message that counts only where etcd wrote it.
-    pub(in crate::rules) of_etcd: Option<&'static str>,
+    pub(in crate::rules) of_etcd: Option<MessageId>,
     pub(in crate::rules) course: Course,
     pub(in crate::rules) harm: Harm,
     /// Whether who says it can be a second process beside the member that runs: one that finds the port or the data directory taken. Then
@@ -67,7 +67,7 @@ pub(in crate::rules) const LINES: Lines = Lines {
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Line {
     /// Which; none: whatever has those words in its error.
-    pub(in crate::rules) messages: &'static [&'static str],
+    pub(in crate::rules) messages: &'static [MessageId],
     /// Words of which its error must have one.
     pub(in crate::rules) says: &'static [&'static str],
     /// Whether one without an error counts too.
@@ -75,9 +75,9 @@ pub(in crate::rules) struct Line {
     /// Words that its error must not have.
     pub(in crate::rules) but: &'static [&'static str],
     /// Messages after which it is over.
-    pub(in crate::rules) until: &'static [&'static str],
+    pub(in crate::rules) until: &'static [MessageId],
     /// Messages of which the same log must have none.
-    pub(in crate::rules) without: &'static [&'static str],
+    pub(in crate::rules) without: &'static [MessageId],
     /// Whether it counts only where the listing shows it too.
     pub(in crate::rules) is_listed: bool,
     /// What else has to be true.
@@ -213,7 +213,7 @@ pub(in crate::rules) fn after(cure: &Cure) -> &'static str {
 }
 
 /// Messages that may be no more than `open FILE: permission denied`, as any program of a journal may write it.
-const OF_ANY_PROGRAM: &[&str] = &["start-permission", "start-cert-missing"];
+const OF_ANY_PROGRAM: &[MessageId] = &[msg::START_PERMISSION, msg::START_CERT_MISSING];
 
 pub(super) fn is_etcds(log: &MemberLog) -> bool {
     log.member.is_some() || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
@@ -233,6 +233,6 @@ fn was_stopped(log: &MemberLog, fault: &Mark) -> bool {
         let marks = log.log.sightings().filter(|s| is_it(s)).flat_map(|s| [&s.first, &s.last]);
         Mark::latest(marks.filter(|mark| mark.is_before(fault)))
     };
-    let Some(stop) = before(&|s| s.message.id == "stop-signal") else { return false };
+    let Some(stop) = before(&|s| s.message.id == msg::STOP_SIGNAL) else { return false };
     before(&|s| s.message.class == Class::Serving).is_none_or(|serving| serving.is_before(stop))
 }

@@ -8,7 +8,11 @@ use std::{
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::{Class, Message, Reason},
+    catalog::{
+        MessageId,
+        messages::{Class, Message, Reason},
+        msg,
+    },
     diagnosis::{Evidence, Link},
     facts::{Facts, Health, LostLink, MemberAt, MemberLog, address_of, host_of, is_local, sign_of_link},
     parse::{
@@ -20,28 +24,28 @@ use crate::{
 };
 
 /// Messages that say why a peer cannot be reached, or why a connection was refused.
-const LINK_MESSAGES: &[&str] = &[
-    "peer-unreachable",
-    "peer-inactive",
-    "peer-dial-failed",
-    "peer-link-failed",
-    "peer-post-failed",
-    "peer-stream-lost",
-    "peer-url-unreachable",
-    "peer-version-unknown",
-    "cluster-response-failed",
-    "peer-tls-rejected",
+const LINK_MESSAGES: &[MessageId] = &[
+    msg::PEER_UNREACHABLE,
+    msg::PEER_INACTIVE,
+    msg::PEER_DIAL_FAILED,
+    msg::PEER_LINK_FAILED,
+    msg::PEER_POST_FAILED,
+    msg::PEER_STREAM_LOST,
+    msg::PEER_URL_UNREACHABLE,
+    msg::PEER_VERSION_UNKNOWN,
+    msg::CLUSTER_RESPONSE_FAILED,
+    msg::PEER_TLS_REJECTED,
     CLIENT_REJECTED,
-    "tls-handshake-failed",
-    "http2-bogus-greeting",
+    msg::TLS_HANDSHAKE_FAILED,
+    msg::HTTP2_BOGUS_GREETING,
 ];
 
 /// Said of the port for clients, where no peer connects.
-pub(super) const CLIENT_REJECTED: &str = "client-tls-rejected";
+pub(super) const CLIENT_REJECTED: MessageId = msg::CLIENT_TLS_REJECTED;
 
 /// Connections that were refused by the side that took them.
-pub(in crate::rules) const REFUSALS: &[&str] =
-    &["peer-tls-rejected", CLIENT_REJECTED, "tls-handshake-failed", "http2-bogus-greeting"];
+pub(in crate::rules) const REFUSALS: &[MessageId] =
+    &[msg::PEER_TLS_REJECTED, CLIENT_REJECTED, msg::TLS_HANDSHAKE_FAILED, msg::HTTP2_BOGUS_GREETING];
 
 /// A member, or somebody of whom only a word is known.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -103,7 +107,7 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
 /// The prober's last word on the same peer, where it names no reason and comes later: that of 2.2 to 3.0 says every 30 seconds that the link is still down,
 /// and what failed to connect is told once (`rafthttp/probing_status.go`, `peer_status.go`).
 fn goes_on<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
-    let is_silent = |s: &&Sighting| s.message.id == "peer-unreachable" && s.peer == failed.peer && s.reasons.is_empty();
+    let is_silent = |s: &&Sighting| s.message.id == msg::PEER_UNREACHABLE && s.peer == failed.peer && s.reasons.is_empty();
     log.log.sightings().find(is_silent).map(|probed| &probed.last).filter(|until| last.is_before(until))
 }
 
@@ -180,12 +184,12 @@ pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
 
 /// How often etcd's own client was refused for its certificate.
 fn own_tries(log: &MemberLog) -> u64 {
-    let tries = log.log.sightings().filter(|s| s.message.id == "grpc-reconnect");
+    let tries = log.log.sightings().filter(|s| s.message.id == msg::GRPC_RECONNECT);
     tries.filter_map(|s| s.reasons.get(&Reason::CertEcho)).map(|refused| refused.count).sum()
 }
 
 /// Lines of one message.
-pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: &'a str) -> Vec<Complaint<'a>> {
+pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec<Complaint<'a>> {
     let of = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
         log,
         message: sighting.message,
@@ -254,9 +258,11 @@ pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> 
 
 /// Whether a log's last words on elections are calls for one: then a connection that is not answered is no lost packet.
 pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
-    let of = |ids: &[&str]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
-    let Some(called) = of(&["raft-election-started", "raft-became-candidate", "raft-vote-refused"]) else { return false };
-    of(&["raft-leader-elected", "raft-became-leader"]).is_none_or(|elected| elected.is_before(called))
+    let of = |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
+    let Some(called) = of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
+        return false;
+    };
+    of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).is_none_or(|elected| elected.is_before(called))
 }
 
 /// The line with which another log says that nobody listens at a member's address, up to its end, where its own host does not show that it runs.
@@ -296,7 +302,7 @@ const PROBED_AGAIN: SignedDuration = SignedDuration::from_secs(15);
 fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
     let collected = facts.collected.as_ref().map(|(when, _)| *when);
     let is_present = |a: &Complaint<'_>| {
-        let shows_again = if a.message.id == "peer-unreachable" { PROBED_AGAIN } else { SHOWS_AGAIN };
+        let shows_again = if a.message.id == msg::PEER_UNREACHABLE { PROBED_AGAIN } else { SHOWS_AGAIN };
         let ends = [a.log.log.last.as_ref().and_then(|end| end.when), collected];
         a.until.when.is_some_and(|last| {
             ends.into_iter().flatten().all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
@@ -315,7 +321,7 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
             a.log
                 .log
                 .sightings()
-                .filter(move |s| s.message.class == class && s.peer == a.peer && s.message.id != "peer-unreachable")
+                .filter(move |s| s.message.class == class && s.peer == a.peer && s.message.id != msg::PEER_UNREACHABLE)
         };
         let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
         let key = When::sort_key_among(&mut ups());
@@ -326,13 +332,13 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
                 .filter_map(|s| s.last.when)
                 .any(|down| down.difference(&up).is_none_or(|since| since.is_positive()))
         };
-        a.message.id == "peer-unreachable" && up.is_some_and(|up| is_since(up) && !is_lost(up))
+        a.message.id == msg::PEER_UNREACHABLE && up.is_some_and(|up| is_since(up) && !is_lost(up))
     };
     // Who refuses a connection knows the other by its address alone.
-    let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == "peer-tls-rejected";
+    let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == msg::PEER_TLS_REJECTED;
     let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_cure(facts, a).is_none() && is_present(a);
     // Whom a member still refuses is no healthier for what it answers its clients.
-    let is_refused = |a: &Complaint<'_>| a.message.id == "peer-tls-rejected" && a.count >= FEWEST_REFUSALS;
+    let is_refused = |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= FEWEST_REFUSALS;
     complaints.iter().any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
 }
 

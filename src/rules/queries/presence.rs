@@ -3,7 +3,7 @@
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::Class,
+    catalog::{MessageId, messages::Class, msg},
     facts::{Facts, MemberAt, MemberLog},
     parse::{
         log::When,
@@ -35,7 +35,7 @@ fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
 
 /// Whether clients complained again and again that they do not reach etcd, and have written on without it.
 pub(in crate::rules) fn was_reached_since(log: &MemberLog, complaint: &Sighting) -> bool {
-    const OF_CLIENTS: &[&str] = &["grpc-reconnect", "client-retry-failed"];
+    const OF_CLIENTS: &[MessageId] = &[msg::GRPC_RECONNECT, msg::CLIENT_RETRY_FAILED];
     OF_CLIENTS.contains(&complaint.message.id) && complaint.count > 1 && is_long_over(log, &complaint.last)
 }
 
@@ -59,7 +59,8 @@ fn end_of(facts: &Facts) -> Option<When> {
 }
 
 /// What else only a server prints that runs.
-const ALIVE: &[&str] = &["db-compaction-finished", "client-tls-rejected", "peer-tls-rejected", "tls-handshake-failed"];
+const ALIVE: &[MessageId] =
+    &[msg::DB_COMPACTION_FINISHED, msg::CLIENT_TLS_REJECTED, msg::PEER_TLS_REJECTED, msg::TLS_HANDSHAKE_FAILED];
 
 /// Whether a server that runs says it, and no client.
 pub(in crate::rules) fn is_alive(sighting: &Sighting) -> bool {
@@ -75,7 +76,9 @@ pub(in crate::rules) fn last_end(facts: &Facts, at: impl Into<Option<MemberAt>>)
     let goes_on = own().any(|log| {
         let lives = |s: &&Sighting| {
             let id = s.message.id;
-            matches!(s.message.class, Class::Serving | Class::PeerUp) || id.starts_with("raft-became") || ALIVE.contains(&id)
+            matches!(s.message.class, Class::Serving | Class::PeerUp)
+                || id.as_str().starts_with("raft-became")
+                || ALIVE.contains(&id)
         };
         log.log.sightings().filter(lives).any(|s| mark.is_before(&s.last))
     });
@@ -89,7 +92,7 @@ pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberAt, mark: &Mark) -> 
 
 /// Whether a log tells at that time that its process was told to end. Who stops a cluster stops all members within a moment, so a peer may go first.
 pub(in crate::rules) fn is_of_end(log: &MemberLog, mark: &Mark) -> bool {
-    const ENDS: &[&str] = &["stop-signal", "peer-says-removed"];
+    const ENDS: &[MessageId] = &[msg::STOP_SIGNAL, msg::PEER_SAYS_REMOVED];
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(2);
     let mut ends = log.log.sightings().filter(|s| ENDS.contains(&s.message.id));
     ends.any(|s| mark.since(&s.last).is_some_and(|gap| gap.abs() <= AT_ONCE))

@@ -2,6 +2,7 @@
 
 use crate::{
     bundle::Quote,
+    catalog::msg,
     facts::{Facts, MemberAt},
     parse::log::When,
 };
@@ -14,7 +15,7 @@ pub(in crate::rules) fn row_all_the_same(facts: &Facts, at: MemberAt) -> Option<
     let is_removed = |id: &u64| facts.logs.iter().any(|log| log.log.membership.removal_of(*id).is_some());
     // An old list says nothing where no other log could tell of the removal.
     let told =
-        facts.sightings("peer-says-removed").filter(|(log, _)| log.member == Some(at)).filter_map(|(_, seen)| seen.last.when);
+        facts.sightings(msg::PEER_SAYS_REMOVED).filter(|(log, _)| log.member == Some(at)).filter_map(|(_, seen)| seen.last.when);
     let is_later =
         |told: When| facts.listed_when().and_then(|listed| listed.difference(&told)).is_some_and(|since| since.is_positive());
     let is_told = facts.logs.iter().any(|log| log.member.is_some_and(|other| other != at)) || told.into_iter().any(is_later);

@@ -243,7 +243,7 @@ pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [Draft]) {
 pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
     for odd in Odd::all(facts).into_iter().filter(|odd| odd.variant != "unlisted") {
         // What etcd itself refuses is a fault of its settings alone.
-        if own_logs(facts, odd.setup).flat_map(|log| log.log.sightings()).any(|seen| seen.message.id == "start-name-unknown") {
+        if own_logs(facts, odd.setup).flat_map(|log| log.log.sightings()).any(|seen| seen.message.id == msg::START_NAME_UNKNOWN) {
             continue;
         }
         let known = drafts.iter().position(|draft| odd.is_of(facts, draft));
@@ -261,7 +261,7 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
         odd.tell(draft);
         // It went on with what it was told, and its data is of a cluster of its own: its log names that, or its folder has a WAL.
         let names_cluster = |log: &MemberLog| {
-            !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == "peer-cluster-id-mismatch")
+            !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
         };
         let has_wal = || odd.setup.host.as_ref().is_some_and(|host| facts.has_wal(host));
         if own_logs(facts, odd.setup).any(names_cluster) || has_wal() {
@@ -315,15 +315,15 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
         return !setup.is_logged && facts.is_served();
     }
     // A cluster that is formed anew with the same settings has the id of the one before: what counts is that it published itself since.
-    let marks = |log: &'_ MemberLog, id: &str| -> Vec<Mark> {
+    let marks = |log: &'_ MemberLog, id: MessageId| -> Vec<Mark> {
         log.log
             .sightings()
             .filter(|seen| seen.message.id == id)
             .flat_map(|seen| [seen.first.clone(), seen.last.clone()])
             .collect()
     };
-    let formed: Vec<Mark> = others.iter().flat_map(|log| marks(log, "member-starting-new")).collect();
-    let published = own_logs(facts, setup).flat_map(|log| marks(log, "serving-published"));
+    let formed: Vec<Mark> = others.iter().flat_map(|log| marks(log, msg::MEMBER_STARTING_NEW)).collect();
+    let published = own_logs(facts, setup).flat_map(|log| marks(log, msg::SERVING_PUBLISHED));
     shared == own.len() || published.into_iter().any(|mark| formed.iter().all(|formed| formed.is_before(&mark)))
 }
 

@@ -2,14 +2,18 @@
 //! repaired first.
 
 use crate::{
-    catalog::messages::{Class, Message},
+    catalog::{
+        MessageId,
+        messages::{Class, Message},
+        msg,
+    },
     facts::{Facts, HealthAnswer, MemberAt},
     rules::finding_builder::{Draft, list},
     text::Untrusted,
 };
 
 /// The kernel's words on a disk that fails, which is nobody's end by itself.
-const KERNEL: &[&str] = &["kernel-io-error", "kernel-fs-error"];
+const KERNEL: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 
 /// Files of a member, by the beginning of the messages' names; with a fatal one it cannot start as it is.
 const FILES: &[&str] = &["wal-", "snap-", "db-", "disk-"];
@@ -52,8 +56,8 @@ pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
 
 fn is_damaged(facts: &Facts, at: MemberAt) -> bool {
     let is_sign = |message: &Message| {
-        let is_of_files = message.fatal && FILES.iter().any(|family| message.id.starts_with(family));
-        KERNEL.contains(&message.id) || is_of_files && !message.id.ends_with(LOCKED)
+        let is_of_files = message.fatal && FILES.iter().any(|family| message.id.as_str().starts_with(family));
+        KERNEL.contains(&message.id) || is_of_files && !message.id.as_str().ends_with(LOCKED)
     };
     let of_host = |host: Option<&Untrusted>| host.and_then(|host| facts.member_on(host));
     let mut own = facts.logs.iter().filter(|log| log.member.or_else(|| of_host(log.writer.host.as_ref())) == Some(at));

@@ -1,6 +1,7 @@
 //! How a member's syncs of the write-ahead log are: slow as such, or fast but for rare and long stalls.
 
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, Measured, MemberAt, MemberLog, Waited, Window},
     parse::{
         host::kernel::Resource,
@@ -12,7 +13,7 @@ use crate::{
 };
 
 /// The line that etcd 3.0 and later write for one sync of more than a second. 2.x writes none.
-pub(in crate::rules) const SLOW_LINE: &str = "wal-slow-fsync";
+pub(in crate::rules) const SLOW_LINE: MessageId = msg::WAL_SLOW_FSYNC;
 
 /// p99 above which the etcd mixin warns, in seconds (`etcdHighFsyncDurations`, contrib/mixin of 3.4 to 3.7: 0.5). The FAQ's advice of
 /// 10 ms is a wish for new disks: many healthy clusters live above it.
@@ -180,6 +181,6 @@ pub(in crate::rules) const WEATHER: u64 = 2;
 pub(in crate::rules) fn has_slow_lines(facts: &Facts, member: Option<MemberAt>) -> bool {
     let of_member = |log: &MemberLog| member.is_some() && log.member == member;
     let count: u64 = facts.sightings(SLOW_LINE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.count).sum();
-    let moments = facts.sightings("heartbeat-late").filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.moments).max();
+    let moments = facts.sightings(msg::HEARTBEAT_LATE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.moments).max();
     count > WEATHER && count.saturating_mul(2) >= moments.unwrap_or_default()
 }

@@ -176,7 +176,7 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
     for rule in RULES {
         for id in rule.messages {
             let message =
-                etcd_triage::catalog::messages::by_id(id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
+                etcd_triage::catalog::messages::by_id(*id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
             let seen = message.wordings.iter().any(|wording| !wording.sample.is_empty());
             // What clients are told is seen in their output; the forms that were never recorded are listed here until they are.
             let not_recorded = [
@@ -222,11 +222,15 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
                 "wal-repair-file-failed",
             ];
             assert!(
-                seen || not_recorded.contains(id),
+                seen || not_recorded.contains(&id.as_str()),
                 "{}: no wording of {id} in src/catalog/messages/ has a sample line: add one that was really printed, behind `>`",
                 rule.code
             );
-            assert!(!seen || !not_recorded.contains(id), "{}: {id} was recorded since; take it off the list", rule.code);
+            assert!(
+                !seen || !not_recorded.contains(&id.as_str()),
+                "{}: {id} was recorded since; take it off the list",
+                rule.code
+            );
         }
     }
 }

@@ -12,7 +12,8 @@ fn samples() -> Vec<(&'static str, &'static str)> {
         let is_capnslog = sample.get(..20).is_some_and(|head| head.starts_with("20") && head.as_bytes().get(10) == Some(&b' '));
         sample.starts_with("{\"level\"") || is_capnslog
     };
-    let of = |message: &'static messages::Message| message.wordings.iter().map(move |wording| (message.id, wording.sample));
+    let of =
+        |message: &'static messages::Message| message.wordings.iter().map(move |wording| (message.id.as_str(), wording.sample));
     messages::all().flat_map(of).filter(|(_, sample)| is_bare(sample)).collect()
 }
 
@@ -21,7 +22,7 @@ fn found_in(text: String) -> BTreeSet<String> {
     let files = [("etcd.log", text)];
     let evidence = read_files(&files);
     let logs = evidence.facts.logs.iter().flat_map(|log| log.log.sightings());
-    logs.map(|sighting| sighting.message.id.to_owned()).collect()
+    logs.map(|sighting| sighting.message.id.as_str().to_owned()).collect()
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn no_wrapper_hides_a_recorded_line() {
 
 #[test]
 fn no_wording_that_a_rule_needs_is_passed_over_for_its_telling_words() {
-    let is_needed = |id: &str| RULES.iter().any(|entry| entry.messages.contains(&id));
+    let is_needed = |id| RULES.iter().any(|entry| entry.messages.contains(&id));
     for message in messages::all().filter(|message| is_needed(message.id)) {
         for wording in message.wordings.iter().filter(|wording| wording.form == messages::Form::Text) {
             let text = filled(wording.text);

@@ -218,7 +218,7 @@ fn seen(bytes: Vec<u8>) -> (BTreeMap<(String, String), Seen>, u64) {
     let mut all = BTreeMap::new();
     for log in &evidence.facts.logs {
         for s in log.log.sightings() {
-            let key = (s.message.id.to_owned(), s.peer.as_ref().map(|p| p.raw().to_owned()).unwrap_or_default());
+            let key = (s.message.id.as_str().to_owned(), s.peer.as_ref().map(|p| p.raw().to_owned()).unwrap_or_default());
             let seen = Seen { count: s.count, first: shown(s.first.when), last: shown(s.last.when) };
             assert!(all.insert(key.clone(), seen).is_none(), "{key:?} is told by two writers");
         }

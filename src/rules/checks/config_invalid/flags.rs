@@ -13,8 +13,8 @@ const BEFORE_FLAG: &[&str] =
 /// The flag that is refused, and what took its place if a release removed it. A restore refuses the directory that it is given.
 pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<Draft>) {
     if drafts.is_empty() {
-        drafts.extend(restores::refused(facts, "taken", "restore-dir-taken", &["data-dir \""]));
-        let older = restores::refused(facts, "backup-taken", "backup-dir-taken", &["failed creating backup snapshot dir"]);
+        drafts.extend(restores::refused(facts, "taken", msg::RESTORE_DIR_TAKEN, &["data-dir \""]));
+        let older = restores::refused(facts, "backup-taken", msg::BACKUP_DIR_TAKEN, &["failed creating backup snapshot dir"]);
         drafts.extend(older.map(|mut draft| {
             draft.value("backup-taken", "").value("other-way", "").harms(Harm::None);
             draft

@@ -149,7 +149,7 @@ const RESTARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
 /// Somebody tells etcd to stop and starts it again, over and over: a timer, a health check, a configuration manager.
 pub(super) fn by_restarts(facts: &Facts, at: MemberAt) -> Option<Draft> {
-    let stops: Vec<_> = facts.sightings("stop-signal").filter(|(log, _)| log.member == Some(at)).collect();
+    let stops: Vec<_> = facts.sightings(msg::STOP_SIGNAL).filter(|(log, _)| log.member == Some(at)).collect();
     let (log, last) = stops.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
     let (_, first) = stops.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let span = last.when.zip(first.when).and_then(|(last, first)| last.difference(&first));
@@ -196,5 +196,5 @@ fn starts_after(facts: &Facts, at: MemberAt, log: &MemberLog, last: &Mark) -> bo
 pub(super) fn kill(facts: &Facts, at: MemberAt) -> Option<(&MemberLog, &Sighting)> {
     let is_etcd = |s: &Sighting| s.peer.as_ref().is_some_and(|unit| unit.raw().starts_with("etcd"));
     let is_of = |log: &MemberLog| log.writer.host.as_ref().and_then(|host| facts.member_on(host)) == Some(at);
-    facts.sightings("systemd-main-sigkill").find(|(log, s)| is_of(log) && is_etcd(s))
+    facts.sightings(msg::SYSTEMD_MAIN_SIGKILL).find(|(log, s)| is_of(log) && is_etcd(s))
 }

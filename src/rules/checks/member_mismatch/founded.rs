@@ -6,10 +6,11 @@ use crate::rules::checks::prelude::*;
 
 /// What the leader of a new cluster says before it sets the cluster's version. It does so where none is set yet, which is once in a cluster's life
 /// (`monitorVersions`, `updateClusterVersion`, etcdserver/server.go, 2.1 to 3.7).
-const SETS: &str = "cluster-version-setting";
+const SETS: MessageId = msg::CLUSTER_VERSION_SETTING;
 
 /// How a leader shows that it was replaced: then what it set may have been lost, and the next one sets it again.
-const REPLACED: &[&str] = &["raft-leader-lost", "raft-leader-changed", "raft-became-follower", "raft-quorum-inactive"];
+const REPLACED: &[MessageId] =
+    &[msg::RAFT_LEADER_LOST, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_FOLLOWER, msg::RAFT_QUORUM_INACTIVE];
 
 /// Who is started together says so within this time. Later somebody may have made the cluster anew.
 const TOGETHER: SignedDuration = SignedDuration::from_mins(1);

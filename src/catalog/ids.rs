@@ -1,0 +1,40 @@
+//! The ids of messages and signs, as constants that `build/ids.rs` generates from the tables.
+
+use std::fmt;
+
+/// The name of a message, like `wal-open-failed`. All values are in [`msg`], so an id always names a message.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct MessageId(&'static str);
+
+impl MessageId {
+    /// The name as the catalogue spells it.
+    pub const fn as_str(self) -> &'static str {
+        self.0
+    }
+}
+
+impl fmt::Display for MessageId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.0)
+    }
+}
+
+impl fmt::Debug for MessageId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self.0, f)
+    }
+}
+
+/// A constant for each message: `msg::WAL_OPEN_FAILED` for `[wal-open-failed]`.
+pub mod msg {
+    use super::MessageId;
+
+    include!(concat!(env!("OUT_DIR"), "/message_ids.rs"));
+}
+
+/// A constant for each sign of `signs.toml`: `sign::MEMBER_SERVES` for `[member-serves]`.
+pub mod sign {
+    use crate::catalog::SignAt;
+
+    include!(concat!(env!("OUT_DIR"), "/sign_ids.rs"));
+}
