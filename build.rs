@@ -28,7 +28,9 @@ mod words;
 fn main() {
     origin::tell();
     let rows = rows::find();
-    let (messages, signs) = (messages::compile(&rows), texts::compile(&rows));
+    let message_files = messages::files(&rows);
+    let messages = messages::compile(&message_files);
+    let signs = texts::compile(&rows, wordings::sign_texts(&message_files));
     rows::compile(&rows, &messages, &signs);
     ids::compile(&messages, &signs, rows.codes());
     metrics::compile();

@@ -10,11 +10,15 @@ use super::{
 
 const FOLDER: &str = "src/catalog/messages";
 
-/// Hands over the ids.
-pub(super) fn compile(rows: &Rows) -> BTreeSet<String> {
+/// The path and text of each file that defines messages.
+pub(super) fn files(rows: &Rows) -> Vec<(String, String)> {
     let paths = names(FOLDER).into_iter().filter(|name| name.ends_with(".txt")).map(|name| format!("{FOLDER}/{name}"));
-    let files: Vec<(String, String)> = paths.map(|path| (path.clone(), read(&path))).chain(rows.messages()).collect();
-    let (code, mistakes) = constants(&files);
+    paths.map(|path| (path.clone(), read(&path))).chain(rows.messages()).collect()
+}
+
+/// Hands over the ids.
+pub(super) fn compile(files: &[(String, String)]) -> BTreeSet<String> {
+    let (code, mistakes) = constants(files);
     mistakes.iter().for_each(|mistake| refuse(mistake));
     write("messages.rs", &code);
     let ids = files.iter().flat_map(|(_, text)| text.lines()).filter_map(|line| line.strip_prefix('[')?.split_once(']'));

@@ -18,20 +18,21 @@ use super::{
     },
     files::{read, refuse, write},
     rows::Rows,
+    wordings::SignText,
 };
 
 const FOLDER: &str = "src/catalog/signs";
 const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
 
 /// Hands over the names of all signs, in their order.
-pub(super) fn compile(rows: &Rows) -> Vec<String> {
+pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());
     let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|mistake| {
         refuse(&format!("{FOLDER}/{mistake}"));
         Vec::new()
     });
-    match constants(&kinds, &read("texts.tsv"), rows) {
+    match constants(&kinds, &read("texts.tsv"), generated, rows) {
         Ok(code) => write("texts.rs", &code),
         Err(mistake) => refuse(&mistake),
     }
@@ -54,15 +55,56 @@ fn likeness_of(Likeness { names, features, weights, causes }: &Likeness) -> Stri
     )
 }
 
-fn constants(kinds: &[Kind], texts: &str, rows: &Rows) -> Result<String, String> {
+/// The rows of `texts.tsv`, with the rows generated from messages merged in.
+fn merged<'t>(path: &'t str, text: &str, mut generated: Vec<SignText<'t>>) -> Result<Vec<SignText<'t>>, table::Mistake> {
+    let columns = table::columns(text);
+    let mut all = Vec::new();
+    for row in table::rows(path, text, &columns) {
+        let row = row?;
+        let cells = ["sign", "degree", "program", "text"].map(|column| row.get(column).to_owned());
+        all.push(SignText { path, line: row.place.line, cells });
+    }
+    generated.sort_by(|a, b| a.cells.cmp(&b.cells));
+    // The zap and text forms of a message often have the same words.
+    generated.dedup_by(|a, b| a.cells == b.cells);
+    for row in generated {
+        if let Some(copy) = all.iter().find(|known| known.cells == row.cells) {
+            let place = table::Place { file: copy.path, line: copy.line };
+            return Err(place.mistake(format!("{}:{} generates this row: remove it here", row.path, row.line)));
+        }
+        all.insert(position(&all, &row), row);
+    }
+    Ok(all)
+}
+
+/// Where a generated row goes: in alphabetical order among the rows of its sign, or among all rows if the sign has none.
+///
+/// The signs of a line are recorded in table order, which can affect their counts and times in a long log. Sorting keeps that
+/// order independent of the order of the messages.
+fn position(all: &[SignText<'_>], row: &SignText<'_>) -> usize {
+    let has_same_sign = |known: &SignText<'_>| known.cells.first() == row.cells.first();
+    match all.iter().rposition(has_same_sign) {
+        Some(last) => all.iter().position(|known| has_same_sign(known) && known.cells > row.cells).unwrap_or(last + 1),
+        None => all.iter().position(|known| known.cells > row.cells).unwrap_or(all.len()),
+    }
+}
+
+fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &Rows) -> Result<String, String> {
     let signs = definition::names(kinds);
-    let mut texts = pattern::read("texts.tsv", texts, &signs).map_err(|mistake| format!("{FOLDER}/{mistake}"))?;
+    let path = format!("{FOLDER}/texts.tsv");
+    let read_row = |row: &SignText<'_>| {
+        let [sign, degree, _, text] = &row.cells;
+        pattern::read_row(sign, degree, text, &signs, table::Place { file: row.path, line: row.line })
+    };
+    let texts = merged(&path, texts, generated).and_then(|all| all.iter().map(read_row).collect::<Result<Vec<_>, _>>());
+    let mut texts = texts.map_err(|mistake| mistake.to_string())?;
+    index::choose_words(&mut texts);
     let own = rows.texts().map(|(file, line, sign, words)| {
         let place = table::Place { file, line };
         let own = Text::read(signs.get(sign).copied().unwrap_or_default(), pattern::Degree::Proves, words, place)?;
         match texts.iter().find(|known| known.pieces().eq(own.pieces())).and_then(|known| kinds.get(usize::from(known.sign))) {
             Some(Kind { name, .. }) => Err(place.mistake(format!(
-                "{FOLDER}/texts.tsv has `{words}` as a text of `{name}`: name that sign, or take it out there"
+                "{FOLDER}/texts.tsv or a message has `{words}` as a text of `{name}`: name that sign, or take it out there"
             ))),
             None => Ok(own),
         }

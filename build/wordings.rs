@@ -3,10 +3,13 @@
 //! ```text
 //! [wal-repaired] symptom
 //! The last WAL record was incomplete, as after a crash or with a full disk, and was removed.
+//! sign  wal-repaired harmless
 //! zap   3.4+     repaired WAL | error={error}
 //! text  2.1-3.4  repaired WAL error ({error})
 //!                > 2026-11-26 01:30:53.109970 I | etcdserver: repaired WAL error (unexpected EOF)
 //! ```
+//!
+//! A `sign` line above the wordings makes each of them a text of that sign. Below a wording, it applies to that one alone.
 
 use std::collections::BTreeMap;
 
@@ -54,6 +57,33 @@ struct Wording<'t> {
     /// Captures and their fields.
     fields: Vec<(&'t str, &'t str)>,
     sample: &'t str,
+    /// Signs that its words show, each with its degree.
+    signs: Vec<(&'t str, &'t str)>,
+}
+
+/// A row for the table of texts, generated from a wording.
+pub(crate) struct SignText<'t> {
+    pub(crate) path: &'t str,
+    pub(crate) line: usize,
+    /// Sign, degree, program and text, as in `texts.tsv`.
+    pub(crate) cells: [String; 4],
+}
+
+/// The rows that the `sign` lines of these files stand for. Messages with errors are skipped; [`constants`] reports them.
+pub(crate) fn sign_texts(files: &[(String, String)]) -> Vec<SignText<'_>> {
+    let mut rows = Vec::new();
+    for (path, text) in files {
+        let messages = blocks(text).into_iter().filter_map(|block| message(&block).ok());
+        for wording in messages.flat_map(|message| message.wordings) {
+            let program = if PROGRAMS.contains(&wording.since) { wording.since } else { "etcd" };
+            let pieces = wording.words.split('{').skip(1).map(|piece| piece.split_once('}').unwrap_or_default().1);
+            let text = wording.words.split('{').take(1).chain(pieces).collect::<Vec<_>>().join("{}");
+            for (sign, degree) in wording.signs {
+                rows.push(SignText { path, line: wording.line, cells: [sign, degree, program, &text].map(str::to_owned) });
+            }
+        }
+    }
+    rows
 }
 
 /// The constants of files, each with its path and its text, in Rust; and what is wrong in them, with path and line.
@@ -134,9 +164,31 @@ fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, Mistake> {
     let means = lines.next().map(|(_, line)| line).filter(|line| line.ends_with('.'));
     let means = means.ok_or_else(|| wrong(format!("the line below `[{id}]` says what it means, in a sentence")))?;
     let mut wordings: Vec<Wording<'t>> = Vec::new();
+    let mut default_signs = Vec::new();
+    let mut has_sign_line = false;
     for (line, text) in lines {
+        if let Some(list) = text.strip_prefix("sign ") {
+            if std::mem::replace(&mut has_sign_line, true) {
+                return Err((line, "a second `sign` line: separate several signs with commas".into()));
+            }
+            let signs = signs(list).map_err(|what| (line, what))?;
+            match wordings.last_mut() {
+                None => default_signs = signs,
+                Some(above) if above.needs.is_empty() => above.signs = signs,
+                Some(_) => {
+                    return Err((line, "a wording with a condition has no sign: give its words a row in texts.tsv".into()));
+                }
+            }
+            continue;
+        }
         let Some(sample) = text.strip_prefix("> ") else {
-            wordings.push(wording(line, text).map_err(|what| (line, what))?);
+            let mut wording = wording(line, text).map_err(|what| (line, what))?;
+            // The search for signs cannot check a field, and the words alone may be those of another message.
+            if wording.needs.is_empty() {
+                wording.signs.clone_from(&default_signs);
+            }
+            wordings.push(wording);
+            has_sign_line = false;
             continue;
         };
         let above = wordings.last_mut().filter(|wording| wording.sample.is_empty());
@@ -146,6 +198,15 @@ fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, Mistake> {
         return Err(wrong(format!("`{id}` has no wording")));
     }
     Ok(Message { id, class, is_fatal, means, wordings })
+}
+
+/// Reads `wal-torn proves, crash points` or `none`. The reader of `texts.tsv` checks the names and degrees.
+fn signs(list: &str) -> Result<Vec<(&str, &str)>, String> {
+    if list.trim() == "none" {
+        return Ok(Vec::new());
+    }
+    let signs: Option<_> = list.split(',').map(|sign| sign.trim().split_once(' ')).collect();
+    signs.ok_or_else(|| "write `sign NAME DEGREE` or `sign none`".into())
 }
 
 fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
@@ -179,7 +240,7 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
             return Err(format!("`{{{name}}}` stands there twice"));
         }
     }
-    Ok(Wording { line, form, since, until, words, needs, fields, sample: "" })
+    Ok(Wording { line, form, since, until, words, needs, fields, sample: "", signs: Vec::new() })
 }
 
 /// The first and the last version: `3.4+`, `2.1-3.4`, `3.4` alone, or a program.

@@ -94,6 +94,32 @@ Wording { form: Form::Text, text: "[disk] is gone", needs: &[], fields: &[], sin
 }
 
 #[test]
+fn a_sign_line_turns_wordings_into_rows_of_texts() {
+    let text = r#"[disk-gone] fault
+The disk is gone.
+sign  disk-lost proves
+zap   3.4+     disk is gone | error={error}
+zap   3.4+     failed to start | error has "no disk"
+text  2.1-3.4  {name} lost its disk ({})
+text  kernel   disk was reset
+               > sda: disk was reset
+               sign disk-lost suggests, disk-slow points
+text  2.0      disk trouble
+               sign none
+"#;
+    let files = [("disk.txt".to_owned(), text.to_owned())];
+    let generated: Vec<String> =
+        rows::sign_texts(&files).iter().map(|row| format!("{}:{} {}", row.path, row.line, row.cells.join("|"))).collect();
+    let expected = [
+        "disk.txt:4 disk-lost|proves|etcd|disk is gone",
+        "disk.txt:6 disk-lost|proves|etcd|{} lost its disk ({})",
+        "disk.txt:7 disk-lost|suggests|kernel|disk was reset",
+        "disk.txt:7 disk-slow|points|kernel|disk was reset",
+    ];
+    assert_eq!(generated, expected);
+}
+
+#[test]
 fn a_wrong_row_is_told_with_its_line() {
     const HEAD: &str = "[disk-gone] fault\nThe disk is gone.\n";
     for (text, told) in [
@@ -118,6 +144,9 @@ fn a_wrong_row_is_told_with_its_line() {
         ("text 3.4+ disk {name}", "`disk {name}` has too few words"),
         ("zap 3.4+ the disk {name} is gone | name={name}", "`{name}` stands there twice"),
         ("zap 3.4+ the disk is gone | error=name", "`error=name` is neither"),
+        ("sign disk-lost", "write `sign NAME DEGREE` or `sign none`"),
+        ("sign disk-lost proves\nsign disk-slow points", "a second `sign` line"),
+        ("zap 3.4+ failed to start | error has \"disk\"\nsign disk-lost proves", "a wording with a condition has no sign"),
         ("> a line", "a sample stands below its wording"),
         ("text 3.4+ the disk is gone\n> a line\n> a line", "a sample stands below its wording"),
         ("text 3.4+ the disk is gone\ntext 2.1 the disk is gone", "0.txt:3 has the same words"),

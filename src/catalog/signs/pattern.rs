@@ -80,13 +80,22 @@ pub(crate) fn read(file: &str, table: &str, signs: &BTreeMap<&str, SignAt>) -> R
     let mut texts = Vec::new();
     for row in table::rows(file, table, &columns) {
         let row = row?;
-        let sign = row.get("sign");
-        let sign = *signs.get(sign).ok_or_else(|| row.place.mistake(format!("no sign is called `{sign}`")))?;
-        let degree = Degree::read(row.get("degree"), row.place)?;
-        texts.push(Text::read(sign, degree, row.get("text"), row.place)?);
+        texts.push(read_row(row.get("sign"), row.get("degree"), row.get("text"), signs, row.place)?);
     }
     choose_words(&mut texts);
     Ok(texts)
+}
+
+/// Reads the cells of one row. The caller chooses the words by which the texts are found.
+pub(crate) fn read_row(
+    sign: &str,
+    degree: &str,
+    text: &str,
+    signs: &BTreeMap<&str, SignAt>,
+    place: Place<'_>,
+) -> Result<Text, Mistake> {
+    let sign = *signs.get(sign).ok_or_else(|| place.mistake(format!("no sign is called `{sign}`")))?;
+    Text::read(sign, Degree::read(degree, place)?, text, place)
 }
 
 impl Text {

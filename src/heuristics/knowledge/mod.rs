@@ -1,6 +1,6 @@
 //! What is known of etcd's troubles, as tables: which text shows which sign, and what people say.
 //!
-//! A further text is a row of `texts.tsv`, which the build reads; a test reads the other tables. Both name the file and line of a
+//! A further text is a row of `texts.tsv` or a message's `sign` line, which the build reads; a test reads the other tables. Both name the file and line of a
 //! mistake. What a site knows of its own is read by the same readers.
 
 mod built_in;
