@@ -8,27 +8,12 @@ use crate::{
     catalog::{SignAt, sign},
     facts::{Facts, Known, Member, Window},
     parse::{etcdctl::Status, metrics::Metric, tool_output::CpuShares},
+    rules::thresholds::{
+        APPLY_BACKLOG_ENTRIES, FAR_BEHIND_ENTRIES, HIGH_CPU_STEAL_PERCENT, LOW_MEMORY_PERCENT, MIN_COMPARED_DB_BYTES,
+        RECOMMENDED_FSYNC_SECS, SATURATED_CPU_IDLE_PERCENT, SATURATED_CPU_IOWAIT_PERCENT,
+    },
     text::Untrusted,
 };
-
-/// Entries that wait to be applied where a member does not keep up.
-const BACKLOG: u64 = 500;
-/// Entries by which members that keep up never differ.
-const FAR_BEHIND: u64 = 10_000;
-/// Below this a file's size says nothing.
-const SMALL: u64 = 50_000_000;
-/// Nearly all syncs of a good disk take no longer than the last bucket below the 10 ms of etcd's guide.
-const WISH: f64 = 0.008;
-
-/// Share of the processor's time, in percent, that the hypervisor gives to others, from which on a machine is short of it whatever runs there.
-const STOLEN: f64 = 30.0;
-
-/// Processors that have no time left, in percent: nothing idle, and hardly anything that waits for a disk.
-const NO_IDLE: f64 = 5.0;
-const LITTLE_WAITING: f64 = 10.0;
-
-/// Share of the memory, in percent, below which programs get hardly any more.
-const NO_MEMORY: f64 = 3.0;
 
 /// Names of signs, each with a line that shows it.
 pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
@@ -43,15 +28,17 @@ pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
         .collect();
     out.extend(facts.measured.iter().filter_map(|measured| {
         let histogram = measured.histogram(Metric::WalFsync, Window::SinceStart)?;
-        histogram.within(WISH).filter(|(n, of)| *of >= 100 && n * 100 >= of * 98)?;
-        Some((sign::DISK_SYNC_FINE, measured.last()?.bucket_quote(Metric::WalFsync, WISH)))
+        histogram.within(RECOMMENDED_FSYNC_SECS).filter(|(n, of)| *of >= 100 && n * 100 >= of * 98)?;
+        Some((sign::DISK_SYNC_FINE, measured.last()?.bucket_quote(Metric::WalFsync, RECOMMENDED_FSYNC_SECS)))
     }));
-    let stolen = facts.cpu_shares().filter(|(_, shares)| shares.steal >= STOLEN).last();
+    let stolen = facts.cpu_shares().filter(|(_, shares)| shares.steal >= HIGH_CPU_STEAL_PERCENT).last();
     out.extend(stolen.map(|(shown, _)| (sign::CPU_SHORT, Some(shown.quote.clone()))));
-    let is_used_up = |shares: &CpuShares| !shares.since_boot && shares.idle <= NO_IDLE && shares.iowait <= LITTLE_WAITING;
+    let is_used_up = |shares: &CpuShares| {
+        !shares.since_boot && shares.idle <= SATURATED_CPU_IDLE_PERCENT && shares.iowait <= SATURATED_CPU_IOWAIT_PERCENT
+    };
     let busy = facts.cpu_shares().filter(|(_, shares)| is_used_up(shares)).last();
     out.extend(busy.map(|(shown, _)| (sign::CPU_USED_UP, Some(shown.quote.clone()))));
-    let short = facts.memory_left().filter(|(_, left)| left.is_some_and(|left| left < NO_MEMORY)).last();
+    let short = facts.memory_left().filter(|(_, left)| left.is_some_and(|left| left < LOW_MEMORY_PERCENT)).last();
     out.extend(short.map(|(shown, _)| (sign::MEMORY_USED_UP, Some(shown.quote.clone()))));
     let twice = facts.members.iter().enumerate().find(|(at, member)| {
         let is_same = |other: &Member| {
@@ -130,8 +117,9 @@ fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignAt> {
         leaders.iter().zip(leaders.iter().skip(1)).all(|(a, b)| differ(a, b))
     };
     let (first, last) = (index().min()?, index().max()?);
-    let waits =
-        |row: &&&Status| row.index.zip(row.applied).is_some_and(|(index, applied)| index.saturating_sub(applied) > BACKLOG);
+    let waits = |row: &&&Status| {
+        row.index.zip(row.applied).is_some_and(|(index, applied)| index.saturating_sub(applied) > APPLY_BACKLOG_ENTRIES)
+    };
     let terms = || rows.iter().map(|row| row.term);
     if rows.iter().any(|row| waits(&row)) {
         Some(sign::APPLIES_BEHIND)
@@ -139,9 +127,9 @@ fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignAt> {
         Some(sign::NO_LEADER)
     } else if leaders.len() > 1 {
         Some(if is_deposed() { sign::MEMBER_BEHIND } else { sign::MEMBERS_DIFFER })
-    } else if rows.len() > 1 && last - first > FAR_BEHIND {
+    } else if rows.len() > 1 && last - first > FAR_BEHIND_ENTRIES {
         Some(sign::MEMBER_BEHIND)
-    } else if sizes().max()? > (2 * sizes().min()?).max(SMALL) {
+    } else if sizes().max()? > (2 * sizes().min()?).max(MIN_COMPARED_DB_BYTES) {
         Some(sign::FILE_HOLLOW)
     } else {
         let is_one = rows.len() > 1 && terms().min() == terms().max() && rows.iter().all(|row| row.errors.is_empty());

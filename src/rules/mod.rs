@@ -12,6 +12,7 @@ pub mod page;
 pub mod procedures;
 mod queries;
 mod row;
+pub(crate) mod thresholds;
 mod unproven;
 
 use jiff::Timestamp;

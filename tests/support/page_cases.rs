@@ -28,7 +28,7 @@ impl PageCase {
         let evidence = read_files(&case.files);
         let diagnosis = analyze::judge(&evidence, &EN);
         let why = analyze::why(&evidence, &diagnosis, &EN);
-Self { rule, case, outcome: rule.apply(&evidence.facts, &EN), why, diagnosis }
+        Self { rule, case, outcome: rule.apply(&evidence.facts, &EN), why, diagnosis }
     }
 }
 

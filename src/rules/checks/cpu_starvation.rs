@@ -15,6 +15,7 @@ use crate::{
         late_heartbeats::Late,
         wal_syncs::{self, Kind},
     },
+    rules::thresholds::SLOW_FSYNC_SECS,
 };
 
 /// Share of periods with a quota used up from which on etcd waits for its quota rather than for anything else. Go programs run into a quota
@@ -306,7 +307,7 @@ impl Suspect<'_> {
         let Some(sample) = measured.last() else { return };
         let buckets = [0.128, 0.256, 1.024].into_iter().filter_map(|le| sample.bucket_quote(Metric::WalFsync, le));
         draft.show(buckets.map(Evidence::of));
-        if let Some((within, of)) = syncs.histogram.within(wal_syncs::SLOW_ONE) {
+        if let Some((within, of)) = syncs.histogram.within(SLOW_FSYNC_SECS) {
             draft.value("fast", within).value("syncs", of);
         }
     }

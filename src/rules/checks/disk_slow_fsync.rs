@@ -8,11 +8,12 @@ use super::prelude::*;
 use crate::{
     facts::DEFAULT_ELECTION,
     parse::host::kernel::{Amount, Resource},
+    rules::thresholds::{MAX_IGNORED_SLOW_FSYNCS, SLOW_FSYNC_P99_SECS, SLOW_FSYNC_SECS},
     rules::{
         health::is_gust,
         queries::{
             late_heartbeats::Late,
-            wal_syncs::{self, Kind, SLOW_LINE, SLOW_ONE, SLOW_P99, Syncs, WEATHER, has_slow_lines},
+            wal_syncs::{self, Kind, SLOW_LINE, Syncs, has_slow_lines},
         },
     },
 };
@@ -141,7 +142,7 @@ fn past(facts: &Facts, measured: &Measured) -> Option<Draft> {
     let lates = Late::all(facts);
     let late = lates.iter().find(|late| late.log.member == measured.member && measured.member.is_some() && !late.is_over)?;
     let buckets =
-        [SLOW_ONE, 0.512, 1.024].into_iter().filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
+        [SLOW_FSYNC_SECS, 0.512, 1.024].into_iter().filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
     let mut draft = Draft::of("measured-over", buckets.map(Evidence::of))?;
     draft.values = figures(&before);
     draft.show([line_of(facts, late.log, late.last)]).at(measured.member).over(true).at_most(Severity::Warning);
@@ -167,7 +168,7 @@ fn beside_delays(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Dr
 fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
     let Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, .. } = syncs;
     let p99 = tail.gt;
-    let steady = slow_median.filter(|_| p99 < SLOW_P99);
+    let steady = slow_median.filter(|_| p99 < SLOW_FSYNC_P99_SECS);
     let variant = match (steady, window) {
         _ if slow_mean.is_some() => "average",
         _ if slow_tenth.is_some() => "tenth",
@@ -178,7 +179,7 @@ fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
         (Some(_), Window::SinceStart) => "steady",
     };
     // How few were within the bound that was passed, first of all.
-    let passed = steady.or(*slow_tenth).map_or(SLOW_ONE, |bounds| bounds.gt);
+    let passed = steady.or(*slow_tenth).map_or(SLOW_FSYNC_SECS, |bounds| bounds.gt);
     let buckets = [passed, 0.512, 1.024, 0.008].into_iter().filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
     let total = measured.last()?.total_quote(Metric::WalFsync).filter(|_| slow_mean.is_some());
     let mut draft = Draft::of(variant, buckets.chain(total).map(Evidence::of))?;
@@ -198,10 +199,10 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (log, sighting) in facts.sightings(SLOW_LINE) {
         // One or two of them among stalls that are measured, and rare, are a part of the question that is left open.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
-        if kind == Some(Kind::Starved) || sighting.count <= WEATHER && kind == Some(Kind::Stalls) {
+        if kind == Some(Kind::Starved) || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls) {
             continue;
         }
-        if sighting.count <= WEATHER && is_of_a_stop(facts, log, sighting) {
+        if sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_of_a_stop(facts, log, sighting) {
             continue;
         }
         if let Some(draft) = drafts.iter_mut().find(|d| log.member.is_some_and(|at| d.members.contains(&at))) {
@@ -213,13 +214,15 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
         let recent = facts.measured.iter().filter(|m| m.member.is_some() && m.member == log.member);
         let cured = recent
             .filter_map(|m| m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99))
-            .any(|tail| tail.le <= SLOW_P99);
+            .any(|tail| tail.le <= SLOW_FSYNC_P99_SECS);
         // A moment of a busy host: a member that is hurt by its disk is slow more than once or twice.
         let is_short = sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
-        let is_old =
-            sighting.count <= WEATHER && is_short && is_long_over(log, &sighting.last) && !is_still_slow(facts, log, sighting);
-        let is_moment =
-            sighting.count <= WEATHER && is_short && facts.all_healthy().is_some() || is_single_in_hours(log, sighting);
+        let is_old = sighting.count <= MAX_IGNORED_SLOW_FSYNCS
+            && is_short
+            && is_long_over(log, &sighting.last)
+            && !is_still_slow(facts, log, sighting);
+        let is_moment = sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_short && facts.all_healthy().is_some()
+            || is_single_in_hours(log, sighting);
         // A slow disk ends no etcd, and one that does not run waits for none: why it ended is another question.
         let has_ended = log.member.is_some_and(|at| {
             let is_refused = || facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some();
@@ -228,7 +231,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
         let (variant, severity) = match (cured, is_old) {
             (true, _) => ("logged-recovered", Severity::Warning),
             (false, _) if has_ended => {
-                ("logged-ended", if sighting.count <= WEATHER { Severity::Info } else { Severity::Warning })
+                ("logged-ended", if sighting.count <= MAX_IGNORED_SLOW_FSYNCS { Severity::Info } else { Severity::Warning })
             }
             (false, true) => ("logged-once", Severity::Info),
             (false, false) if is_moment => ("logged-moment", Severity::Info),

@@ -6,10 +6,7 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::parse::etcdctl::Status;
-
-/// Entries that a leader keeps for followers which are behind (`DefaultSnapshotCatchUpEntries`, all versions: 5000); whoever is further
-/// behind is sent the whole database.
-const FAR_BEHIND: u64 = 5000;
+use crate::rules::thresholds::SNAPSHOT_CATCH_UP_ENTRIES;
 
 /// Entries by which answers of one command differ in a cluster that keeps up: each member is asked a moment later than the one before.
 const CLOSE: u64 = 1000;
@@ -43,7 +40,9 @@ fn judge(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let snapshots = snapshots(facts, at);
     let gap = gap(facts, at);
     let is_leader = facts.member(at).and_then(|m| m.leader.as_ref()).is_some_and(|leads| leads.value);
-    if let Some((behind, lines)) = unapplied(facts, at).or(gap.clone()).filter(|(behind, _)| *behind > FAR_BEHIND && !is_leader) {
+    if let Some((behind, lines)) =
+        unapplied(facts, at).or(gap.clone()).filter(|(behind, _)| *behind > SNAPSHOT_CATCH_UP_ENTRIES && !is_leader)
+    {
         let mut draft = Draft::of("behind", lines)?;
         draft.value("behind", behind).number("entries_behind", behind).agreed(snapshots.count > 0);
         if let Some(quote) = facts.halted(at) {
@@ -184,7 +183,10 @@ fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     };
     let own = |at: MemberAt| measured(at).or_else(|| unapplied_by_status(facts, at));
     // Where the others do not keep up with applying either, it is the requests that are too many.
-    let is_common = (0..facts.members.len()).filter(|other| *other != at).filter_map(own).any(|(behind, _)| behind > FAR_BEHIND);
+    let is_common = (0..facts.members.len())
+        .filter(|other| *other != at)
+        .filter_map(own)
+        .any(|(behind, _)| behind > SNAPSHOT_CATCH_UP_ENTRIES);
     own(at).filter(|_| !is_common)
 }
 

@@ -8,29 +8,16 @@ use crate::{
         leader_changes::{MANY, are_logged},
         round_trips::is_of_past_stop,
     },
+    rules::thresholds::{
+        LEADER_CHANGES_WINDOW_SECS, MANY_FAILED_SENDS_BETWEEN_SAMPLES, MANY_LATE_HEARTBEATS_BETWEEN_SAMPLES,
+        MANY_LATE_HEARTBEATS_SINCE_START, MIN_COMMITS_FOR_P99, MIN_SLOW_COMMIT_SHARE, SLOW_COMMIT_P99_SECS,
+        SLOW_ROUND_TRIP_P99_SECS,
+    },
     words::{Values, Words, fill},
 };
 
-/// Tails above which the mixin of 3.4 to 3.7 warns, in seconds: backend commit (`etcdHighCommitDurations`) and round trip between
-/// members (`etcdMemberCommunicationSlow`).
-const SLOW_COMMIT: f64 = 0.25;
-const SLOW_ROUND_TRIP: f64 = 0.15;
-
-/// Of few commits so many have to be slow to be more than moments of a busy host; of many the tail alone says it.
-const MOMENTS: f64 = 0.05;
-const MANY_COMMITS: u64 = 10_000;
-
 /// Most peers whose round trips are looked at; a cluster has at most seven members.
 const MOST_PEERS: usize = 16;
-
-/// Late heartbeats of a leader since its start that are no moments any more: those of healthy members on busy hosts were below a dozen.
-const MANY_LATE: f64 = 100.0;
-
-/// The same between two samples.
-const MANY_LATE_NOW: f64 = 10.0;
-
-/// So many messages to a peer fail between two samples only where it is not reached: a leader sends ten heartbeats a second.
-const MANY_UNSENT: f64 = 5.0;
 
 /// The present where it was measured, else the time since the start.
 pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
@@ -43,12 +30,13 @@ pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
 fn slow_commit(measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
     let recent = measured.histogram(Metric::BackendCommit, Window::BetweenSamples);
     let whole = || measured.histogram(Metric::BackendCommit, Window::SinceStart).filter(|h| h.count() >= 100);
-    let is_more_than_moments =
-        |h: &Histogram| h.count() >= MANY_COMMITS || h.share_over(0.256).is_none_or(|share| share >= MOMENTS);
+    let is_more_than_moments = |h: &Histogram| {
+        h.count() >= MIN_COMMITS_FOR_P99 || h.share_over(0.256).is_none_or(|share| share >= MIN_SLOW_COMMIT_SHARE)
+    };
     let tail = recent.or_else(whole).filter(is_more_than_moments)?.quantile_bounds(0.99)?;
     let mut values = values.clone();
     values.insert("p99", format!("{:.0} ms", tail.gt * 1e3));
-    (tail.gt >= SLOW_COMMIT).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
+    (tail.gt >= SLOW_COMMIT_P99_SECS).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
 }
 
 fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
@@ -59,7 +47,7 @@ fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &
         let mut values = values.clone();
         values.insert("p50", format!("{:.0} ms", trip.gt * 1e3));
         values.insert("peer", peer.escaped().to_string());
-        let is_slow = trip.gt >= SLOW_ROUND_TRIP && !is_of_past_stop(facts, measured.member, peer);
+        let is_slow = trip.gt >= SLOW_ROUND_TRIP_P99_SECS && !is_of_past_stop(facts, measured.member, peer);
         is_slow.then(|| Trouble { why: fill(words.trouble.slow_round_trip, &values), shown: None })
     })
 }
@@ -76,16 +64,13 @@ pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
             return None;
         }
         let is_late = match measured.rise(Metric::HeartbeatSendFailures, all) {
-            Some(rise) => rise >= MANY_LATE_NOW,
-            None => total >= MANY_LATE,
+            Some(rise) => rise >= MANY_LATE_HEARTBEATS_BETWEEN_SAMPLES,
+            None => total >= MANY_LATE_HEARTBEATS_SINCE_START,
         };
         let quote = measured.last()?.labelled(Metric::HeartbeatSendFailures).last()?.quote();
         is_late.then(|| say(facts, words.trouble.late, quote, measured.member, [("count", format!("{total:.0}"))]))
     })
 }
-
-/// The window of the mixin's alert on changes of the leader, in seconds (`etcdHighNumberOfLeaderChanges`, 3.5 to 3.7).
-const WINDOW: f64 = 900.0;
 
 /// Changes of the leader in the short life of a process, the first election apart, as many as make the mixin warn. Where its log is there,
 /// `leader.flapping` judges by that.
@@ -94,7 +79,7 @@ pub(super) fn elected(facts: &Facts, words: &Words) -> Option<Trouble> {
         let last = measured.last()?;
         let (changes, quote) = last.gauge(Metric::LeaderChanges)?;
         let age = last.gauge(Metric::LastGarbageCollection)?.0 - last.gauge(Metric::ProcessStartTime)?.0;
-        let is_many = changes > MANY as f64 && (0.0..=WINDOW).contains(&age);
+        let is_many = changes > MANY as f64 && (0.0..=LEADER_CHANGES_WINDOW_SECS).contains(&age);
         let minutes = format!("{:.0}", (age / 60.0).ceil().max(1.0));
         let values = [("count", format!("{changes:.0}")), ("minutes", minutes)];
         is_many.then(|| say(facts, words.trouble.elected, quote, measured.member, values))
@@ -112,7 +97,7 @@ pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
         let idle = active.iter().enumerate().filter(|(at, row)| row.value() == 0.0 && is_last(active, *at, row));
         let failing = unsent.iter().filter(|row| {
             let to_same = |other: &Sample| other.label("To").is_some() && other.label("To") == row.label("To");
-            measured.rise(Metric::PeerSentFailures, &to_same).is_some_and(|rise| rise >= MANY_UNSENT)
+            measured.rise(Metric::PeerSentFailures, &to_same).is_some_and(|rise| rise >= MANY_FAILED_SENDS_BETWEEN_SAMPLES)
         });
         let idle = idle.filter_map(|(_, row)| Some((row.label("Remote")?, row)));
         let failing = failing.filter_map(|row| Some((row.label("To")?, row)));

@@ -1,19 +1,15 @@
 //! The line after which etcd ended, where no rule knows it: whoever reads the report can mostly tell what to do.
 
-use jiff::SignedDuration;
-
 use super::unexplained::{Trouble, say};
 use crate::{
     bundle::Quote,
     catalog::msg,
     facts::{Facts, MemberLog},
     parse::logbook::Mark,
+    rules::thresholds::UNIT_FAILURE_DELAY,
     text::escape,
     words::Words,
 };
-
-/// How soon systemd says that a unit failed whose process has ended.
-const AT_ONCE: SignedDuration = SignedDuration::from_secs(2);
 
 /// Longest line that is repeated, in characters: what etcd ends over stands in front.
 const MOST_WORDS: usize = 200;
@@ -24,7 +20,7 @@ pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_last = |log: &MemberLog, last: &Mark| {
         let failed = facts.sightings(msg::SYSTEMD_FAILED).filter(|(unit, _)| unit.writer.host == log.writer.host);
         let mut ends = failed.filter_map(|(_, failed)| failed.last.since(last));
-        ends.any(|since| !since.is_negative() && since <= AT_ONCE)
+        ends.any(|since| !since.is_negative() && since <= UNIT_FAILURE_DELAY)
             || FATAL.iter().any(|level| last.quote.excerpt().raw().contains(level))
     };
     let is_etcd = |log: &MemberLog| log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"));

@@ -24,15 +24,13 @@ use crate::{
         metrics::{Exposition, Metric, histogram::Histogram},
         tool_output::{Container, Run},
     },
+    rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, RECOMMENDED_FSYNC_SECS},
     words::{Values, Words, fill},
 };
 
 use unexplained::Trouble;
 pub(super) use unexplained::is_gust;
 pub use unexplained::{are_gusts, complaints};
-
-/// The bound that guides ask for, in seconds: the last bucket below the 10 ms of etcd's FAQ.
-const WISH: f64 = 0.008;
 
 /// How the cluster is, apart from findings. `open` are the questions that rules leave open: a symptom that points to a fault forbids
 /// a healthy verdict.
@@ -146,18 +144,12 @@ fn is_measured_in_part(facts: &Facts) -> bool {
     !facts.unread_metrics.is_empty() || facts.measured.iter().any(is_cut)
 }
 
-/// Above this median, in seconds, every other sync takes longer than etcd's guide to hardware allows for one in a hundred (10 ms). Where members answer well
-/// that is borne; alone it is no sign of health.
-const LATE_MEDIAN: f64 = 0.016;
-
 fn are_syncs_late(facts: &Facts) -> bool {
     let median = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
     // Of a histogram of which hardly a bucket was sent nobody knows more than that it is below the next one.
-    facts
-        .measured
-        .iter()
-        .filter_map(median)
-        .any(|median| median.gt >= LATE_MEDIAN || median.le.is_finite() && median.le > LATE_MEDIAN)
+    facts.measured.iter().filter_map(median).any(|median| {
+        median.gt >= MAX_HEALTHY_FSYNC_MEDIAN_SECS || median.le.is_finite() && median.le > MAX_HEALTHY_FSYNC_MEDIAN_SECS
+    })
 }
 
 /// What etcd says of itself before it has read its data.
@@ -292,16 +284,18 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
         for (window, sentence) in [(Window::SinceStart, words.ground_fsync), (Window::BetweenSamples, words.ground_fsync_recent)]
         {
             let Some(histogram) = measured.histogram(Metric::WalFsync, window) else { continue };
-            let (Some((n, of)), Some(p99)) = (histogram.within(WISH), histogram.quantile_bounds(0.99)) else { continue };
-            let quote = measured.last().and_then(|sample| sample.bucket_quote(Metric::WalFsync, WISH));
+            let (Some((n, of)), Some(p99)) = (histogram.within(RECOMMENDED_FSYNC_SECS), histogram.quantile_bounds(0.99)) else {
+                continue;
+            };
+            let quote = measured.last().and_then(|sample| sample.bucket_quote(Metric::WalFsync, RECOMMENDED_FSYNC_SECS));
             // What is slow at every other sync speaks against health, even where it is no finding.
-            let is_fast = histogram.quantile_bounds(0.5).is_some_and(|median| median.le <= WISH);
+            let is_fast = histogram.quantile_bounds(0.5).is_some_and(|median| median.le <= RECOMMENDED_FSYNC_SECS);
             let (Some(quote), true) = (quote, p99.le <= 0.5 && is_fast && of > 0) else { continue };
             let member = measured.member.map(|at| facts.key(at));
             let mut values = Values::from([
                 ("n", n.to_string()),
                 ("of", of.to_string()),
-                ("share", words.elsewhere(&format!("{} %", Within { le: WISH, n, of }.percent()))),
+                ("share", words.elsewhere(&format!("{} %", Within { le: RECOMMENDED_FSYNC_SECS, n, of }.percent()))),
                 ("p99", format!("≤ {} ms", p99.le * 1e3)),
             ]);
             values.extend(member.as_ref().map(|key| ("member", key.escaped().to_string())));

@@ -10,7 +10,6 @@ use super::{
     last_words::{last_words, words_of},
     members,
 };
-use jiff::SignedDuration;
 
 use crate::{
     bundle::Quote,
@@ -27,6 +26,12 @@ use crate::{
         logbook::{Mark, Sighting, pace::Beat},
         tool_output::{Run, Usage},
     },
+    rules::thresholds::{
+        APPLY_BACKLOG_ENTRIES, BOOT_DURATION, BUSY_ETCD_CPU_PERCENT, IGNORED_SLOW_REQUEST_US, MANY_LEADER_LOSSES,
+        MANY_UNAPPLIED_ENTRIES, MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, MAX_IGNORED_SLOW_REQUESTS, MAX_PAST_SLOW_REQUESTS,
+        MIN_HEALTH_CHECKS, MIN_SLOW_APPLY_US, PAST_SLOW_REQUEST_US, QUIET_AFTER_BOOT, SLIGHTLY_SLOW_REQUEST_US,
+        SLOW_HEALTH_CHECK, SLOW_HEALTH_CHECK_MEDIAN, SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
+    },
     rules::{
         finding_builder::line_of,
         is_read,
@@ -41,21 +46,6 @@ use crate::{
     text::Untrusted,
     words::{Values, Words, fill},
 };
-
-/// Slow applies below this are noise: etcd 3.0 warned from 10 ms on, later releases from 100 ms (`warnApplyDuration`).
-const WEATHER_US: u128 = 100_000;
-
-/// A few slow requests below this, in all that was sent, are weather too: healthy clusters on busy hosts print them.
-const GUST_US: u128 = 500_000;
-const GUSTS: u64 = 8;
-
-/// The same below this: many such requests are the weather of days.
-const BREEZE_US: u128 = 300_000;
-const BREEZES: u64 = 30;
-
-/// Most requests of that kind in a log, and how long none of them takes, that are over if its last minutes are calm.
-const SQUALLS: u64 = 100;
-const SQUALL_US: u128 = 1_000_000;
 
 /// Trouble in a sentence.
 pub(super) struct Trouble {
@@ -122,10 +112,6 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.alarm, &alarm.quote, None, [("kind", kind)]))
 }
 
-/// Entries by which members that keep up never differ: a follower that is further behind needs a snapshot
-/// (`DefaultSnapshotCatchUpEntries`, all versions: 5000).
-const FAR_BEHIND: u64 = 5000;
-
 /// Answers of one `endpoint status` that cannot all be true of one healthy cluster.
 fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
     // Of a member that was asked twice the later answer counts.
@@ -144,7 +130,7 @@ fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
             words.trouble.clusters
         } else if leaders > 1 {
             words.trouble.leaders
-        } else if gap > FAR_BEHIND {
+        } else if gap > SNAPSHOT_CATCH_UP_ENTRIES {
             words.trouble.behind
         } else {
             continue;
@@ -154,13 +140,10 @@ fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
     None
 }
 
-/// So often a member loses its leader within a quarter of an hour where something is wrong between the two, or with its clock of raft.
-const MANY_LOSSES: u64 = 10;
-
 /// A member that loses its leader again and again.
 fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark, count) =
-        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LOSSES).or_else(|| left_again(facts))?;
+        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES).or_else(|| left_again(facts))?;
     Some(say(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
 }
 
@@ -256,20 +239,10 @@ fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
 }
 
-/// For what a linearizable read of nothing takes on a healthy cluster, however busy its host, this is far too long: raft itself gives up on a
-/// leader after as much (`--election-timeout`, 1 s by default).
-const SLOW_ANSWER: Duration = Duration::from_secs(1);
-
-/// Answers of one member that tell how it answers on the whole.
-const MANY_ANSWERS: usize = 4;
-
-/// Most answers took longer than this, and one took seconds: that is no bad moment of one request.
-const SLOW_HALF: Duration = Duration::from_millis(500);
-
 /// Members that answered that they are well, and took long for it one and all.
 fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
     let took = || facts.health.iter().filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took);
-    let slow = took().filter(|took| *took >= SLOW_HALF).count();
+    let slow = took().filter(|took| *took >= SLOW_HEALTH_CHECK_MEDIAN).count();
     (slow > 1 && slow * 2 >= took().count()).then(|| slow_answer(facts, words)).flatten()
 }
 
@@ -277,10 +250,10 @@ fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
 /// bad moment.
 fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
-    let is_slow = |answer: &&HealthAnswer| answer.took >= Some(SLOW_ANSWER);
+    let is_slow = |answer: &&HealthAnswer| answer.took >= Some(VERY_SLOW_HEALTH_CHECK);
     let is_moment = |at: MemberAt| {
         let all = || facts.answers_of(at).filter(is_good);
-        all().count() >= MANY_ANSWERS && all().filter(is_slow).count() * 2 <= all().count()
+        all().count() >= MIN_HEALTH_CHECKS && all().filter(is_slow).count() * 2 <= all().count()
     };
     let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_moment(answer.member));
     let slowest = slow.max_by_key(|answer| answer.took)?;
@@ -288,21 +261,13 @@ fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
 }
 
-/// Entries that a member has committed and not applied yet: healthy ones under load were no more than five behind, whatever their hosts did.
-const MANY_ENTRIES: u64 = 20;
-
-/// Above this the mixin of 3.4 to 3.7 calls requests slow (`etcdGRPCRequestsSlow`).
-const LATE_ANSWER: Duration = Duration::from_millis(150);
-
-/// So many are no moment under load, however soon the member answers.
-const BACKLOG: u64 = 500;
-
 /// A member that is far behind in applying; or a little, and answers late.
 fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.statuses.iter().find_map(|(at, status)| {
-        let behind = status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_ENTRIES)?;
-        let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= LATE_ANSWER) else {
-            return (behind > BACKLOG)
+        let behind = status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
+        let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= SLOW_HEALTH_CHECK)
+        else {
+            return (behind > APPLY_BACKLOG_ENTRIES)
                 .then(|| say(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", behind.to_string())]));
         };
         let values = [("n", behind.to_string()), ("took", format!("{} ms", took.as_millis()))];
@@ -328,12 +293,9 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// Time of processors, in percent of one, from which on etcd is busier than a sound cluster keeps it, as far as anybody sends a screen of it.
-const BUSY: f64 = 400.0;
-
 /// etcd that keeps several processors busy, where nobody saw that all members answer.
 fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY);
+    let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY_ETCD_CPU_PERCENT);
     let (shown, usage) = facts.usages().find(|(_, usage)| is_busy(usage)).filter(|_| facts.all_healthy().is_none())?;
     let mut values = Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
     values.extend(shown.host.as_ref().map(|host| ("member", host.escaped().to_string())));
@@ -439,7 +401,8 @@ pub fn are_gusts(facts: &Facts) -> bool {
 pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_weather = |count: u64, longest: Option<Duration>| {
         let is_below = |most: u64, limit: u128| count <= most && longest.is_none_or(|took| took.as_micros() < limit);
-        is_below(GUSTS, GUST_US) || is_below(BREEZES, BREEZE_US)
+        is_below(MAX_IGNORED_SLOW_REQUESTS, IGNORED_SLOW_REQUEST_US)
+            || is_below(MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, SLIGHTLY_SLOW_REQUEST_US)
     };
     let Some(longest) = sighting.longest.as_ref().map(|(took, _)| *took).filter(|_| SLOW_REQUESTS.contains(&sighting.message.id))
     else {
@@ -450,25 +413,23 @@ pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
         log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= STAYS) && !is_of_boot(log, beat)
     };
     let lately = || sighting.pace.recent().filter(is_late);
-    let is_mild = sighting.count <= SQUALLS && longest.as_micros() < SQUALL_US && sighting.pace.recent().next().is_some();
+    let is_mild = sighting.count <= MAX_PAST_SLOW_REQUESTS
+        && longest.as_micros() < PAST_SLOW_REQUEST_US
+        && sighting.pace.recent().next().is_some();
     is_weather(sighting.count, Some(longest))
         || is_mild && is_weather(lately().count() as u64, lately().filter_map(|beat| beat.long).max())
 }
-
-/// While a host boots, all its programs start at once. Whether it was that shows when the log goes on for longer without it.
-const BOOTS: SignedDuration = SignedDuration::from_mins(2);
-const CALMS_DOWN: SignedDuration = SignedDuration::from_mins(5);
 
 /// Whether something was slow soon after the start of etcd, and a while ago.
 fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
     let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
     let since = start.and_then(|start| beat.when.difference(&start.when?));
     let age = log.until.and_then(|until| until.difference(&beat.when));
-    since.is_some_and(|since| !since.is_negative() && since <= BOOTS) && age.is_some_and(|age| age >= CALMS_DOWN)
+    since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION) && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
 }
 
 fn is_weather(log: &MemberLog, sighting: &Sighting) -> bool {
-    let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < WEATHER_US) || is_gust(log, sighting);
+    let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US) || is_gust(log, sighting);
     // The advice that etcd prints under each slow apply, and under each late heartbeat, says nothing by itself.
     small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
 }

@@ -7,6 +7,10 @@ use crate::{
     diagnosis::{Code, Gap},
     facts::{DEFAULT_ELECTION, Facts, Health, MemberAt, MemberLog},
     parse::logbook::Sighting,
+    rules::thresholds::{
+        ELECTION_TIMEOUTS_OF_PAUSED_PROCESS, ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP, MIN_OUTLIER_HEALTH_CHECK,
+        OUTLIER_HEALTH_CHECK_FACTOR,
+    },
     rules::{
         fill::question,
         queries::{late_heartbeats::Late, leader_changes::STARTS, presence::is_collected_soon},
@@ -56,10 +60,6 @@ fn unheard(facts: &Facts) -> Option<Doubt> {
     Some(Doubt { missing: |kinds| kinds.log, ask: "{last-logs}", at: Some(at) })
 }
 
-/// An answer from which on a member is not as fast as those beside it, and how many times slower it has to be: both are our own figures.
-const SLOW: Duration = Duration::from_millis(100);
-const TIMES: u32 = 4;
-
 /// One member needs many times longer than each of the others whenever it is asked, and its own measurements were not sent.
 fn slower(facts: &Facts) -> Option<Doubt> {
     let took = |at: MemberAt| -> Vec<Duration> {
@@ -69,22 +69,21 @@ fn slower(facts: &Facts) -> Option<Doubt> {
     let at = facts.expected().find(|at| {
         let own = took(*at);
         let others = facts.expected().filter(|other| other != at).flat_map(took).max();
-        let is_slower = |others: Duration| own.iter().all(|took| *took >= SLOW && *took >= others.saturating_mul(TIMES));
+        let is_slower = |others: Duration| {
+            own.iter()
+                .all(|took| *took >= MIN_OUTLIER_HEALTH_CHECK && *took >= others.saturating_mul(OUTLIER_HEALTH_CHECK_FACTOR))
+        };
         own.len() > 1 && others.is_some_and(is_slower) && !is_measured(*at)
     })?;
     Some(Doubt { missing: |kinds| kinds.metrics_twice, ask: "{metrics}; sleep 15; {metrics}", at: Some(at) })
 }
 
-/// Followers wait for one to two election timeouts: a leader that was away for longer has surely lost its place. From three on it is a finding of its own,
-/// that of a process which was stopped.
-const WAITED: u32 = 2;
-const STOPPED: u32 = 3;
-
 /// A leader did not run for so long that it was replaced, and is too well now for any cause to show.
 fn away(facts: &Facts) -> Option<Doubt> {
     let is_long = |late: &Late<'_>| {
         let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
-        let unnamed = election.saturating_mul(WAITED)..election.saturating_mul(STOPPED);
+        let unnamed = election.saturating_mul(ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP)
+            ..election.saturating_mul(ELECTION_TIMEOUTS_OF_PAUSED_PROCESS);
         late.longest.is_some_and(|(away, _)| unnamed.contains(&away)) && is_collected_soon(facts, late.last)
     };
     let late = Late::all(facts).into_iter().find(is_long)?;

@@ -44,11 +44,11 @@ fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> Told {
 
 /// The diagnoses of all cases on all pages.
 fn of_all_cases() -> Vec<Told> {
-let told = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
-let mut diagnosis = diagnosis.clone();
-diagnosis.why = Some(why.clone());
-as_json(&format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title), &diagnosis)
-};
+    let told = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
+        let mut diagnosis = diagnosis.clone();
+        diagnosis.why = Some(why.clone());
+        as_json(&format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title), &diagnosis)
+    };
     page_cases::all().iter().map(told).collect()
 }
 

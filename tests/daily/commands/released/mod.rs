@@ -19,9 +19,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use etcd_triage::{
-    diagnosis::{Code, Confidence, Kinship, State, Wellbeing, rank},
-};
+use etcd_triage::diagnosis::{Code, Confidence, Kinship, State, Wellbeing, rank};
 use serde_json::{Value, json};
 
 use crate::page_cases::{self, PageCase};

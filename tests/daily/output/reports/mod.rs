@@ -2,11 +2,7 @@
 
 mod markup;
 
-use etcd_triage::{
-    diagnosis::Diagnosis,
-    render,
-    words::EN,
-};
+use etcd_triage::{diagnosis::Diagnosis, render, words::EN};
 
 use markup::{Node, parsed, read, without_fences};
 
