@@ -14,7 +14,7 @@ pub mod diagnosis;
 pub mod facts;
 pub mod heuristics;
 pub mod layout;
-pub mod month;
+pub mod line;
 pub mod parse;
 pub mod platform;
 pub mod redact;

@@ -2,12 +2,10 @@
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
-use super::{
-    scan::moment::Moment,
-    signs::{Signs, Standing},
-};
+use super::signs::{Signs, Standing};
 use crate::{
     catalog::{Degree, SignAt, sign},
+    line::time::Moment,
     rules::{CAUSES, Rule, Trait},
 };
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use memchr::{memchr, memchr3};
 
-use super::opening::is_dated;
+use crate::line::date_prefix::is_dated;
 
 /// Quotation marks, full-width signs and the like, each by a function that gives the line without them, or nothing where there are none.
 const LAYERS: &[fn(&str) -> Option<String>] =

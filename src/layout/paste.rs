@@ -7,12 +7,15 @@ use memchr::{memchr, memchr2, memchr3, memmem::Finder};
 use super::{
     chat, lost_newlines, mangled_text,
     marks::{is_quoted, numbered, of_files, without_list_mark, without_quote_mark},
-    opening::{is_dated, is_metric, is_opening},
+    opening::is_opening,
     prompt::prompt,
     tables, task,
     wrapped::{Wraps, spread::is_spread},
 };
-use crate::bundle::Held;
+use crate::{
+    bundle::Held,
+    line::{date_prefix::is_dated, metric::is_metric},
+};
 
 /// What a pasted text is made of.
 #[derive(Clone, Debug)]

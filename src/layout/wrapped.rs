@@ -10,9 +10,10 @@ use unicode_width::UnicodeWidthStr;
 use self::whole::Break;
 
 use super::{
-    opening::{can_go_on, is_dated, is_opening},
+    opening::{can_go_on, is_opening},
     prompt::prompt,
 };
+use crate::line::date_prefix::is_dated;
 
 /// Most lines that one record can be broken into, and most bytes of it.
 const MOST_LINES: usize = 200;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::digits::{POWERS, leading_number};
+use crate::line::digits::{POWERS, leading_number};
 
 /// Nanoseconds of each unit. Go prints the micro sign U+00B5; keyboards and web pages also give the Greek letter U+03BC.
 const UNITS: [(&str, u128); 8] = [

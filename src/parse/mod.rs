@@ -3,7 +3,6 @@
 mod alerts;
 pub mod commands;
 pub mod config;
-mod digits;
 pub mod duration;
 pub mod etcdctl;
 pub mod extract;

@@ -5,12 +5,12 @@ use std::{
     ops::RangeInclusive,
 };
 
-use super::moment::Moment;
 use crate::{
     bundle::Quote,
     catalog::{Degree, SignAt, TextAt, sign},
     diagnosis::Code,
     heuristics::{Knowledge, classifier::features::Common, signs::fell_silent},
+    line::time::Moment,
     rules::Rule,
 };
 

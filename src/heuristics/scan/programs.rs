@@ -2,8 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::{moment::Moment, observed::Heard};
-use crate::{bundle::Line, catalog::SignAt, month::month};
+use super::observed::Heard;
+use crate::{
+    bundle::Line,
+    catalog::SignAt,
+    line::{month::month, time::Moment},
+};
 
 /// Most programs of one text that are told apart.
 const MOST_PROGRAMS: usize = 64;

@@ -12,12 +12,11 @@ use super::{
     key_gone::Typed,
     latency::Latencies,
     line_cache::{Known, Shapes},
-    moment::{Moment, Timeline},
     observed::{Heard, MOST_ADDRESSES, Place, Sign},
     programs::Programs,
-    writer::{
-        addresses, ends_as_etcd, is_complaint, is_count, is_informing, is_led_astray, is_metric, is_no_statement, is_of_another,
-        is_own_vote, is_programs, is_set_to_no, is_spoken, is_table, names_one, release_of, releases,
+    subject::{
+        addresses, ends_as_etcd, is_led_astray, is_no_statement, is_of_another, is_own_vote, is_set_to_no, names_one, release_of,
+        releases,
     },
 };
 use crate::{
@@ -28,6 +27,11 @@ use crate::{
         classifier::features::Draft,
         prose::paragraphs::{Prose, told},
         sentences,
+    },
+    line::{
+        kind::{is_count, is_metric, is_programs, is_spoken, is_table},
+        level::{is_complaint, is_informing},
+        time::{Moment, Timeline},
     },
 };
 

@@ -1,7 +1,7 @@
 //! Texts that were broken as a whole, also what people wrote: by a terminal at its width, by a mail program between words.
 
 use super::{Joined, MOST_LINES, WRAPPED, glue, is_full, may_follow, overflows, width};
-use crate::layout::opening::is_dated;
+use crate::line::date_prefix::is_dated;
 
 /// Fewest columns at which lines are broken between words, and at which mail programs do it.
 const FEWEST_COLUMNS: usize = 60;

@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 
 use memchr::memmem::{self, Finder};
 
-use super::{Body, Form, Level, LogLine, date, logrus, wrapper, zap::Zap};
-use crate::catalog::messages::word_before_colon;
+use super::{Body, Form, Level, LogLine, logrus, wrapper, zap::Zap};
+use crate::{catalog::messages::word_before_colon, line::date};
 
 /// Reads a line.
 pub(super) fn read(text: &str) -> Option<LogLine<'_>> {

@@ -1,7 +1,7 @@
 //! logrus' two forms, in which k3s, rke2 and others around etcd write: fields, and on a terminal a level with the seconds since the start.
 
-use super::date;
 use super::{Body, Form, Level, LogLine};
+use crate::line::date;
 
 /// `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Where there is an error, it tells more than the message around it.
 pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {

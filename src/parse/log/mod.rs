@@ -2,7 +2,6 @@
 
 pub(super) mod bracketed;
 pub mod container_runtime;
-mod date;
 pub(super) mod embedded;
 mod header;
 mod logrus;
@@ -12,20 +11,22 @@ pub(super) mod shipped;
 mod span;
 mod spread;
 pub mod stack_trace;
-mod stamp;
 mod wrapper;
 mod zap;
 
-pub use date::full as full_date;
-pub(super) use date::within_minute;
+pub use crate::line::date::full as full_date;
+pub(super) use crate::line::date::within_minute;
+pub use crate::line::stamp::{Stamp, When};
 pub(super) use header::{others_line, package as package_of};
 pub(super) use logrus::on_terminal;
 pub(super) use printed::printed;
 pub use span::Span;
 pub use spread::{Part, Spread};
-pub use stamp::{Stamp, When};
 pub use wrapper::{find_record, find_syslog};
 pub use zap::{Value, Zap};
+
+pub use crate::line::level::Level;
+pub(super) use crate::line::level::capnslog_level;
 
 use crate::catalog::messages::{self, Fit, Hit};
 
@@ -86,55 +87,6 @@ pub enum Form {
     Logfmt,
 }
 
-/// How grave a line is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Level {
-    /// capnslog's T.
-    Trace,
-    /// For developers.
-    Debug,
-    /// Ordinary.
-    Info,
-    /// capnslog's N, between info and warning; zap has none.
-    Notice,
-    /// A warning.
-    Warn,
-    /// An error.
-    Error,
-    /// zap's panic in development builds.
-    DPanic,
-    /// capnslog's C: the process ends, by panic or by exit.
-    Critical,
-    /// The process ends with a Go panic.
-    Panic,
-    /// The process exits with 1.
-    Fatal,
-}
-
-impl Level {
-    fn from_capnslog(letter: &str) -> Option<Self> {
-        match letter.as_bytes() {
-            [letter] => capnslog_level(*letter),
-            _ => None,
-        }
-    }
-
-    /// As zap writes it.
-    pub(super) fn from_word(word: &str) -> Option<Self> {
-        const WORDS: [(&str, Level); 8] = [
-            ("info", Level::Info),
-            ("warn", Level::Warn),
-            ("error", Level::Error),
-            ("debug", Level::Debug),
-            ("fatal", Level::Fatal),
-            ("panic", Level::Panic),
-            ("dpanic", Level::DPanic),
-            ("warning", Level::Warn),
-        ];
-        WORDS.iter().find(|(name, _)| word.eq_ignore_ascii_case(name)).map(|(_, level)| *level)
-    }
-}
-
 impl<'a> LogLine<'a> {
     /// Reads a line. `None` for a line without words.
     pub fn read(text: &'a str) -> Option<Self> {
@@ -192,20 +144,6 @@ impl<'a> LogLine<'a> {
     }
 }
 
-/// The level of capnslog's letter.
-pub(super) fn capnslog_level(letter: u8) -> Option<Level> {
-    Some(match letter {
-        b'C' => Level::Critical,
-        b'E' => Level::Error,
-        b'W' => Level::Warn,
-        b'N' => Level::Notice,
-        b'I' => Level::Info,
-        b'D' => Level::Debug,
-        b'T' => Level::Trace,
-        _ => return None,
-    })
-}
-
 /// What the catalogue knows of a text, where no error stands for itself.
 pub(super) fn text_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
     messages::find_fit(text).map(Fit::into_hit).or_else(|| unfit_says(text, has_header))
@@ -218,7 +156,7 @@ pub(super) fn unfit_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
 
 /// Reads a date at the start, as ISO, Go's log or syslog have it.
 pub(super) fn read_date(text: &str) -> Option<Stamp<'_>> {
-    date::iso(text).or_else(|| date::syslog(text)).map(|(stamp, _)| stamp)
+    crate::line::date::iso(text).or_else(|| crate::line::date::syslog(text)).map(|(stamp, _)| stamp)
 }
 
 #[cfg(test)]

@@ -2,11 +2,8 @@
 
 use std::net::Ipv4Addr;
 
-use super::{
-    date,
-    wrapper::{Outer, capnslog_undated, is_host, is_time, speaker},
-};
-use crate::text::is_number;
+use super::wrapper::{Outer, capnslog_undated, is_host, is_time, speaker};
+use crate::{line::date, text::is_number};
 
 /// `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod's name is a host's.
 pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {

@@ -2,11 +2,11 @@
 
 use jiff::tz::Offset;
 
-use super::{
+use crate::line::{
     date::{iso, syslog},
+    month::month,
     stamp::When,
 };
-use crate::month::month;
 
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 

@@ -1,6 +1,6 @@
 //! From when to when a journal reaches, as journalctl says above its lines: within it a date without a year has one.
 
-use super::{
+use crate::line::{
     date::full,
     stamp::{Stamp, When},
 };
@@ -51,8 +51,8 @@ impl Span {
 
 #[cfg(test)]
 mod tests {
-    use super::super::date::syslog;
     use super::*;
+    use crate::line::date::syslog;
 
     fn dated(header: &str, text: &str) -> Option<String> {
         let stamp = Span::read(header).unwrap().date(syslog(text).unwrap().0)?;

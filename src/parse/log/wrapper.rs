@@ -5,10 +5,14 @@ use std::sync::LazyLock;
 use jiff::Timestamp;
 use memchr::memmem::Finder;
 
-use super::date;
 use super::named::{compose, file, node, pod, talos, tool};
-use super::stamp::{Stamp, When};
-use crate::text::is_number;
+use crate::{
+    line::{
+        date,
+        stamp::{Stamp, When},
+    },
+    text::is_number,
+};
 
 /// Most wrappers a line can be in: a compose prefix around a syslog line that a shipper wrapped once more.
 const MOST_WRAPPERS: usize = 5;

@@ -4,10 +4,11 @@ use std::{borrow::Cow, sync::LazyLock};
 
 use memchr::memmem::Finder;
 
-use super::date;
-use super::stamp::Stamp;
 use super::{Level, LogLine};
-use crate::text::is_number;
+use crate::{
+    line::{date, stamp::Stamp},
+    text::is_number,
+};
 
 /// The keys zap writes before the fields. A record has at most one more (a stack trace) at its end.
 const LEADING_KEYS: usize = 8;

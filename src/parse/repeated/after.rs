@@ -1,7 +1,7 @@
 //! What stands between the date and the record of a line: host, process and the number of the process, which is another one for each run of a program.
 
 use super::words::Words;
-use crate::{catalog::messages::compare::behind, parse::digits::leading_digits};
+use crate::{catalog::messages::compare::behind, line::digits::leading_digits};
 
 /// Most digits of a process's number.
 const MOST_DIGITS: usize = 10;

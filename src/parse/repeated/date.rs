@@ -2,10 +2,8 @@
 
 use crate::{
     catalog::messages::compare::behind,
-    parse::{
-        digits::leading_digits,
-        log::{When, read_date},
-    },
+    line::digits::leading_digits,
+    parse::log::{When, read_date},
 };
 
 /// How dates at one place look, and the minute of the last one.

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 use super::{
     super::{
-        digits::leading_digits,
         log::Level,
         logbook::{COUNTED, Tells, sounds_bad},
     },
@@ -12,8 +11,11 @@ use super::{
     shape::{Hole, Span},
     varying_parts::VaryingParts,
 };
-use crate::catalog::messages::{
-    Hit, Measured, Measures, Message, Role, Says, ToldByMsg, Wording, Wordings, peer_among, wordings_of_zap,
+use crate::{
+    catalog::messages::{
+        Hit, Measured, Measures, Message, Role, Says, ToldByMsg, Wording, Wordings, peer_among, wordings_of_zap,
+    },
+    line::digits::leading_digits,
 };
 
 /// Keys by which other readers would know a line as theirs, or that are read in another way.

@@ -3,13 +3,15 @@
 use std::borrow::Cow;
 
 use super::{
-    super::digits::leading_digits,
     date::Dates,
     meaning::{Meaning, Record},
     other_digits::OtherDigits,
     quotes::quote_or_escape,
 };
-use crate::catalog::messages::compare::{behind, is_equal};
+use crate::{
+    catalog::messages::compare::{behind, is_equal},
+    line::digits::leading_digits,
+};
 
 /// Records that are remembered; more kinds take each other's places.
 const PLACES: usize = 1024;

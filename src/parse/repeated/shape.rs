@@ -7,7 +7,6 @@ use std::{cell::Cell, ops::Range, rc::Rc};
 
 use super::{
     super::{
-        digits::{leading_digits, leading_number},
         duration::leading_duration,
         logbook::{Again, Amounts, Named},
     },
@@ -20,7 +19,10 @@ use super::{
     telling::{PLACES, Telling},
     words::{CHUNK, Words},
 };
-use crate::catalog::messages::{Fit, SameWording};
+use crate::{
+    catalog::messages::{Fit, SameWording},
+    line::digits::{leading_digits, leading_number},
+};
 
 /// How many records are looked at for the shapes of one place.
 const MOST_TRIED: usize = 16;

@@ -1,11 +1,12 @@
 //! What may differ in a line that says the same as one that was read: of a record its fields tell that, of a text its wording.
 
 use super::{
-    super::{digits::leading_digits, logbook::COUNTED},
+    super::logbook::COUNTED,
     shape::{Hole, Naming, Span},
 };
 use crate::{
     catalog::messages::{Fit, InHole, NAMING, Role, Scope},
+    line::digits::leading_digits,
     text::is_number,
 };
 

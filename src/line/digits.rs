@@ -4,7 +4,7 @@ const ZEROS: u64 = 0x3030_3030_3030_3030;
 const HIGHS: u64 = 0x8080_8080_8080_8080;
 
 /// Powers of ten, as far as one number is read at once.
-pub(super) const POWERS: [u64; 10] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000];
+pub(crate) const POWERS: [u64; 10] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000];
 
 /// How many of eight bytes are digits, up to the first other one; they are given without their zero.
 #[inline]
@@ -18,7 +18,7 @@ fn count(digits: u64) -> usize {
 
 /// How many digits a text begins with.
 #[inline]
-pub(super) fn leading_digits(text: &[u8]) -> usize {
+pub(crate) fn leading_digits(text: &[u8]) -> usize {
     let mut length = 0;
     for chunk in text.as_chunks::<8>().0 {
         let digits = count(u64::from_le_bytes(*chunk) ^ ZEROS);
@@ -32,7 +32,7 @@ pub(super) fn leading_digits(text: &[u8]) -> usize {
 
 /// The number that a text begins with, and how many digits it has: 0 and none where there is no digit. None for more than 18.
 #[inline]
-pub(super) fn leading_number(text: &[u8]) -> Option<(u64, usize)> {
+pub(crate) fn leading_number(text: &[u8]) -> Option<(u64, usize)> {
     const MOST_DIGITS: usize = 18;
     let (mut number, mut length) = (0_u64, 0);
     for chunk in text.as_chunks::<8>().0 {

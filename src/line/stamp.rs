@@ -6,7 +6,7 @@ use jiff::civil::{Date, DateTime, Time, datetime};
 use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 
-use crate::month::{ACROSS_NEW_YEAR, HALF_A_YEAR};
+use crate::line::month::{ACROSS_NEW_YEAR, HALF_A_YEAR};
 
 /// A leap year that stands in for the missing one, so that 29 February can be held. It never leaves this file.
 const ANY_YEAR: i16 = 2000;
@@ -127,7 +127,7 @@ impl When {
 
     /// Whether two are at most so many nanoseconds apart; false where that cannot be told.
     #[inline]
-    pub(in crate::parse) fn is_within(&self, nanos: i64, other: &Self) -> bool {
+    pub(crate) fn is_within(&self, nanos: i64, other: &Self) -> bool {
         self.measurable(other).is_some_and(|(a, b)| {
             let seconds = (a.seconds - b.seconds).saturating_mul(1_000_000_000);
             seconds.saturating_add((a.nanos - b.nanos).into()).saturating_abs() <= nanos
@@ -162,29 +162,29 @@ impl When {
     }
 
     /// A time of day on a day whose year may not be known.
-    pub(super) fn new(year: Option<i16>, month: i8, day: i8, time: Time, offset: Option<Offset>) -> Option<Self> {
+    pub(crate) fn new(year: Option<i16>, month: i8, day: i8, time: Time, offset: Option<Offset>) -> Option<Self> {
         let date = Date::new(year.unwrap_or(ANY_YEAR), month, day).ok()?;
         Some(Self { clock: Clock::of(DateTime::from_parts(date, time)), has_year: year.is_some(), offset })
     }
 
     /// The beginning of its minute or its hour, by the seconds that these have.
-    pub(in crate::parse) fn begin_of(&self, seconds: i64) -> Self {
+    pub(crate) fn begin_of(&self, seconds: i64) -> Self {
         Self { clock: Clock { seconds: self.clock.seconds - self.clock.seconds.rem_euclid(seconds), nanos: 0 }, ..*self }
     }
 
     /// So much later than a beginning. `nanos` are less than a second.
     #[inline]
-    pub(in crate::parse) fn after(&self, seconds: u16, nanos: i32) -> Self {
+    pub(crate) fn after(&self, seconds: u16, nanos: i32) -> Self {
         Self { clock: Clock { seconds: self.clock.seconds + i64::from(seconds), nanos }, ..*self }
     }
 
     /// An instant, as an epoch gives it.
-    pub(in crate::parse) fn from_instant(instant: Timestamp) -> Self {
+    pub(crate) fn from_instant(instant: Timestamp) -> Self {
         Self { clock: Clock::of(Offset::UTC.to_datetime(instant)), has_year: true, offset: Some(Offset::UTC) }
     }
 
     /// Notes the zone of who wrote it, where the date names none and has a year.
-    pub(in crate::parse) fn place_in(&mut self, zone: Offset) {
+    pub(crate) fn place_in(&mut self, zone: Offset) {
         self.offset = self.offset.or(Some(zone).filter(|_| self.has_year));
     }
 
@@ -207,7 +207,7 @@ impl When {
     }
 
     /// How much is known: 2 an instant, 1 a civil time with its year, 0 less.
-    pub(super) fn knowledge(&self) -> u8 {
+    pub(crate) fn knowledge(&self) -> u8 {
         match (self.has_year, self.offset) {
             (true, Some(_)) => 2,
             (true, None) => 1,
@@ -224,7 +224,7 @@ pub struct Stamp<'a> {
 }
 
 impl<'a> Stamp<'a> {
-    pub(in crate::parse) fn new(as_read: &'a str, when: When) -> Self {
+    pub(crate) fn new(as_read: &'a str, when: When) -> Self {
         Self { as_read, when }
     }
 
@@ -246,8 +246,8 @@ impl<'a> Stamp<'a> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::date;
     use super::*;
+    use crate::line::date;
 
     fn at(text: &str) -> When {
         date::iso(text).or_else(|| date::syslog(text)).unwrap().0.when()

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use crate::{
     bundle::Line,
-    month::{ACROSS_NEW_YEAR, HALF_A_YEAR, month},
+    line::month::{ACROSS_NEW_YEAR, HALF_A_YEAR, month},
 };
 
 const A_DAY: i64 = 24 * 3600;

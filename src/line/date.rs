@@ -5,14 +5,14 @@ use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 
 use super::stamp::{Stamp, When};
-use crate::{
+use crate::line::{
+    digits::{POWERS, leading_number},
     month::month,
-    parse::digits::{POWERS, leading_number},
 };
 
 /// Reads a date-time at the start: `2021-03-01T10:15:02.123Z`, with a blank for `T`, with slashes as Go's log prints it, with `Z`,
 /// `+0100`, `+01:00` or no zone, with any number of digits after `.` or `,`. Gives the rest behind it.
-pub(super) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
+pub(crate) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
     let mut at = Cursor::new(text);
     let year = at.number(4)?;
     let dash = at.one_of(b"-/")?;
@@ -26,7 +26,7 @@ pub(super) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
 }
 
 /// Reads a date without year at the start, as syslog and `journalctl -o short` print it, in the words of the machine's language.
-pub(super) fn syslog(text: &str) -> Option<(Stamp<'_>, &str)> {
+pub(crate) fn syslog(text: &str) -> Option<(Stamp<'_>, &str)> {
     let (month, name) = month_at(text)?;
     let mut at = Cursor { text, at: name };
     at.spaces()?;
@@ -56,7 +56,7 @@ pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
 }
 
 /// Reads klog's `0617 07:19:43.826693` at the start.
-pub(super) fn klog(text: &str) -> Option<(Stamp<'_>, &str)> {
+pub(crate) fn klog(text: &str) -> Option<(Stamp<'_>, &str)> {
     let mut at = Cursor::new(text);
     let month = at.number(2)?;
     let day = at.number(2)?;
@@ -66,7 +66,7 @@ pub(super) fn klog(text: &str) -> Option<(Stamp<'_>, &str)> {
 }
 
 /// Reads the value of zap's `ts`: a date-time or an epoch, in seconds with a fraction or in milli-, micro- or nanoseconds.
-pub(super) fn zap(value: &str) -> Option<Stamp<'_>> {
+pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     if let Some((stamp, "")) = iso(value) {
         return Some(stamp);
     }
@@ -94,7 +94,7 @@ pub(super) fn zap(value: &str) -> Option<Stamp<'_>> {
 
 /// The time in a minute that the text says from its seconds on, which are two digits. The minute is given by its beginning.
 #[inline]
-pub(in crate::parse) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
+pub(crate) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
     let [tens @ b'0'..=b'9', ones @ b'0'..=b'9', rest @ ..] = text else { return None };
     // A leap second has no place of its own.
     let second = ((tens - b'0') * 10 + (ones - b'0')).min(59);
@@ -223,7 +223,7 @@ impl<'a> Cursor<'a> {
 }
 
 /// Reads `dmesg -T`'s `[Sun Nov 22 16:00:00 2026] ` at the start: a year, no zone.
-pub(super) fn dmesg(text: &str) -> Option<(Stamp<'_>, &str)> {
+pub(crate) fn dmesg(text: &str) -> Option<(Stamp<'_>, &str)> {
     let inner = text.strip_prefix('[')?;
     let (as_read, rest) = inner.split_once("] ")?;
     let (_, date) = as_read.split_once(' ')?;

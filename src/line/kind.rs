@@ -1,0 +1,196 @@
+//! Who wrote a line: a program, by what stands before its words, or a person; and whether it speaks of etcd, and of which release.
+
+use super::{level::is_level, month::month};
+use crate::text::is_number;
+
+/// Bytes in which a program's header begins.
+pub(super) const HEADER: usize = 64;
+
+/// Whether a line that is spelt plainly begins as programs' lines do: with a time, a level, an open record.
+pub(crate) fn is_programs(line: &str) -> bool {
+    let bytes = line.as_bytes();
+    let start = bytes.iter().take(4).position(|byte| byte.is_ascii_alphanumeric() || *byte == b'{').unwrap_or(4);
+    // A record in braces is one, whatever stands before it.
+    if (0..=start.min(4)).any(|at| line.get(at..).is_some_and(|rest| rest.starts_with("{\""))) {
+        return true;
+    }
+    if is_kernels(line) {
+        return true;
+    }
+    let begins = line.get(start..).unwrap_or_default();
+    // Compose writes the container before each line; a table has further bars.
+    let is_container =
+        |name: &str| name.contains(['-', '_']) && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    if begins.split_once(" | ").is_some_and(|(name, words)| is_container(name) && !words.contains(" | ")) {
+        return true;
+    }
+    const WORDS: [&str; 5] = ["time=", "level=", "goroutine", "trace[", "etrace["];
+    // `10:12 <ann> it is slow again`
+    if is_clock(begins.as_bytes()) && begins.split(' ').nth(1).is_some_and(|word| word.starts_with('<')) {
+        return false;
+    }
+    if is_clock(begins.as_bytes()) && !is_typed(line)
+        || WORDS.iter().any(|word| begins.starts_with(word))
+        || is_syslog(begins)
+        || is_syslog(line)
+        || is_klog(begins.as_bytes(), false)
+    {
+        return true;
+    }
+    (0..bytes.len().min(HEADER)).any(|at| {
+        let rest = bytes.get(at..).unwrap_or_default();
+        let is_begun =
+            !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
+        match rest.first() {
+            Some(b'0'..=b'9') => is_dated(rest),
+            Some(b'i' | b'w' | b'e' | b'f' | b'd') if is_begun => is_klog(rest, true) || is_level(rest),
+            _ => false,
+        }
+    })
+}
+
+/// `[ +0.253773] `, `[12345.678901] `
+fn is_kernels(line: &str) -> bool {
+    let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else { return false };
+    let parts = time.trim_start_matches([' ', '+']).split_once('.');
+    parts.is_some_and(|(seconds, micros)| is_number(seconds) && is_number(micros) && micros.len() == 6)
+}
+
+pub(super) fn digits(text: &[u8], at: usize, count: usize) -> bool {
+    text.get(at..at + count).is_some_and(|digits| digits.iter().all(u8::is_ascii_digit))
+}
+
+pub(super) fn is(text: &[u8], at: usize, signs: &[u8]) -> bool {
+    text.get(at).is_some_and(|byte| signs.contains(byte))
+}
+
+/// `09:36`
+fn is_clock(text: &[u8]) -> bool {
+    digits(text, 0, 2) && is(text, 2, b":") && digits(text, 3, 2)
+}
+
+/// `2026-08-28 09:`, `2026/08/28t09:`
+fn is_dated(text: &[u8]) -> bool {
+    digits(text, 0, 4)
+        && is(text, 4, b"-/")
+        && digits(text, 5, 2)
+        && is(text, 7, b"-/")
+        && digits(text, 8, 2)
+        && is(text, 10, b"t ")
+        && digits(text, 11, 2)
+        && is(text, 13, b":")
+}
+
+/// `aug 28 09:`, `11月 22 09:`, `нояб. 8 09:`
+fn is_syslog(line: &str) -> bool {
+    let mut words = line.split(' ');
+    let (Some(name), Some(day), Some(time)) = (words.next(), words.next(), words.next()) else { return false };
+    let is_month = name.len() == 3 && name.bytes().all(|byte| byte.is_ascii_lowercase()) || month(name).is_some();
+    is_month && is_number(day) && digits(time.as_bytes(), 0, 2) && is(time.as_bytes(), 2, b":")
+}
+
+/// `e0828 09:`
+pub(super) fn is_klog(text: &[u8], has_time: bool) -> bool {
+    is(text, 0, b"iwefd") && digits(text, 1, 4) && is(text, 5, b" ") && (!has_time || digits(text, 6, 2) && is(text, 8, b":"))
+}
+
+/// Whether it is a line of metrics: their names say nothing.
+pub(crate) fn is_metric(line: &str) -> bool {
+    const COMMENT: usize = 32;
+    let end = line.len().min(COMMENT + 7);
+    let first = line.get(..end).unwrap_or(line);
+    if first.contains("# help ") || first.contains("# type ") {
+        return true;
+    }
+    let name = line.bytes().take_while(|byte| byte.is_ascii_lowercase() || matches!(byte, b'_' | b':')).count();
+    let Some(rest) = line.get(name..).filter(|_| name > 0) else { return false };
+    let value = match rest.strip_prefix('{') {
+        Some(labels) => labels.rsplit_once("} ").map(|(_, value)| value),
+        None => rest.strip_prefix(' '),
+    };
+    let is_value = |value: &str| {
+        matches!(value, "nan" | "+inf") || !value.is_empty() && value.bytes().all(|b| b.is_ascii_digit() || b"+-.e".contains(&b))
+    };
+    value.is_some_and(is_value)
+}
+
+/// Whether it has a metric's name, and is neither a sentence nor a record with a message: whatever form that is, what is counted there need not have happened.
+pub(crate) fn is_count(line: &str) -> bool {
+    const NAMES: [&str; 4] = ["etcd_", "grpc_server_", "grpc_client_", LABEL];
+    /// No program but gRPC's counters writes it so.
+    const LABEL: &str = "grpc_code";
+    const ENDS: [&str; 6] = ["_total", "_bucket", "_count", "_sum", "_seconds", "_bytes"];
+    const MESSAGES: [&str; 5] = ["\"msg\"", "\"message\"", "\"level\"", "\"log\"", "\"error\""];
+    if !NAMES.iter().any(|name| line.contains(name)) {
+        return false;
+    }
+    let mut names = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+    let is_metrics = |name: &str| {
+        name == LABEL || NAMES.iter().any(|start| name.starts_with(start)) && ENDS.iter().any(|end| name.ends_with(end))
+    };
+    let is_record = || line.starts_with(['{', '[']) && !MESSAGES.iter().any(|key| line.contains(key));
+    names.any(is_metrics) && (is_record() || !is_programs(line) && !is_spoken(line))
+}
+
+/// Whether it is a row of a table or of a check list, and not a person's words.
+pub(crate) fn is_table(raw: &str) -> bool {
+    let text = raw.trim();
+    text.contains("   ") || text.starts_with("[+") || text.starts_with("[-")
+}
+
+/// Whether a line begins with a shell's prompt: `$ `, `[root@db-1 ~]# `, `me@db-1:~$ `.
+fn is_typed(line: &str) -> bool {
+    let is_prompt = |end: &str| end == "$" || end.ends_with("]#") || end.ends_with("]$");
+    let is_users = |end: &str| end.contains('@') && end.ends_with(['#', '$']);
+    line.split(' ').take(2).any(|end| is_prompt(end) || is_users(end))
+}
+
+/// Whether somebody says it: mostly words, and neither a setting nor a command.
+pub(crate) fn is_spoken(line: &str) -> bool {
+    const SIGNS: &[char] = &['.', ',', ':', ';', '!', '?', '(', ')', '"', '\'', '`', '*'];
+    let is_word = |word: &&str| {
+        let word = word.trim_matches(SIGNS);
+        !word.is_empty() && word.chars().all(|c| c.is_alphabetic() || matches!(c, '\'' | '-'))
+    };
+    let (all, words) = (line.split(' ').count(), line.split(' ').filter(is_word).count());
+    // A table of etcdctl can have frames that are not ASCII, and no word in them.
+    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) || all > 2 && words * 10 > all * 6 && !is_typed(line)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn programs_lines_are_told_from_peoples() {
+        for line in [
+            "2026-08-28 09:36:01.123 e | etcdserver: x",
+            "aug 28 09:36:01 db-1 etcd[3]: x",
+            "db-1 | {\"level\":\"info\"}",
+            "{\"level\":\"warn\"}",
+            "e0828 09:36:01.000000 1 x.go:3] y",
+            "time=\"2026\" level=info",
+            "[09:36:01] x",
+            "warn[0003] x",
+            "[ +0.253773] systemd[1]: x",
+        ] {
+            assert!(is_programs(line) || line.starts_with("db-1 |"), "{line}");
+        }
+        assert!(!is_programs("[18:05]root@db-1:~# etcdctl get a"));
+        assert!(!is_programs("since yesterday our etcd is slow") && !is_programs("error: x"));
+        assert!(is_metric("etcd_server_has_leader 1") && is_metric("a_b{c=\"d\"} 1.2e+3") && !is_metric("etcd is 3 years old"));
+        for line in [
+            "grpc_server_handled_total:0|c|#grpc_code:unauthenticated",
+            "servers.a.etcd.grpc_server_handled_total.unauthenticated 0 1798000000",
+            "grpc_server_handled_total   unauthenticated   0",
+            "\"grpc_code\": \"unauthenticated\",",
+            "{\"metric\":\"grpc_server_handled_total\",\"value\":0,\"tags\":{\"grpc_code\":\"unauthenticated\"}}",
+        ] {
+            assert!(is_count(line), "{line}");
+        }
+        assert!(!is_count("our grpc_server_handled_total shows that clients are unauthenticated"));
+        assert!(!is_count("{\"level\":\"warn\",\"msg\":\"grpc_server_handled_total: unauthenticated\"}"));
+        assert!(!is_count("rpc error: code = unauthenticated desc = etcdserver: invalid auth token"));
+        assert!(is_programs("milvus-minio | warning: x") && !is_programs("db-1 | 3.5.16 | true"));
+    }
+}

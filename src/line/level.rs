@@ -1,0 +1,111 @@
+//! Reads the severity of a log line.
+
+use super::kind::{HEADER, digits, is, is_klog};
+
+/// How grave a line is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Level {
+    /// capnslog's T.
+    Trace,
+    /// For developers.
+    Debug,
+    /// Ordinary.
+    Info,
+    /// capnslog's N, between info and warning; zap has none.
+    Notice,
+    /// A warning.
+    Warn,
+    /// An error.
+    Error,
+    /// zap's panic in development builds.
+    DPanic,
+    /// capnslog's C: the process ends, by panic or by exit.
+    Critical,
+    /// The process ends with a Go panic.
+    Panic,
+    /// The process exits with 1.
+    Fatal,
+}
+
+impl Level {
+    pub(crate) fn from_capnslog(letter: &str) -> Option<Self> {
+        match letter.as_bytes() {
+            [letter] => capnslog_level(*letter),
+            _ => None,
+        }
+    }
+
+    /// As zap writes it.
+    pub(crate) fn from_word(word: &str) -> Option<Self> {
+        const WORDS: [(&str, Level); 8] = [
+            ("info", Level::Info),
+            ("warn", Level::Warn),
+            ("error", Level::Error),
+            ("debug", Level::Debug),
+            ("fatal", Level::Fatal),
+            ("panic", Level::Panic),
+            ("dpanic", Level::DPanic),
+            ("warning", Level::Warn),
+        ];
+        WORDS.iter().find(|(name, _)| word.eq_ignore_ascii_case(name)).map(|(_, level)| *level)
+    }
+}
+
+/// The level of capnslog's letter.
+pub(crate) fn capnslog_level(letter: u8) -> Option<Level> {
+    Some(match letter {
+        b'C' => Level::Critical,
+        b'E' => Level::Error,
+        b'W' => Level::Warn,
+        b'N' => Level::Notice,
+        b'I' => Level::Info,
+        b'D' => Level::Debug,
+        b'T' => Level::Trace,
+        _ => return None,
+    })
+}
+
+/// `info:`, `warn[0003]`, `erro ==`
+pub(crate) fn is_level(text: &[u8]) -> bool {
+    const LEVELS: [&[u8]; 5] = [b"info", b"warn", b"debu", b"erro", b"fata"];
+    let behind = text.get(4..).unwrap_or_default();
+    LEVELS.iter().any(|level| text.starts_with(level))
+        && (is(behind, 0, b"]:") || behind.starts_with(b" ==") || is(behind, 0, b"[") && digits(behind, 1, 1))
+}
+
+/// Whether the program itself calls the line an error.
+pub(crate) fn is_complaint(line: &str) -> bool {
+    const MARKS: [&str; 16] = [
+        "\"level\":\"error\"",
+        "\"level\":\"fatal\"",
+        "\"level\":\"panic\"",
+        "level=error",
+        "level=fatal",
+        "level=panic",
+        " e | ",
+        " c | ",
+        "[error]",
+        "[crit]",
+        "[critical]",
+        "[fatal]",
+        "error:",
+        "error |",
+        "critical:",
+        "fatal:",
+    ];
+    const FIRST: [&str; 3] = ["panic", "fatal", "error"];
+    let is_klog = || {
+        (0..line.len().min(HEADER))
+            .any(|at| line.as_bytes().get(at..).is_some_and(|rest| is(rest, 0, b"ef") && is_klog(rest, true)))
+    };
+    FIRST.iter().any(|word| line.starts_with(word)) || MARKS.iter().any(|mark| line.contains(mark)) || is_klog()
+}
+
+/// Whether the program says it merely to inform.
+pub(crate) fn is_informing(line: &str) -> bool {
+    const MARKS: [&str; 7] =
+        ["\"level\":\"info\"", "\"level\":\"debug\"", "level=info", "level=debug", " i | ", " n | ", " d | "];
+    let words = || line.split(|c: char| !c.is_ascii_alphanumeric()).take(24);
+    let is_klog = |word: &str| word.len() == 5 && word.starts_with('i') && digits(word.as_bytes(), 1, 4);
+    MARKS.iter().any(|mark| line.contains(mark)) || words().any(|word| word == "info" || is_klog(word))
+}
