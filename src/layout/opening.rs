@@ -2,7 +2,7 @@
 
 use super::{heading::heading, prompt::prompt};
 use crate::line::{
-    date_prefix::{begins, has_date, is_dated},
+    date_prefix::{has_date, is_dated},
     metric::is_metric,
 };
 
@@ -52,6 +52,11 @@ pub(super) fn is_opening(text: &str) -> bool {
         || is_value(text)
         || prompt(text).is_some()
         || heading(text).is_some()
+}
+
+/// Whether a text begins with words. Most do not even begin with the same sign.
+fn begins(text: &str, words: &str) -> bool {
+    text.as_bytes().first() == words.as_bytes().first() && text.starts_with(words)
 }
 
 /// Whether a line can be the beginning of what goes on in the next.

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use super::stamp::{Stamp, When};
 use crate::line::{
     digits::{POWERS, leading_number},
-    month::month,
+    month::{MAX_MONTH_LEN, month},
 };
 
 /// Reads a date-time at the start: `2021-03-01T10:15:02.123Z`, with a blank for `T`, with slashes as Go's log prints it, with `Z`,
@@ -104,7 +104,7 @@ pub(crate) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
 
 /// The month that begins the text, and where its name ends. English first; then the abbreviations other locales print.
 fn month_at(text: &str) -> Option<(i8, usize)> {
-    let end = text.find(' ').filter(|&end| (2..=12).contains(&end))?;
+    let end = text.find(' ').filter(|&end| (2..=MAX_MONTH_LEN).contains(&end))?;
     let name = text.get(..end)?;
     month(name).map(|month| (month, end))
 }

@@ -1,43 +1,73 @@
 //! Recognizes lines that begin with a date, even a truncated or masked one that `date` cannot parse.
 
-const MONTHS: &[&str] = &["Jan ", "Feb ", "Mar ", "Apr ", "May ", "Jun ", "Jul ", "Aug ", "Sep ", "Oct ", "Nov ", "Dec "];
-
-/// Whether a text begins with words. Most do not even begin with the same sign.
-pub(crate) fn begins(text: &str, words: &str) -> bool {
-    text.as_bytes().first() == words.as_bytes().first() && text.starts_with(words)
-}
+use super::month::{MAX_MONTH_LEN, month};
+use crate::text::is_number;
 
 /// Whether a log's date begins the line: ISO, etcd's, syslog's, klog's, a raw syslog's `<30>`, dmesg's.
 pub(crate) fn is_dated(text: &str) -> bool {
-    let is_like = |pattern: &str| {
-        let mut signs = text.bytes();
-        pattern.bytes().all(|p| signs.next().is_some_and(|b| if p == b'0' { b.is_ascii_digit() } else { b == p || p == b'?' }))
-    };
-    if !text.starts_with(|c: char| c.is_ascii_digit() || c.is_ascii_uppercase() || c == '[' || c == '<') {
-        return false;
-    }
+    let is_like = |pattern: &str| starts_like(text.as_bytes(), pattern);
     is_like("0000-00-00?00:00")
         || is_like("0000/00/00 00:00")
         || is_like("?0000 00:00:00") && text.starts_with(['I', 'W', 'E', 'F'])
         || is_like("[0000-00-00")
-        || is_syslog(text)
+        || starts_with_syslog_date(text)
         || (text.starts_with('<')
-            && text.get(1..).and_then(|rest| rest.split_once('>')).is_some_and(|(n, rest)| n.len() <= 3 && is_syslog(rest)))
+            && text
+                .get(1..)
+                .and_then(|rest| rest.split_once('>'))
+                .is_some_and(|(n, rest)| n.len() <= 3 && starts_with_syslog_date(rest)))
         || (text.starts_with("[ ") && text.get(..20).is_some_and(|start| start.contains("] ") && start.contains('.')))
 }
 
-/// `Aug 28 09:36:01 `.
-fn is_syslog(text: &str) -> bool {
-    let Some(rest) = MONTHS.iter().find(|month| begins(text, month)).and_then(|month| text.strip_prefix(month)) else {
-        return false;
+/// Whether `text` starts with `pattern`, in which `0` matches any digit and `?` any byte.
+pub(super) fn starts_like(text: &[u8], pattern: &str) -> bool {
+    let matches = |(expected, byte): (u8, &u8)| match expected {
+        b'0' => byte.is_ascii_digit(),
+        b'?' => true,
+        _ => *byte == expected,
     };
-    let mut words = rest.split_whitespace();
-    let is_day = words.next().is_some_and(|day| day.len() <= 2 && day.bytes().all(|b| b.is_ascii_digit()));
-    is_day && words.next().is_some_and(|time| time.len() >= 8 && time.as_bytes().get(2) == Some(&b':'))
+    text.len() >= pattern.len() && pattern.bytes().zip(text).all(matches)
+}
+
+/// Whether `text` starts with a syslog date, in any case and locale: `Aug 28 09:36:01`, `11月 22 09:36:01`.
+///
+/// After a known month the time may be masked (`xx:xx:xx`). Before a real time, any three letters count as a month of an unknown locale.
+pub(super) fn starts_with_syslog_date(text: &str) -> bool {
+    let name_len = text.bytes().take(MAX_MONTH_LEN + 1).position(|byte| byte == b' ');
+    let Some((name, rest)) = name_len.and_then(|len| text.split_at_checked(len)) else { return false };
+    let rest = rest.trim_ascii_start();
+    let day_len = rest.bytes().take(3).position(|byte| byte.is_ascii_whitespace());
+    let Some((day, time)) = day_len.and_then(|len| rest.split_at_checked(len)) else { return false };
+    let time = time.trim_ascii_start().as_bytes();
+    let may_be_month = name.len() == 3 && name.bytes().all(|byte| byte.is_ascii_alphabetic());
+    is_number(day) && (may_be_month && starts_like(time, "00:00:00") || starts_like(time, "??:??:??") && month(name).is_some())
 }
 
 /// A syslog's date behind some prose: `the log: Aug 28 09:36:01 …`.
 pub(crate) fn has_date(text: &str) -> bool {
     let starts = text.char_indices().take(60).map(|(at, _)| at);
-    starts.filter_map(|at| text.get(at..)).any(|rest| rest.starts_with(|c: char| c.is_ascii_uppercase()) && is_syslog(rest))
+    starts
+        .filter_map(|at| text.get(at..))
+        .any(|rest| rest.starts_with(|c: char| c.is_ascii_uppercase()) && starts_with_syslog_date(rest))
+}
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn syslog_dates_are_recognized_in_any_locale_and_need_seconds() {
+        for text in [
+            "Aug  8 09:36:01 x",
+            "aug 8 09:36:01 x",
+            "11月 22 09:36:01 x",
+            "déc. 01 09:36:01 x",
+            "sty 28 09:36:01 x",
+            "Aug 28 xx:xx:xx x",
+        ] {
+            assert!(is_dated(text), "{text}");
+        }
+        for text in ["Aug 28 09:36 etcd went down", "Aug 2026 09:36:01", "for 10 ab:cd:ef", "Aug", ""] {
+            assert!(!is_dated(text), "{text}");
+        }
+    }
 }

@@ -1,6 +1,6 @@
 //! Who wrote a line: a program, by what stands before its words, or a person; and whether it speaks of etcd, and of which release.
 
-use super::{level::is_level, month::month};
+use super::{date_prefix::starts_with_syslog_date, level::is_level};
 use crate::text::is_number;
 
 /// Bytes in which a program's header begins.
@@ -31,8 +31,8 @@ pub(crate) fn is_programs(line: &str) -> bool {
     }
     if is_clock(begins.as_bytes()) && !is_typed(line)
         || WORDS.iter().any(|word| begins.starts_with(word))
-        || is_syslog(begins)
-        || is_syslog(line)
+        || starts_with_syslog_date(begins)
+        || starts_with_syslog_date(line)
         || is_klog(begins.as_bytes(), false)
     {
         return true;
@@ -79,14 +79,6 @@ fn is_dated(text: &[u8]) -> bool {
         && is(text, 10, b"t ")
         && digits(text, 11, 2)
         && is(text, 13, b":")
-}
-
-/// `aug 28 09:`, `11月 22 09:`, `нояб. 8 09:`
-fn is_syslog(line: &str) -> bool {
-    let mut words = line.split(' ');
-    let (Some(name), Some(day), Some(time)) = (words.next(), words.next(), words.next()) else { return false };
-    let is_month = name.len() == 3 && name.bytes().all(|byte| byte.is_ascii_lowercase()) || month(name).is_some();
-    is_month && is_number(day) && digits(time.as_bytes(), 0, 2) && is(time.as_bytes(), 2, b":")
 }
 
 /// `e0828 09:`

@@ -7,6 +7,9 @@ pub const HALF_A_YEAR: i64 = 183 * 86_400;
 /// journal of a member that ran from January to December is common too.
 pub const ACROSS_NEW_YEAR: i64 = 7 * 86_400;
 
+/// The maximum length of the name of a month, in bytes.
+pub(super) const MAX_MONTH_LEN: usize = 12;
+
 /// The number of a month by its short name in the languages journald is met in.
 pub fn month(name: &str) -> Option<i8> {
     const ENGLISH: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
