@@ -5,11 +5,9 @@ use crate::text::is_number;
 
 /// Whether a log's date begins the line: ISO, etcd's, syslog's, klog's, a raw syslog's `<30>`, dmesg's.
 pub(crate) fn is_dated(text: &str) -> bool {
-    let is_like = |pattern: &str| starts_like(text.as_bytes(), pattern);
-    is_like("0000-00-00?00:00")
-        || is_like("0000/00/00 00:00")
-        || is_like("?0000 00:00:00") && text.starts_with(['I', 'W', 'E', 'F'])
-        || is_like("[0000-00-00")
+    starts_with_iso_date(text.as_bytes())
+        || starts_with_klog_date(text.as_bytes())
+        || starts_like(text.as_bytes(), "[0000-00-00")
         || starts_with_syslog_date(text)
         || (text.starts_with('<')
             && text
@@ -27,6 +25,21 @@ pub(super) fn starts_like(text: &[u8], pattern: &str) -> bool {
         _ => *byte == expected,
     };
     text.len() >= pattern.len() && pattern.bytes().zip(text).all(matches)
+}
+
+/// Whether `text` starts with a numeric date and a time: `2026-08-28T09:36`, `2026/08/28 09:36`.
+pub(super) fn starts_with_iso_date(text: &[u8]) -> bool {
+    starts_like(text, "0000-00-00?00:00") || starts_like(text, "0000/00/00?00:00")
+}
+
+/// Whether `text` starts with klog's level and day, in any case: `E0828 `.
+pub(super) fn starts_with_klog_day(text: &[u8]) -> bool {
+    text.first().is_some_and(|level| b"IWEFD".contains(&level.to_ascii_uppercase())) && starts_like(text, "?0000 ")
+}
+
+/// Whether `text` starts with klog's level, day and time, in any case: `E0828 09:36`.
+pub(super) fn starts_with_klog_date(text: &[u8]) -> bool {
+    starts_with_klog_day(text) && starts_like(text, "?0000 00:00")
 }
 
 /// Whether `text` starts with a syslog date, in any case and locale: `Aug 28 09:36:01`, `11月 22 09:36:01`.
@@ -53,6 +66,18 @@ pub(crate) fn has_date(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn numeric_dates_need_hours_and_minutes_and_may_have_any_separator() {
+        for text in
+            ["2026-08-28T09:36:01Z x", "2026-08-28_09:36 x", "2026/08/28T09:36 x", "E0828 09:36:01.5 1 x", "d0828 09:36:01.5 1 x"]
+        {
+            assert!(is_dated(text), "{text}");
+        }
+        for text in ["2026-08-28", "2026-08-28 09: x", "2026-08/28 09:36", "E0828 x", "X0828 09:36:01"] {
+            assert!(!is_dated(text), "{text}");
+        }
+    }
 
     #[test]
     fn syslog_dates_are_recognized_in_any_locale_and_need_seconds() {

@@ -1,6 +1,9 @@
 //! Who wrote a line: a program, by what stands before its words, or a person; and whether it speaks of etcd, and of which release.
 
-use super::{date_prefix::starts_with_syslog_date, level::is_level};
+use super::{
+    date_prefix::{starts_like, starts_with_iso_date, starts_with_klog_date, starts_with_klog_day, starts_with_syslog_date},
+    level::is_level,
+};
 use crate::text::is_number;
 
 /// Bytes in which a program's header begins.
@@ -25,15 +28,16 @@ pub(crate) fn is_programs(line: &str) -> bool {
         return true;
     }
     const WORDS: [&str; 5] = ["time=", "level=", "goroutine", "trace[", "etrace["];
+    let starts_with_time = starts_like(begins.as_bytes(), "00:00");
     // `10:12 <ann> it is slow again`
-    if is_clock(begins.as_bytes()) && begins.split(' ').nth(1).is_some_and(|word| word.starts_with('<')) {
+    if starts_with_time && begins.split(' ').nth(1).is_some_and(|word| word.starts_with('<')) {
         return false;
     }
-    if is_clock(begins.as_bytes()) && !is_typed(line)
+    if starts_with_time && !is_typed(line)
         || WORDS.iter().any(|word| begins.starts_with(word))
         || starts_with_syslog_date(begins)
         || starts_with_syslog_date(line)
-        || is_klog(begins.as_bytes(), false)
+        || starts_with_klog_day(begins.as_bytes())
     {
         return true;
     }
@@ -42,8 +46,8 @@ pub(crate) fn is_programs(line: &str) -> bool {
         let is_begun =
             !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
         match rest.first() {
-            Some(b'0'..=b'9') => is_dated(rest),
-            Some(b'i' | b'w' | b'e' | b'f' | b'd') if is_begun => is_klog(rest, true) || is_level(rest),
+            Some(b'0'..=b'9') => starts_with_iso_date(rest),
+            Some(b'i' | b'w' | b'e' | b'f' | b'd') if is_begun => starts_with_klog_date(rest) || is_level(rest),
             _ => false,
         }
     })
@@ -54,36 +58,6 @@ fn is_kernels(line: &str) -> bool {
     let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else { return false };
     let parts = time.trim_start_matches([' ', '+']).split_once('.');
     parts.is_some_and(|(seconds, micros)| is_number(seconds) && is_number(micros) && micros.len() == 6)
-}
-
-pub(super) fn digits(text: &[u8], at: usize, count: usize) -> bool {
-    text.get(at..at + count).is_some_and(|digits| digits.iter().all(u8::is_ascii_digit))
-}
-
-pub(super) fn is(text: &[u8], at: usize, signs: &[u8]) -> bool {
-    text.get(at).is_some_and(|byte| signs.contains(byte))
-}
-
-/// `09:36`
-fn is_clock(text: &[u8]) -> bool {
-    digits(text, 0, 2) && is(text, 2, b":") && digits(text, 3, 2)
-}
-
-/// `2026-08-28 09:`, `2026/08/28t09:`
-fn is_dated(text: &[u8]) -> bool {
-    digits(text, 0, 4)
-        && is(text, 4, b"-/")
-        && digits(text, 5, 2)
-        && is(text, 7, b"-/")
-        && digits(text, 8, 2)
-        && is(text, 10, b"t ")
-        && digits(text, 11, 2)
-        && is(text, 13, b":")
-}
-
-/// `e0828 09:`
-pub(super) fn is_klog(text: &[u8], has_time: bool) -> bool {
-    is(text, 0, b"iwefd") && digits(text, 1, 4) && is(text, 5, b" ") && (!has_time || digits(text, 6, 2) && is(text, 8, b":"))
 }
 
 /// Whether it is a line of metrics: their names say nothing.

@@ -1,6 +1,9 @@
 //! Reads the severity of a log line.
 
-use super::kind::{HEADER, digits, is, is_klog};
+use super::{
+    date_prefix::{starts_like, starts_with_klog_date},
+    kind::HEADER,
+};
 
 /// How grave a line is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -70,7 +73,7 @@ pub(crate) fn is_level(text: &[u8]) -> bool {
     const LEVELS: [&[u8]; 5] = [b"info", b"warn", b"debu", b"erro", b"fata"];
     let behind = text.get(4..).unwrap_or_default();
     LEVELS.iter().any(|level| text.starts_with(level))
-        && (is(behind, 0, b"]:") || behind.starts_with(b" ==") || is(behind, 0, b"[") && digits(behind, 1, 1))
+        && ["]", ":", " ==", "[0"].iter().any(|pattern| starts_like(behind, pattern))
 }
 
 /// Whether the program itself calls the line an error.
@@ -95,8 +98,9 @@ pub(crate) fn is_complaint(line: &str) -> bool {
     ];
     const FIRST: [&str; 3] = ["panic", "fatal", "error"];
     let is_klog = || {
-        (0..line.len().min(HEADER))
-            .any(|at| line.as_bytes().get(at..).is_some_and(|rest| is(rest, 0, b"ef") && is_klog(rest, true)))
+        (0..line.len().min(HEADER)).any(|at| {
+            line.as_bytes().get(at..).is_some_and(|rest| matches!(rest, [b'e' | b'f', ..]) && starts_with_klog_date(rest))
+        })
     };
     FIRST.iter().any(|word| line.starts_with(word)) || MARKS.iter().any(|mark| line.contains(mark)) || is_klog()
 }
@@ -106,6 +110,6 @@ pub(crate) fn is_informing(line: &str) -> bool {
     const MARKS: [&str; 7] =
         ["\"level\":\"info\"", "\"level\":\"debug\"", "level=info", "level=debug", " i | ", " n | ", " d | "];
     let words = || line.split(|c: char| !c.is_ascii_alphanumeric()).take(24);
-    let is_klog = |word: &str| word.len() == 5 && word.starts_with('i') && digits(word.as_bytes(), 1, 4);
+    let is_klog = |word: &str| word.len() == 5 && starts_like(word.as_bytes(), "i0000");
     MARKS.iter().any(|mark| line.contains(mark)) || words().any(|word| word == "info" || is_klog(word))
 }
