@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Evidence as Read;
-use crate::{bundle::Quote, diagnosis::Evidence, facts::Facts, text::Untrusted};
+use crate::{bundle::Quote, diagnosis::Evidence, facts::Facts, line::metric::is_metric_with_value, text::Untrusted};
 
 /// Completes quoted lines.
 pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, read: &Read) {
@@ -55,7 +55,7 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
     if read.facts.is_quotation(&shown.quote) {
         return "text";
     }
-    if is_metric(words) {
+    if is_metric_with_value(words) {
         return "metrics";
     }
     let kinds =
@@ -72,23 +72,5 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         // Nothing of a host: an error that a client was told, in whatever file.
         None if kinds.is_empty() => "text",
         None => "host",
-    }
-}
-
-/// A line of the exposition format: a name, perhaps labels, and a number.
-fn is_metric(words: &str) -> bool {
-    let name = words.split(['{', ' ']).next().unwrap_or_default();
-    let is_name = name.contains('_') && name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
-    is_name && words.rsplit(' ').next().is_some_and(|value| value.parse::<f64>().is_ok())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_line_of_metrics_is_a_name_and_a_number() {
-        assert!(is_metric("etcd_server_has_leader 0") && is_metric("etcd_disk_x_bucket{le=\"0.008\"} 4.1e+06"));
-        assert!(!is_metric("Max open files 1024") && !is_metric("sync took 3"));
     }
 }

@@ -3,7 +3,7 @@
 use super::{heading::heading, prompt::prompt};
 use crate::line::{
     date_prefix::{has_date, is_dated},
-    metric::is_metric,
+    metric::starts_like_metric,
 };
 
 /// What lines of commands and logs begin with, beside dates.
@@ -48,7 +48,7 @@ pub(super) fn is_opening(text: &str) -> bool {
         || is_dated(text.trim_start())
         || BEGINNINGS.iter().any(|words| begins(text, words))
         || is_answer(text)
-        || is_metric(text)
+        || starts_like_metric(text)
         || is_value(text)
         || prompt(text).is_some()
         || heading(text).is_some()

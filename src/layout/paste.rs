@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     bundle::Held,
-    line::{date_prefix::is_dated, metric::is_metric},
+    line::{date_prefix::is_dated, metric::starts_like_metric},
 };
 
 /// What a pasted text is made of.
@@ -94,7 +94,7 @@ fn is_exposition(text: &str) -> bool {
             return true;
         }
         last = line.split_once('{').map_or("", |(name, _)| name);
-        is_metric(line)
+        starts_like_metric(line)
     })
 }
 

@@ -60,26 +60,6 @@ fn is_kernels(line: &str) -> bool {
     parts.is_some_and(|(seconds, micros)| is_number(seconds) && is_number(micros) && micros.len() == 6)
 }
 
-/// Whether it is a line of metrics: their names say nothing.
-pub(crate) fn is_metric(line: &str) -> bool {
-    const COMMENT: usize = 32;
-    let end = line.len().min(COMMENT + 7);
-    let first = line.get(..end).unwrap_or(line);
-    if first.contains("# help ") || first.contains("# type ") {
-        return true;
-    }
-    let name = line.bytes().take_while(|byte| byte.is_ascii_lowercase() || matches!(byte, b'_' | b':')).count();
-    let Some(rest) = line.get(name..).filter(|_| name > 0) else { return false };
-    let value = match rest.strip_prefix('{') {
-        Some(labels) => labels.rsplit_once("} ").map(|(_, value)| value),
-        None => rest.strip_prefix(' '),
-    };
-    let is_value = |value: &str| {
-        matches!(value, "nan" | "+inf") || !value.is_empty() && value.bytes().all(|b| b.is_ascii_digit() || b"+-.e".contains(&b))
-    };
-    value.is_some_and(is_value)
-}
-
 /// Whether it has a metric's name, and is neither a sentence nor a record with a message: whatever form that is, what is counted there need not have happened.
 pub(crate) fn is_count(line: &str) -> bool {
     const NAMES: [&str; 4] = ["etcd_", "grpc_server_", "grpc_client_", LABEL];
@@ -144,7 +124,6 @@ mod tests {
         }
         assert!(!is_programs("[18:05]root@db-1:~# etcdctl get a"));
         assert!(!is_programs("since yesterday our etcd is slow") && !is_programs("error: x"));
-        assert!(is_metric("etcd_server_has_leader 1") && is_metric("a_b{c=\"d\"} 1.2e+3") && !is_metric("etcd is 3 years old"));
         for line in [
             "grpc_server_handled_total:0|c|#grpc_code:unauthenticated",
             "servers.a.etcd.grpc_server_handled_total.unauthenticated 0 1798000000",

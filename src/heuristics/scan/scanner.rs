@@ -29,8 +29,9 @@ use crate::{
         sentences,
     },
     line::{
-        kind::{is_count, is_metric, is_programs, is_spoken, is_table},
+        kind::{is_count, is_programs, is_spoken, is_table},
         level::{is_complaint, is_informing},
+        metric::is_metric,
         time::{Moment, Timeline},
     },
 };
