@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::line::month::{ACROSS_NEW_YEAR, HALF_A_YEAR};
 
-/// A leap year that stands in for the missing one, so that 29 February can be held. It never leaves this file.
+/// A leap year that stands in for the missing one, so that 29 February can be held.
 const ANY_YEAR: i16 = 2000;
 /// The beginning of its March.
 const MARCH: Clock = Clock { seconds: 951_868_800, nanos: 0 };
@@ -72,6 +72,12 @@ impl When {
     /// The year, when it was written.
     pub fn year(&self) -> Option<i16> {
         self.civil().map(DateTime::year)
+    }
+
+    /// Returns the year, if the line had one, and the date and time. Without a year, the year of the date is a placeholder.
+    pub(super) fn year_and_date_time(&self) -> (Option<i16>, DateTime) {
+        let date_time = self.clock.civil();
+        (self.has_year.then(|| date_time.year()), date_time)
     }
 
     /// Month and day as numbers.

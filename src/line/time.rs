@@ -2,10 +2,13 @@
 
 use std::cmp::Ordering;
 
-use crate::{
-    bundle::Line,
-    line::month::{ACROSS_NEW_YEAR, HALF_A_YEAR, month},
+use super::{
+    date,
+    date_prefix::starts_like,
+    month::{ACROSS_NEW_YEAR, HALF_A_YEAR},
+    stamp::{Stamp, When},
 };
+use crate::bundle::Line;
 
 const A_DAY: i64 = 24 * 3600;
 /// Leap days are ignored: one day more or less does not change whether a fault is long over.
@@ -16,7 +19,7 @@ const A_YEAR: i64 = 365 * A_DAY;
 /// Dates without a year are compared in pairs, so the order is not transitive over more than half a year: take a minimum or a maximum, but do not sort.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Moment {
-    year: Option<u64>,
+    year: Option<i16>,
     /// Microseconds within the year, with 32 days to a month.
     within_year: u64,
     /// Tells the texts apart.
@@ -97,7 +100,7 @@ impl Moment {
     /// This year minus the other's. If a year is missing, the closer reading of the two dates is taken, unless the order of their text speaks against it.
     fn years_after(self, other: Self) -> i64 {
         if let Some((own, others)) = self.year.zip(other.year) {
-            return own.cast_signed() - others.cast_signed();
+            return i64::from(own) - i64::from(others);
         }
         let apart = self.second_of_year() - other.second_of_year();
         let is_in_text_order = self.text == other.text && (self.position > other.position) == (apart > 0);
@@ -116,52 +119,39 @@ impl Moment {
 
     /// The first time in a line: `2026-08-28T09:36:01.5`, `Aug 28 09:36:01`, `E0828 09:36:01`.
     fn of(line: &str) -> Option<Self> {
-        // Most lines begin with it; in a record it may stand further behind.
-        const FURTHEST: usize = 400;
+        // Most lines start with their date, but in a JSON record other fields may come first.
+        const SEARCH_LEN: usize = 400;
         let bytes = line.as_bytes();
-        let colons = bytes.iter().take(FURTHEST).enumerate().filter(|(_, byte)| **byte == b':').map(|(at, _)| at);
-        colons.filter_map(|at| at.checked_sub(2)).find_map(|at| {
-            let (hour, minute, second) = (number(bytes, at, 2)?, number(bytes, at + 3, 2)?, number(bytes, at + 6, 2)?);
-            (bytes.get(at + 5) == Some(&b':')).then_some(())?;
-            let (year, (month, day)) = date_before(bytes, at)?;
-            let fraction = if bytes.get(at + 8) == Some(&b'.') { micros(bytes.get(at + 9..)?) } else { 0 };
-            let within_year = (((month * 32 + day) * 24 + hour) * 3600 + minute * 60 + second) * 1_000_000 + fraction;
-            Some(Self { year, within_year, text: 0, position: 0 })
-        })
+        let colons = memchr::memchr_iter(b':', bytes.get(..SEARCH_LEN).unwrap_or(bytes));
+        let is_time = |start: &usize| bytes.get(*start..).is_some_and(|rest| starts_like(rest, "00:00:00"));
+        let when =
+            colons.filter_map(|colon| colon.checked_sub(2)).filter(is_time).find_map(|start| parse_date_around(line, start))?;
+        let (year, date_time) = when.year_and_date_time();
+        let number = |part: i8| u64::from(part.unsigned_abs());
+        let hours = (number(date_time.month()) * 32 + number(date_time.day())) * 24 + number(date_time.hour());
+        let seconds = hours * 3600 + number(date_time.minute()) * 60 + number(date_time.second());
+        let within_year = seconds * 1_000_000 + u64::from(date_time.subsec_nanosecond().unsigned_abs() / 1000);
+        Some(Self { year, within_year, text: 0, position: 0 })
     }
 }
 
-fn number(bytes: &[u8], at: usize, length: usize) -> Option<u64> {
-    bytes.get(at..at + length)?.iter().try_fold(0, |sum, byte| byte.is_ascii_digit().then(|| sum * 10 + u64::from(byte - b'0')))
-}
-
-fn micros(bytes: &[u8]) -> u64 {
-    let digits = bytes.iter().take(6).take_while(|byte| byte.is_ascii_digit());
-    digits.zip([100_000, 10_000, 1000, 100, 10, 1]).map(|(digit, value)| u64::from(digit - b'0') * value).sum()
-}
-
-/// The year, if any, and the month and day that stand right before a time.
-fn date_before(bytes: &[u8], at: usize) -> Option<(Option<u64>, (u64, u64))> {
-    let end = at.checked_sub(1).filter(|end| matches!(bytes.get(*end), Some(b' ' | b'T' | b't')))?;
-    // `2026-08-28` and `2026/08/28`
-    let is_dash = |at: usize| matches!(bytes.get(at), Some(b'-' | b'/'));
-    if let Some(from) = end.checked_sub(10).filter(|from| is_dash(from + 4) && is_dash(from + 7)) {
-        return Some((Some(number(bytes, from, 4)?), number(bytes, from + 5, 2).zip(number(bytes, from + 8, 2))?));
-    }
-    // `E0828`
-    let letter = end.checked_sub(5).filter(|from| bytes.get(*from).is_some_and(u8::is_ascii_alphabetic));
-    if let Some(date) = letter.and_then(|from| number(bytes, from + 1, 2).zip(number(bytes, from + 3, 2))) {
-        return Some((None, date));
-    }
-    // `Aug 28`, `Aug  8`
-    let digits = bytes.get(..end)?.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-    let day = number(bytes, end - digits, digits).filter(|_| matches!(digits, 1 | 2))?;
-    let blanks = bytes.get(..end - digits)?.iter().rev().take_while(|byte| **byte == b' ').count();
-    let before = bytes.get(..end - digits - blanks)?;
-    let word = before.rsplit(|byte| *byte == b' ').next();
-    // An English name may stand right behind a sign.
-    let mut names = [word, before.last_chunk::<3>().map(<[u8; 3]>::as_slice)].into_iter().flatten();
-    names.find_map(|name| month(str::from_utf8(name).ok()?)).and_then(|month| Some((None, (u64::try_from(month).ok()?, day))))
+/// Parses the date whose time of day starts at byte `time_start` of `line`.
+fn parse_date_around(line: &str, time_start: usize) -> Option<When> {
+    let parse = |start: usize, parser: fn(&str) -> Option<(Stamp<'_>, &str)>| Some(parser(line.get(start..)?)?.0.when());
+    let iso = || parse(time_start.checked_sub("2026-08-28T".len())?, date::iso);
+    let klog = || {
+        let level = time_start.checked_sub("E0828 ".len())?;
+        line.as_bytes().get(level).filter(|letter| letter.is_ascii_alphabetic())?;
+        parse(level + 1, date::klog)
+    };
+    let syslog = || {
+        let before_day = line.get(..time_start)?.trim_ascii_end().trim_end_matches(|c: char| c.is_ascii_digit());
+        let month_end = before_day.trim_ascii_end().len();
+        let word_start = line.bytes().take(month_end).rposition(|byte| byte == b' ').map_or(0, |space| space + 1);
+        // An English name may directly follow other text, as in `<30>Aug 28`.
+        parse(word_start, date::syslog).or_else(|| parse(month_end.checked_sub(3)?, date::syslog))
+    };
+    iso().or_else(klog).or_else(syslog)
 }
 
 #[test]
@@ -213,4 +203,12 @@ fn the_order_of_a_text_decides_between_dates_without_a_year_that_are_months_apar
         dates.reverse();
         assert!(read(&dates).windows(2).all(|two| two[0] > two[1]), "{dates:?}");
     }
+}
+
+#[test]
+fn impossible_dates_are_skipped_and_a_comma_starts_a_fraction() {
+    let at = |line| Moment::of(line).unwrap();
+    assert!(Moment::of("0000-00-00 00:00:00 x").is_none() && Moment::of("Aug 28 99:99:99 x").is_none());
+    assert_eq!(at("a1399 10:00:00 <30>Aug 28 09:36:01 x"), at("Aug 28 09:36:01 x"));
+    assert!(at("2026-08-28 09:36:01,100 x") < at("2026-08-28 09:36:01,200 x"));
 }
