@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use super::signs::{Signs, Standing};
 use crate::{
     catalog::{Degree, SignAt, sign},
-    line::time::Moment,
+    line::time::LineTime,
     rules::{CAUSES, Rule, Trait},
 };
 
@@ -58,7 +58,7 @@ fn trouble(signs: &Signs<'_>) -> BTreeSet<SignAt> {
     let served = SERVES.into_iter().filter_map(last).max();
     let stopped = last(sign::TOLD_TO_STOP).filter(|stopped| Some(*stopped) > served);
     let is_since = |at: &SignAt| {
-        let is_dated = |s: &&Standing<'_>| s.kind.is_felt && !s.sign.is_told && s.sign.last.0 != Moment::NOW;
+        let is_dated = |s: &&Standing<'_>| s.kind.is_felt && !s.sign.is_told && s.sign.last.0 != LineTime::NOW;
         let felt = signs.get(at).filter(is_dated).map(|s| s.sign.last);
         // Some programs tell whole seconds.
         let is_of_end = felt.zip(stopped).is_some_and(|(felt, stopped)| stopped.0.seconds_since(felt.0) == 0);

@@ -2,7 +2,7 @@
 
 use super::{heading::heading, prompt::prompt};
 use crate::line::{
-    date_prefix::{has_date, is_dated},
+    date_prefix::{has_syslog_date, is_dated},
     metric::starts_like_metric,
 };
 
@@ -61,7 +61,7 @@ fn begins(text: &str, words: &str) -> bool {
 
 /// Whether a line can be the beginning of what goes on in the next.
 pub(super) fn can_go_on(text: &str) -> bool {
-    !text.trim().is_empty() && !text.starts_with(['|', '+']) && (is_opening(text) || has_date(text))
+    !text.trim().is_empty() && !text.starts_with(['|', '+']) && (is_opening(text) || has_syslog_date(text))
 }
 
 /// `member 2c2b493165507658 is …`, `2c2b493165507658, started, …`, `2c2b493165507658: name=…`, `http://10.0.0.1:2379 is …`.

@@ -3,7 +3,7 @@
 use super::month::{MAX_MONTH_LEN, month};
 use crate::text::is_number;
 
-/// Whether a log's date begins the line: ISO, etcd's, syslog's, klog's, a raw syslog's `<30>`, dmesg's.
+/// Whether a line starts with the date of a log: ISO, Go's, klog's, dmesg's or syslog's, with or without a priority such as `<30>`.
 pub(crate) fn is_dated(text: &str) -> bool {
     starts_with_iso_date(text.as_bytes())
         || starts_with_klog_date(text.as_bytes())
@@ -56,8 +56,8 @@ pub(super) fn starts_with_syslog_date(text: &str) -> bool {
     is_number(day) && (may_be_month && starts_like(time, "00:00:00") || starts_like(time, "??:??:??") && month(name).is_some())
 }
 
-/// A syslog's date behind some prose: `the log: Aug 28 09:36:01 …`.
-pub(crate) fn has_date(text: &str) -> bool {
+/// Whether a syslog date starts within the first 60 characters, as in `the log: Aug 28 09:36:01 …`.
+pub(crate) fn has_syslog_date(text: &str) -> bool {
     let starts = text.char_indices().take(60).map(|(at, _)| at);
     starts
         .filter_map(|at| text.get(at..))

@@ -1,106 +1,110 @@
-//! Who wrote a line: a program, by what stands before its words, or a person; and whether it speaks of etcd, and of which release.
+//! Classifies a line as program output, a counter, a table row or prose.
+//!
+//! A normalized line is lowercase and has single spaces, as `catalog::plain` returns it.
 
 use super::{
     date_prefix::{starts_like, starts_with_iso_date, starts_with_klog_date, starts_with_klog_day, starts_with_syslog_date},
-    level::is_level,
+    level::starts_with_level,
 };
 use crate::text::is_number;
 
-/// Bytes in which a program's header begins.
-pub(super) const HEADER: usize = 64;
+/// A log header starts within this many bytes of a line.
+pub(super) const HEADER_SEARCH_LEN: usize = 64;
 
-/// Whether a line that is spelt plainly begins as programs' lines do: with a time, a level, an open record.
-pub(crate) fn is_programs(line: &str) -> bool {
+/// Whether a normalized line starts like a log record: with a time, a level or a JSON object.
+pub(crate) fn is_log_record(line: &str) -> bool {
     let bytes = line.as_bytes();
     let start = bytes.iter().take(4).position(|byte| byte.is_ascii_alphanumeric() || *byte == b'{').unwrap_or(4);
-    // A record in braces is one, whatever stands before it.
+    // A JSON record may follow a few punctuation marks.
     if (0..=start.min(4)).any(|at| line.get(at..).is_some_and(|rest| rest.starts_with("{\""))) {
         return true;
     }
-    if is_kernels(line) {
+    if starts_with_uptime(line) {
         return true;
     }
-    let begins = line.get(start..).unwrap_or_default();
-    // Compose writes the container before each line; a table has further bars.
+    let trimmed = line.get(start..).unwrap_or_default();
+    // Docker Compose prints `container | ` before each line. A table row has more bars.
     let is_container =
         |name: &str| name.contains(['-', '_']) && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
-    if begins.split_once(" | ").is_some_and(|(name, words)| is_container(name) && !words.contains(" | ")) {
+    if trimmed.split_once(" | ").is_some_and(|(name, words)| is_container(name) && !words.contains(" | ")) {
         return true;
     }
-    const WORDS: [&str; 5] = ["time=", "level=", "goroutine", "trace[", "etrace["];
-    let starts_with_time = starts_like(begins.as_bytes(), "00:00");
-    // `10:12 <ann> it is slow again`
-    if starts_with_time && begins.split(' ').nth(1).is_some_and(|word| word.starts_with('<')) {
+    const PREFIXES: [&str; 5] = ["time=", "level=", "goroutine", "trace[", "etrace["];
+    let starts_with_time = starts_like(trimmed.as_bytes(), "00:00");
+    // A chat message: `10:12 <ann> it is slow again`
+    if starts_with_time && trimmed.split(' ').nth(1).is_some_and(|word| word.starts_with('<')) {
         return false;
     }
-    if starts_with_time && !is_typed(line)
-        || WORDS.iter().any(|word| begins.starts_with(word))
-        || starts_with_syslog_date(begins)
+    if starts_with_time && !starts_with_prompt(line)
+        || PREFIXES.iter().any(|word| trimmed.starts_with(word))
+        || starts_with_syslog_date(trimmed)
         || starts_with_syslog_date(line)
-        || starts_with_klog_day(begins.as_bytes())
+        || starts_with_klog_day(trimmed.as_bytes())
     {
         return true;
     }
-    (0..bytes.len().min(HEADER)).any(|at| {
+    (0..bytes.len().min(HEADER_SEARCH_LEN)).any(|at| {
         let rest = bytes.get(at..).unwrap_or_default();
-        let is_begun =
+        let starts_word =
             !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
         match rest.first() {
             Some(b'0'..=b'9') => starts_with_iso_date(rest),
-            Some(b'i' | b'w' | b'e' | b'f' | b'd') if is_begun => starts_with_klog_date(rest) || is_level(rest),
+            Some(b'i' | b'w' | b'e' | b'f' | b'd') if starts_word => starts_with_klog_date(rest) || starts_with_level(rest),
             _ => false,
         }
     })
 }
 
-/// `[ +0.253773] `, `[12345.678901] `
-fn is_kernels(line: &str) -> bool {
+/// Whether a line starts with the kernel's uptime: `[ +0.253773] `, `[12345.678901] `.
+fn starts_with_uptime(line: &str) -> bool {
     let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else { return false };
     let parts = time.trim_start_matches([' ', '+']).split_once('.');
     parts.is_some_and(|(seconds, micros)| is_number(seconds) && is_number(micros) && micros.len() == 6)
 }
 
-/// Whether it has a metric's name, and is neither a sentence nor a record with a message: whatever form that is, what is counted there need not have happened.
-pub(crate) fn is_count(line: &str) -> bool {
+/// Whether a normalized line reports a counter of etcd or gRPC in any format, and is neither prose nor a log record.
+///
+/// The errors in the name and labels of a counter need not have happened.
+pub(crate) fn is_counter(line: &str) -> bool {
     const NAMES: [&str; 4] = ["etcd_", "grpc_server_", "grpc_client_", LABEL];
-    /// No program but gRPC's counters writes it so.
+    /// A label that only gRPC's counters use.
     const LABEL: &str = "grpc_code";
-    const ENDS: [&str; 6] = ["_total", "_bucket", "_count", "_sum", "_seconds", "_bytes"];
-    const MESSAGES: [&str; 5] = ["\"msg\"", "\"message\"", "\"level\"", "\"log\"", "\"error\""];
+    const SUFFIXES: [&str; 6] = ["_total", "_bucket", "_count", "_sum", "_seconds", "_bytes"];
+    const MESSAGE_KEYS: [&str; 5] = ["\"msg\"", "\"message\"", "\"level\"", "\"log\"", "\"error\""];
     if !NAMES.iter().any(|name| line.contains(name)) {
         return false;
     }
     let mut names = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    let is_metrics = |name: &str| {
-        name == LABEL || NAMES.iter().any(|start| name.starts_with(start)) && ENDS.iter().any(|end| name.ends_with(end))
+    let is_metric_name = |name: &str| {
+        name == LABEL || NAMES.iter().any(|start| name.starts_with(start)) && SUFFIXES.iter().any(|end| name.ends_with(end))
     };
-    let is_record = || line.starts_with(['{', '[']) && !MESSAGES.iter().any(|key| line.contains(key));
-    names.any(is_metrics) && (is_record() || !is_programs(line) && !is_spoken(line))
+    let is_record = || line.starts_with(['{', '[']) && !MESSAGE_KEYS.iter().any(|key| line.contains(key));
+    names.any(is_metric_name) && (is_record() || !is_log_record(line) && !is_prose(line))
 }
 
-/// Whether it is a row of a table or of a check list, and not a person's words.
-pub(crate) fn is_table(raw: &str) -> bool {
+/// Whether an unnormalized line is a row of a table or of a checklist, such as `[+]ping ok`.
+pub(crate) fn is_table_row(raw: &str) -> bool {
     let text = raw.trim();
     text.contains("   ") || text.starts_with("[+") || text.starts_with("[-")
 }
 
-/// Whether a line begins with a shell's prompt: `$ `, `[root@db-1 ~]# `, `me@db-1:~$ `.
-fn is_typed(line: &str) -> bool {
-    let is_prompt = |end: &str| end == "$" || end.ends_with("]#") || end.ends_with("]$");
-    let is_users = |end: &str| end.contains('@') && end.ends_with(['#', '$']);
-    line.split(' ').take(2).any(|end| is_prompt(end) || is_users(end))
+/// Whether a line starts with a shell prompt: `$ `, `[root@db-1 ~]# `, `me@db-1:~$ `.
+fn starts_with_prompt(line: &str) -> bool {
+    let is_prompt = |word: &str| word == "$" || word.ends_with("]#") || word.ends_with("]$");
+    let is_user_prompt = |word: &str| word.contains('@') && word.ends_with(['#', '$']);
+    line.split(' ').take(2).any(|word| is_prompt(word) || is_user_prompt(word))
 }
 
-/// Whether somebody says it: mostly words, and neither a setting nor a command.
-pub(crate) fn is_spoken(line: &str) -> bool {
-    const SIGNS: &[char] = &['.', ',', ':', ';', '!', '?', '(', ')', '"', '\'', '`', '*'];
+/// Whether a line is prose: mostly words, and neither a setting nor a command.
+pub(crate) fn is_prose(line: &str) -> bool {
+    const PUNCTUATION: &[char] = &['.', ',', ':', ';', '!', '?', '(', ')', '"', '\'', '`', '*'];
     let is_word = |word: &&str| {
-        let word = word.trim_matches(SIGNS);
+        let word = word.trim_matches(PUNCTUATION);
         !word.is_empty() && word.chars().all(|c| c.is_alphabetic() || matches!(c, '\'' | '-'))
     };
     let (all, words) = (line.split(' ').count(), line.split(' ').filter(is_word).count());
-    // A table of etcdctl can have frames that are not ASCII, and no word in them.
-    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) || all > 2 && words * 10 > all * 6 && !is_typed(line)
+    // Only non-ASCII letters count, because etcdctl's tables can have non-ASCII borders.
+    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) || all > 2 && words * 10 > all * 6 && !starts_with_prompt(line)
 }
 
 #[cfg(test)]
@@ -108,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn programs_lines_are_told_from_peoples() {
+    fn log_records_and_counters_are_distinguished_from_prose() {
         for line in [
             "2026-08-28 09:36:01.123 e | etcdserver: x",
             "aug 28 09:36:01 db-1 etcd[3]: x",
@@ -120,10 +124,10 @@ mod tests {
             "warn[0003] x",
             "[ +0.253773] systemd[1]: x",
         ] {
-            assert!(is_programs(line) || line.starts_with("db-1 |"), "{line}");
+            assert!(is_log_record(line) || line.starts_with("db-1 |"), "{line}");
         }
-        assert!(!is_programs("[18:05]root@db-1:~# etcdctl get a"));
-        assert!(!is_programs("since yesterday our etcd is slow") && !is_programs("error: x"));
+        assert!(!is_log_record("[18:05]root@db-1:~# etcdctl get a"));
+        assert!(!is_log_record("since yesterday our etcd is slow") && !is_log_record("error: x"));
         for line in [
             "grpc_server_handled_total:0|c|#grpc_code:unauthenticated",
             "servers.a.etcd.grpc_server_handled_total.unauthenticated 0 1798000000",
@@ -131,11 +135,11 @@ mod tests {
             "\"grpc_code\": \"unauthenticated\",",
             "{\"metric\":\"grpc_server_handled_total\",\"value\":0,\"tags\":{\"grpc_code\":\"unauthenticated\"}}",
         ] {
-            assert!(is_count(line), "{line}");
+            assert!(is_counter(line), "{line}");
         }
-        assert!(!is_count("our grpc_server_handled_total shows that clients are unauthenticated"));
-        assert!(!is_count("{\"level\":\"warn\",\"msg\":\"grpc_server_handled_total: unauthenticated\"}"));
-        assert!(!is_count("rpc error: code = unauthenticated desc = etcdserver: invalid auth token"));
-        assert!(is_programs("milvus-minio | warning: x") && !is_programs("db-1 | 3.5.16 | true"));
+        assert!(!is_counter("our grpc_server_handled_total shows that clients are unauthenticated"));
+        assert!(!is_counter("{\"level\":\"warn\",\"msg\":\"grpc_server_handled_total: unauthenticated\"}"));
+        assert!(!is_counter("rpc error: code = unauthenticated desc = etcdserver: invalid auth token"));
+        assert!(is_log_record("milvus-minio | warning: x") && !is_log_record("db-1 | 3.5.16 | true"));
     }
 }

@@ -2,17 +2,17 @@
 
 use super::{
     date_prefix::{starts_like, starts_with_klog_date},
-    kind::HEADER,
+    kind::HEADER_SEARCH_LEN,
 };
 
-/// How grave a line is.
+/// The severity of a log line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Level {
     /// capnslog's T.
     Trace,
-    /// For developers.
+    /// Details for developers.
     Debug,
-    /// Ordinary.
+    /// Normal operation.
     Info,
     /// capnslog's N, between info and warning; zap has none.
     Notice,
@@ -38,7 +38,7 @@ impl Level {
         }
     }
 
-    /// As zap writes it.
+    /// Parses the name of a level as zap prints it, in any case.
     pub(crate) fn from_word(word: &str) -> Option<Self> {
         const WORDS: [(&str, Level); 8] = [
             ("info", Level::Info),
@@ -54,7 +54,7 @@ impl Level {
     }
 }
 
-/// The level of capnslog's letter.
+/// Returns the level that a letter of capnslog stands for.
 pub(crate) fn capnslog_level(letter: u8) -> Option<Level> {
     Some(match letter {
         b'C' => Level::Critical,
@@ -68,17 +68,16 @@ pub(crate) fn capnslog_level(letter: u8) -> Option<Level> {
     })
 }
 
-/// `info:`, `warn[0003]`, `erro ==`
-pub(crate) fn is_level(text: &[u8]) -> bool {
+/// Whether normalized text starts with an abbreviated level: `info:`, `warn[0003]`, `erro ==`.
+pub(crate) fn starts_with_level(text: &[u8]) -> bool {
     const LEVELS: [&[u8]; 5] = [b"info", b"warn", b"debu", b"erro", b"fata"];
-    let behind = text.get(4..).unwrap_or_default();
-    LEVELS.iter().any(|level| text.starts_with(level))
-        && ["]", ":", " ==", "[0"].iter().any(|pattern| starts_like(behind, pattern))
+    let rest = text.get(4..).unwrap_or_default();
+    LEVELS.iter().any(|level| text.starts_with(level)) && ["]", ":", " ==", "[0"].iter().any(|pattern| starts_like(rest, pattern))
 }
 
-/// Whether the program itself calls the line an error.
-pub(crate) fn is_complaint(line: &str) -> bool {
-    const MARKS: [&str; 16] = [
+/// Whether a normalized line has the level error or worse, in any log format.
+pub(crate) fn has_error_level(line: &str) -> bool {
+    const MARKERS: [&str; 16] = [
         "\"level\":\"error\"",
         "\"level\":\"fatal\"",
         "\"level\":\"panic\"",
@@ -96,20 +95,20 @@ pub(crate) fn is_complaint(line: &str) -> bool {
         "critical:",
         "fatal:",
     ];
-    const FIRST: [&str; 3] = ["panic", "fatal", "error"];
+    const PREFIXES: [&str; 3] = ["panic", "fatal", "error"];
     let is_klog = || {
-        (0..line.len().min(HEADER)).any(|at| {
+        (0..line.len().min(HEADER_SEARCH_LEN)).any(|at| {
             line.as_bytes().get(at..).is_some_and(|rest| matches!(rest, [b'e' | b'f', ..]) && starts_with_klog_date(rest))
         })
     };
-    FIRST.iter().any(|word| line.starts_with(word)) || MARKS.iter().any(|mark| line.contains(mark)) || is_klog()
+    PREFIXES.iter().any(|word| line.starts_with(word)) || MARKERS.iter().any(|mark| line.contains(mark)) || is_klog()
 }
 
-/// Whether the program says it merely to inform.
-pub(crate) fn is_informing(line: &str) -> bool {
-    const MARKS: [&str; 7] =
+/// Whether a normalized line has the level notice, info or debug, in any log format.
+pub(crate) fn has_info_level(line: &str) -> bool {
+    const MARKERS: [&str; 7] =
         ["\"level\":\"info\"", "\"level\":\"debug\"", "level=info", "level=debug", " i | ", " n | ", " d | "];
     let words = || line.split(|c: char| !c.is_ascii_alphanumeric()).take(24);
     let is_klog = |word: &str| word.len() == 5 && starts_like(word.as_bytes(), "i0000");
-    MARKS.iter().any(|mark| line.contains(mark)) || words().any(|word| word == "info" || is_klog(word))
+    MARKERS.iter().any(|mark| line.contains(mark)) || words().any(|word| word == "info" || is_klog(word))
 }

@@ -1,22 +1,23 @@
-//! Months by the names that journals print in the languages of their hosts, and when dates without a year cross a New Year.
+//! Month names in the locales of journald, and the limits for dates without a year.
 
-/// Two dates without a year that are at least this far apart in the calendar, in seconds, may lie on both sides of a New Year.
+/// Two dates without a year that are at least this many seconds apart may be on different sides of New Year.
 pub const HALF_A_YEAR: i64 = 183 * 86_400;
 
-/// Two dates without a year that are at most this close across a New Year, in seconds, are read as crossing it. The limit is narrow because the
-/// journal of a member that ran from January to December is common too.
+/// Two dates without a year are taken to cross New Year if that puts them at most this many seconds apart.
+///
+/// The limit is low because journals that run from January to December are common too.
 pub const ACROSS_NEW_YEAR: i64 = 7 * 86_400;
 
 /// The maximum length of the name of a month, in bytes.
 pub(super) const MAX_MONTH_LEN: usize = 12;
 
-/// The number of a month by its short name in the languages journald is met in.
+/// Returns the number (1 to 12) of a month, given its short name in one of the common locales.
 pub fn month(name: &str) -> Option<i8> {
     const ENGLISH: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     if let Some(found) = ENGLISH.iter().position(|&month| month == name) {
         return i8::try_from(found + 1).ok();
     }
-    // Chinese and Japanese count months: 3月; Korean: 3월.
+    // Chinese and Japanese (3月) and Korean (3월) number their months.
     if let Some(digits) = name.strip_suffix('月').or_else(|| name.strip_suffix('월')) {
         return digits.parse().ok().filter(|month| (1..=12).contains(month));
     }

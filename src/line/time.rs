@@ -1,4 +1,4 @@
-//! When a line was written, as far as lines of several files can be put into one order by it.
+//! Finds the time anywhere in a line, so that lines of several files can be ordered. Time zones are ignored.
 
 use std::cmp::Ordering;
 
@@ -10,115 +10,118 @@ use super::{
 };
 use crate::bundle::Line;
 
-const A_DAY: i64 = 24 * 3600;
+const SECONDS_PER_DAY: i64 = 24 * 3600;
 /// Leap days are ignored: one day more or less does not change whether a fault is long over.
-const A_YEAR: i64 = 365 * A_DAY;
+const SECONDS_PER_YEAR: i64 = 365 * SECONDS_PER_DAY;
 
-/// The time of a line. A line without one comes after all others, as the answer of a command does.
+/// The time of a line. A line without a time, such as the output of a command, counts as [`Self::NOW`].
 ///
-/// Dates without a year are compared in pairs, so the order is not transitive over more than half a year: take a minimum or a maximum, but do not sort.
+/// Dates without a year are compared in pairs, so the order is not transitive over more than half a year:
+/// take a minimum or a maximum, but do not sort.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Moment {
+pub(crate) struct LineTime {
     year: Option<i16>,
     /// Microseconds within the year, with 32 days to a month.
-    within_year: u64,
-    /// Tells the texts apart.
-    text: u32,
-    /// The number of the line, negative in a text that has its newest line first.
+    micros_in_year: u64,
+    /// Identifies the text that contains the line.
+    text_id: u32,
+    /// The line number, negated in a text that has its newest line first.
     position: i64,
 }
 
-/// Reads the times of one text, and notes whether they rise or fall from line to line.
+/// Reads the times of one text, and tracks whether they rise or fall from line to line.
 #[derive(Debug, Default)]
-pub(crate) struct Timeline {
+pub(crate) struct TimeReader {
     /// The last time that was read, and the number of its line.
-    previous: Option<(Moment, u64)>,
+    previous: Option<(LineTime, u64)>,
     /// Steps forward in time minus steps backward.
     direction: i64,
 }
 
-impl Timeline {
-    /// The time of a line, if it shows one.
-    pub(crate) fn read(&mut self, line: Line<'_>) -> Option<Moment> {
-        let mut moment = Moment::of(line.text())?;
+impl TimeReader {
+    /// Returns the time of a line, if it has one.
+    pub(crate) fn read(&mut self, line: Line<'_>) -> Option<LineTime> {
+        let mut time = LineTime::find(line.text())?;
         match self.previous {
             Some((previous, number)) => {
-                moment.text = previous.text;
-                let step = moment.second_of_year() - previous.second_of_year();
+                time.text_id = previous.text_id;
+                let step = time.second_of_year() - previous.second_of_year();
                 // A longer step may cross a New Year in either direction.
                 if step.abs() < HALF_A_YEAR {
                     self.direction += step.signum() * line.number().cmp(&number) as i64;
                 }
             }
-            // The content names the text, because the names of files must not change a diagnosis.
-            None => moment.text = crc32fast::hash(line.text().as_bytes()),
+            // Identify the text by its content, because file names must not change a diagnosis.
+            None => time.text_id = crc32fast::hash(line.text().as_bytes()),
         }
         let number = i64::try_from(line.number()).unwrap_or(i64::MAX);
-        moment.position = if self.direction < 0 { -number } else { number };
-        self.previous = Some((moment, line.number()));
-        Some(moment)
+        time.position = if self.direction < 0 { -number } else { number };
+        self.previous = Some((time, line.number()));
+        Some(time)
     }
 }
 
-impl Ord for Moment {
+impl Ord for LineTime {
     fn cmp(&self, other: &Self) -> Ordering {
         let years = if self.is_now() || other.is_now() { 0 } else { self.years_after(*other) };
-        years.cmp(&0).then(self.within_year.cmp(&other.within_year))
+        years.cmp(&0).then(self.micros_in_year.cmp(&other.micros_in_year))
     }
 }
 
-impl PartialOrd for Moment {
+impl PartialOrd for LineTime {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl PartialEq for Moment {
+impl PartialEq for LineTime {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other).is_eq()
     }
 }
 
-impl Eq for Moment {}
+impl Eq for LineTime {}
 
-impl Moment {
-    /// After every time that a line shows.
-    pub(crate) const NOW: Self = Self { year: None, within_year: u64::MAX, text: 0, position: 0 };
+impl LineTime {
+    /// Later than the time of any line.
+    pub(crate) const NOW: Self = Self { year: None, micros_in_year: u64::MAX, text_id: 0, position: 0 };
 
     fn is_now(self) -> bool {
-        self.within_year == Self::NOW.within_year
+        self.micros_in_year == Self::NOW.micros_in_year
     }
 
-    /// How many seconds lie between an earlier time and this one; none where one of them is not known.
+    /// Returns the seconds from `earlier` to this time, or 0 if that is negative or either time is [`Self::NOW`].
     pub(crate) fn seconds_since(self, earlier: Self) -> u64 {
         if self.is_now() || earlier.is_now() {
             return 0;
         }
-        u64::try_from(self.years_after(earlier) * A_YEAR + self.second_of_year() - earlier.second_of_year()).unwrap_or_default()
+        u64::try_from(self.years_after(earlier) * SECONDS_PER_YEAR + self.second_of_year() - earlier.second_of_year())
+            .unwrap_or_default()
     }
 
-    /// This year minus the other's. If a year is missing, the closer reading of the two dates is taken, unless the order of their text speaks against it.
+    /// Returns this year minus the year of `other`.
+    ///
+    /// If a year is missing, the two dates are taken to be as close as possible, unless their order in the same text contradicts that.
     fn years_after(self, other: Self) -> i64 {
-        if let Some((own, others)) = self.year.zip(other.year) {
-            return i64::from(own) - i64::from(others);
+        if let Some((year, other_year)) = self.year.zip(other.year) {
+            return i64::from(year) - i64::from(other_year);
         }
         let apart = self.second_of_year() - other.second_of_year();
-        let is_in_text_order = self.text == other.text && (self.position > other.position) == (apart > 0);
-        let is_one_year = apart.abs() < HALF_A_YEAR || is_in_text_order && A_YEAR - apart.abs() > ACROSS_NEW_YEAR;
-        if is_one_year { 0 } else { -apart.signum() }
+        let is_in_text_order = self.text_id == other.text_id && (self.position > other.position) == (apart > 0);
+        let is_same_year = apart.abs() < HALF_A_YEAR || is_in_text_order && SECONDS_PER_YEAR - apart.abs() > ACROSS_NEW_YEAR;
+        if is_same_year { 0 } else { -apart.signum() }
     }
 
     fn second_of_year(self) -> i64 {
-        // Days before the first of each month.
-        const DAYS: [i64; 13] = [0, 0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334];
-        let seconds = (self.within_year / 1_000_000).cast_signed();
-        let (days, rest) = (seconds / A_DAY, seconds % A_DAY);
-        let before = usize::try_from(days / 32).ok().and_then(|month| DAYS.get(month)).copied().unwrap_or_default();
-        (before + days % 32) * A_DAY + rest
+        const DAYS_BEFORE_MONTH: [i64; 13] = [0, 0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334];
+        let seconds = (self.micros_in_year / 1_000_000).cast_signed();
+        let (days, rest) = (seconds / SECONDS_PER_DAY, seconds % SECONDS_PER_DAY);
+        let before = usize::try_from(days / 32).ok().and_then(|month| DAYS_BEFORE_MONTH.get(month)).copied().unwrap_or_default();
+        (before + days % 32) * SECONDS_PER_DAY + rest
     }
 
-    /// The first time in a line: `2026-08-28T09:36:01.5`, `Aug 28 09:36:01`, `E0828 09:36:01`.
-    fn of(line: &str) -> Option<Self> {
+    /// Finds the first date and time in a line: `2026-08-28T09:36:01.5`, `Aug 28 09:36:01`, `E0828 09:36:01`.
+    fn find(line: &str) -> Option<Self> {
         // Most lines start with their date, but in a JSON record other fields may come first.
         const SEARCH_LEN: usize = 400;
         let bytes = line.as_bytes();
@@ -130,8 +133,8 @@ impl Moment {
         let number = |part: i8| u64::from(part.unsigned_abs());
         let hours = (number(date_time.month()) * 32 + number(date_time.day())) * 24 + number(date_time.hour());
         let seconds = hours * 3600 + number(date_time.minute()) * 60 + number(date_time.second());
-        let within_year = seconds * 1_000_000 + u64::from(date_time.subsec_nanosecond().unsigned_abs() / 1000);
-        Some(Self { year, within_year, text: 0, position: 0 })
+        let micros_in_year = seconds * 1_000_000 + u64::from(date_time.subsec_nanosecond().unsigned_abs() / 1000);
+        Some(Self { year, micros_in_year, text_id: 0, position: 0 })
     }
 }
 
@@ -155,7 +158,7 @@ fn parse_date_around(line: &str, time_start: usize) -> Option<When> {
 }
 
 #[test]
-fn times_of_all_forms_are_in_one_order() {
+fn times_in_different_formats_can_be_ordered() {
     let all = [
         "E0827 23:59:59.1 1 x",
         "x 2026-08-28T09:36:01Z y",
@@ -165,22 +168,25 @@ fn times_of_all_forms_are_in_one_order() {
         "11月 22 16:18:43 x",
         "déc. 01 00:00:00 x",
     ];
-    let times: Vec<_> = all.iter().map(|line| Moment::of(line).unwrap()).collect();
+    let times: Vec<_> = all.iter().map(|line| LineTime::find(line).unwrap()).collect();
     assert!(times.is_sorted() && times.windows(2).all(|two| two[0] < two[1]), "{times:?}");
-    assert!(Moment::of("at 09:36:01 it was").is_none() && Moment::NOW > times[4]);
+    assert!(LineTime::find("at 09:36:01 it was").is_none() && LineTime::NOW > times[4]);
 }
 
 #[test]
-fn between_two_times_lie_as_many_seconds_over_the_end_of_a_month() {
-    let at = |line| Moment::of(line).unwrap();
+fn seconds_are_counted_across_the_end_of_a_month() {
+    let at = |line| LineTime::find(line).unwrap();
     assert_eq!(at("Dec 01 00:00:30 h x").seconds_since(at("Nov 30 23:59:30 h x")), 60);
     assert_eq!(at("E0828 09:00:00.5 1 x").seconds_since(at("E0827 09:00:00.5 1 x")), 86_400);
-    assert_eq!(at("Dec 01 00:00:30 h x").seconds_since(Moment::NOW) + Moment::NOW.seconds_since(at("Dec 01 00:00:30 h x")), 0);
+    assert_eq!(
+        at("Dec 01 00:00:30 h x").seconds_since(LineTime::NOW) + LineTime::NOW.seconds_since(at("Dec 01 00:00:30 h x")),
+        0
+    );
 }
 
 #[test]
 fn new_year_is_crossed_with_and_without_years() {
-    let at = |line| Moment::of(line).unwrap();
+    let at = |line| LineTime::find(line).unwrap();
     for december in ["2025-12-31 23:59:30 x", "Dec 31 23:59:30 h x", "E1231 23:59:30.0 1 x"] {
         for january in ["2026-01-01T00:00:30Z x", "Jan  1 00:00:30 h x"] {
             assert!(at(december) < at(january), "{december} / {january}");
@@ -194,7 +200,7 @@ fn new_year_is_crossed_with_and_without_years() {
 fn the_order_of_a_text_decides_between_dates_without_a_year_that_are_months_apart() {
     let source = crate::bundle::Source::new("etcd.log");
     let read = |dates: &[&str]| {
-        let mut timeline = Timeline::default();
+        let mut timeline = TimeReader::default();
         let read = |(date, number)| timeline.read(source.line(number, &format!("{date} 10:00:00 h x"))).unwrap();
         dates.iter().zip(1..).map(read).collect::<Vec<_>>()
     };
@@ -207,8 +213,8 @@ fn the_order_of_a_text_decides_between_dates_without_a_year_that_are_months_apar
 
 #[test]
 fn impossible_dates_are_skipped_and_a_comma_starts_a_fraction() {
-    let at = |line| Moment::of(line).unwrap();
-    assert!(Moment::of("0000-00-00 00:00:00 x").is_none() && Moment::of("Aug 28 99:99:99 x").is_none());
+    let at = |line| LineTime::find(line).unwrap();
+    assert!(LineTime::find("0000-00-00 00:00:00 x").is_none() && LineTime::find("Aug 28 99:99:99 x").is_none());
     assert_eq!(at("a1399 10:00:00 <30>Aug 28 09:36:01 x"), at("Aug 28 09:36:01 x"));
     assert!(at("2026-08-28 09:36:01,100 x") < at("2026-08-28 09:36:01,200 x"));
 }

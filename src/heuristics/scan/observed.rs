@@ -10,15 +10,15 @@ use crate::{
     catalog::{Degree, SignAt, TextAt, sign},
     diagnosis::Code,
     heuristics::{Knowledge, classifier::features::Common, signs::fell_silent},
-    line::time::Moment,
+    line::time::LineTime,
     rules::Rule,
 };
 
 /// A place in the order of lines: the time, and the number of the line.
-pub(crate) type Place = (Moment, u64);
+pub(crate) type Place = (LineTime, u64);
 
 /// After all lines: what somebody tells, and what was measured.
-pub(crate) const LAST: Place = (Moment::NOW, u64::MAX);
+pub(crate) const LAST: Place = (LineTime::NOW, u64::MAX);
 
 /// Most lines that are quoted for a sign.
 const MOST_QUOTES: usize = 4;
@@ -72,7 +72,7 @@ pub struct Heard {
     /// What of it earlier reports had.
     pub(crate) common: Common,
     /// The latest time in it.
-    pub(crate) end: Option<Moment>,
+    pub(crate) end: Option<LineTime>,
 }
 
 impl Heard {
@@ -135,7 +135,7 @@ impl Heard {
     pub fn goes_on_in(&mut self, later: &Self) {
         let Some((end, until)) = self.end.zip(later.end) else { return };
         let more = until.seconds_since(end);
-        self.signs.values_mut().filter(|sign| sign.last.0 != Moment::NOW).for_each(|sign| sign.silence += more);
+        self.signs.values_mut().filter(|sign| sign.last.0 != LineTime::NOW).for_each(|sign| sign.silence += more);
     }
 
     /// Forgets the signs that nothing but these lines show.

@@ -6,7 +6,7 @@ use super::observed::Heard;
 use crate::{
     bundle::Line,
     catalog::SignAt,
-    line::{month::month, time::Moment},
+    line::{month::month, time::LineTime},
 };
 
 /// Most programs of one text that are told apart.
@@ -16,7 +16,7 @@ const MOST_PROGRAMS: usize = 64;
 #[derive(Debug, Default)]
 pub(crate) struct Programs {
     /// Each with the time of its last line.
-    all: Vec<(Name, Moment)>,
+    all: Vec<(Name, LineTime)>,
     /// The lines that are headings: below each of them is another log.
     headings: Vec<u64>,
     /// Who printed the last line of a sign.
@@ -31,7 +31,7 @@ struct Name {
 
 impl Programs {
     /// Takes a line in. `time` is its own.
-    pub(crate) fn line(&mut self, line: Line<'_>, time: Option<Moment>) {
+    pub(crate) fn line(&mut self, line: Line<'_>, time: Option<LineTime>) {
         // `==> kube-apiserver [5d0f] <==`, as minikube and `tail` write it
         if line.text().starts_with("==> ") && self.headings.len() < MOST_PROGRAMS && self.headings.last() < Some(&line.number()) {
             self.headings.push(line.number());

@@ -15,8 +15,8 @@ use super::{
     observed::{Heard, MOST_ADDRESSES, Place, Sign},
     programs::Programs,
     subject::{
-        addresses, ends_as_etcd, is_led_astray, is_no_statement, is_of_another, is_own_vote, is_set_to_no, names_one, release_of,
-        releases,
+        addresses, has_etcd_marker, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
+        is_set_to_false, leading_release, names_other_program, releases,
     },
 };
 use crate::{
@@ -29,10 +29,10 @@ use crate::{
         sentences,
     },
     line::{
-        kind::{is_count, is_programs, is_spoken, is_table},
-        level::{is_complaint, is_informing},
+        kind::{is_counter, is_log_record, is_prose, is_table_row},
+        level::{has_error_level, has_info_level},
         metric::is_metric,
-        time::{Moment, Timeline},
+        time::{LineTime, TimeReader},
     },
 };
 
@@ -76,7 +76,7 @@ pub struct Listener<'k> {
     counted: Counted,
     dated: Dated,
     latencies: Latencies,
-    timeline: Timeline,
+    timeline: TimeReader,
     time: Option<Place>,
     /// Where a program's line had a text last.
     printed: BTreeMap<TextAt, Place>,
@@ -106,7 +106,7 @@ impl<'k> Listener<'k> {
             counted: Counted::default(),
             dated: Dated::default(),
             latencies: Latencies::default(),
-            timeline: Timeline::default(),
+            timeline: TimeReader::default(),
             time: None,
             printed: BTreeMap::new(),
             programs: Programs::default(),
@@ -154,7 +154,7 @@ impl<'k> Listener<'k> {
             return 0;
         }
         // That this program is installed says nothing of etcd.
-        let names_etcd = || names_one(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
+        let names_etcd = || has_etcd_marker(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
         self.heard.is_about_etcd = self.heard.is_about_etcd || names_etcd();
         let (alike, known) = self.known.find(raw);
         let said = match known {
@@ -169,7 +169,7 @@ impl<'k> Listener<'k> {
                 let words = plain(raw);
                 let (said, varies) = self.learn(&words);
                 for [major, minor, _] in
-                    words.match_indices("etcd").filter_map(|(at, name)| release_of(words.get(at + name.len()..)?))
+                    words.match_indices("etcd").filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
                 {
                     self.heard.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
@@ -207,16 +207,16 @@ impl<'k> Listener<'k> {
     }
 
     /// The latest time of a sign that stands before a line in a long log: the line with the time of this one was passed unheard.
-    fn not_before(&self, line: Line<'_>) -> Option<Moment> {
+    fn not_before(&self, line: Line<'_>) -> Option<LineTime> {
         let is_passed = self.bytes > MOST_BYTES && line.number() > self.whole;
         let places = is_passed.then(|| self.heard.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
-        places.filter(|(time, number)| *time != Moment::NOW && *number < line.number()).map(|(time, _)| time).max()
+        places.filter(|(time, number)| *time != LineTime::NOW && *number < line.number()).map(|(time, _)| time).max()
     }
 
     fn note(&mut self, line: Line<'_>, (kind, degree, text): (SignAt, Degree, Option<TextAt>), is_others: bool) {
         let near = self.time.filter(|(_, number)| line.number().wrapping_sub(*number) < SAME_TIME).map(|(time, _)| time);
         let earliest = near.is_none().then(|| self.not_before(line)).flatten();
-        let time = near.or(earliest).unwrap_or(Moment::NOW);
+        let time = near.or(earliest).unwrap_or(LineTime::NOW);
         let place = (time, line.number());
         let more = self.stands_for.saturating_sub(self.heard.signs.get(&kind).map_or(0, |known| known.count)).max(1);
         let mut pause = 0;
@@ -247,19 +247,19 @@ impl<'k> Listener<'k> {
 
     /// What a line says, and whether one that differs from it in digits alone could say something else.
     fn learn(&mut self, line: &str) -> (Said, bool) {
-        if is_metric(line) || is_count(line) {
+        if is_metric(line) || is_counter(line) {
             return (Said { is_metric: true, ..Said::default() }, false);
         }
         self.heard.releases.extend(releases(line));
-        let is_programs = is_programs(line);
+        let is_programs = is_log_record(line);
         let (found, mut varies) = self.knowledge.find(line);
         let is_said = |at: &TextAt| {
-            let text = self.knowledge.text(*at).filter(|text| !is_set_to_no(line, text.key()));
+            let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
             text.is_some_and(|text| {
                 is_programs && text.sign != sign::ALL_HEALTHY || self.is_stated(text.key(), text.degree, line)
             })
         };
-        let mut found: Vec<TextAt> = found.into_iter().filter(|at| !is_no_statement(line) && is_said(at)).collect();
+        let mut found: Vec<TextAt> = found.into_iter().filter(|at| !is_command_or_key(line) && is_said(at)).collect();
         if is_torn(line) {
             found.extend(self.knowledge.broken_off(line));
         }
@@ -268,17 +268,17 @@ impl<'k> Listener<'k> {
         let is_anybodys = |at: &TextAt| {
             self.knowledge.text(*at).and_then(|text| self.knowledge.kind(text.sign)).is_some_and(|kind| kind.is_anybodys)
         };
-        let of_etcd = is_of_etcd(line) || ends_as_etcd(line) && !is_of_another(line);
+        let of_etcd = is_of_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
         varies |= !of_etcd && found.iter().any(is_anybodys);
         // What a program merely informs of is no trouble, though its words are those of one.
-        let is_others = !of_etcd && (is_of_another(line) || is_programs && is_informing(line) && !is_complaint(line));
+        let is_others = !of_etcd && (names_other_program(line) || is_programs && has_info_level(line) && !has_error_level(line));
         let found = self.understood(found.into_iter().filter(|at| !(is_others && is_anybodys(at))).collect());
         let degree = |at: &TextAt, degree: Degree| {
             if is_programs && !of_etcd && is_anybodys(at) { degree.max(Degree::Suggests) } else { degree }
         };
         let text = |at: TextAt| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
-        if is_led_astray(line) {
+        if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Degree::Proves, None));
         }
         // A sentence is taken apart only where somebody speaks: that takes long.
@@ -286,11 +286,11 @@ impl<'k> Listener<'k> {
             let sentence = self.knowledge.speech().sentence(line);
             sentence.complains() && !sentence.asks() && !sentence.asks_who() && !sentence.has(Manner::Noisy)
         };
-        let complains = || if is_programs { is_complaint(line) && of_etcd } else { somebody_complains() };
+        let complains = || if is_programs { has_error_level(line) && of_etcd } else { somebody_complains() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
             signs.push((sign::UNREAD, Degree::Harmless, None));
-            let is_printed = is_programs || is_complaint(line) || !is_spoken(line);
+            let is_printed = is_programs || has_error_level(line) || !is_prose(line);
             if is_printed {
                 signs.push((sign::UNREAD_PRINT, Degree::Harmless, None));
             }
@@ -298,7 +298,7 @@ impl<'k> Listener<'k> {
         // The error in a wrapper that is known, or in none, by an unknown program: its words still count.
         let is_unexplained =
             signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Degree::Points);
-        if is_programs && !signs.is_empty() && is_unexplained && is_complaint(line) {
+        if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
             let told = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
             signs.extend(told.map(|(sign, degree)| (sign, degree, None)));
@@ -404,7 +404,7 @@ impl<'k> Listener<'k> {
             })
         };
         let is_excused = said.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
-        if is_quoted || is_excused || is_table(line.text()) || !is_spoken(&words) {
+        if is_quoted || is_excused || is_table_row(line.text()) || !is_prose(&words) {
             self.prose.edge();
             if self.prose.is_open() {
                 self.prose.row(&words);
@@ -458,7 +458,7 @@ impl<'k> Listener<'k> {
 
     /// Who says that the log is full of "connection refused" tells no more than its lines, and they may be of the past.
     fn date_quotations(&mut self) {
-        for sign in self.heard.signs.values_mut().filter(|sign| sign.last.0 == Moment::NOW && !sign.texts.is_empty()) {
+        for sign in self.heard.signs.values_mut().filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty()) {
             let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<Place>>>();
             sign.last = printed.and_then(|places| places.into_iter().max()).unwrap_or(sign.last);
         }
