@@ -1,4 +1,6 @@
-//! Reading dates: ISO, capnslog, Go's log, syslog in several languages, klog, the kernel's, zap's epochs.
+//! Parses dates: ISO, capnslog, Go's log, syslog in several languages, klog, the kernel's, and zap's epochs.
+//!
+//! Most parsers read the start of a text, and return the date and the rest of the text.
 
 use jiff::civil::Time;
 use jiff::tz::Offset;
@@ -10,33 +12,34 @@ use crate::line::{
     month::{MAX_MONTH_LEN, month},
 };
 
-/// Reads a date-time at the start: `2021-03-01T10:15:02.123Z`, with a blank for `T`, with slashes as Go's log prints it, with `Z`,
-/// `+0100`, `+01:00` or no zone, with any number of digits after `.` or `,`. Gives the rest behind it.
+/// Parses a date such as `2021-03-01T10:15:02.123Z`.
+///
+/// Also accepts a space for `T`, the slashes of Go's log, `+0100`, `+01:00` or no zone, and any number of digits after `.` or `,`.
 pub(crate) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
-    let mut at = Cursor::new(text);
-    let year = at.number(4)?;
-    let dash = at.one_of(b"-/")?;
-    let month = at.number(2)?;
-    at.one_of(&[dash])?;
-    let day = at.number(2)?;
-    at.one_of(b"T t")?;
-    let time = at.time_of_day()?;
-    let offset = at.offset();
-    at.stamp(When::new(Some(i16::try_from(year).ok()?), small(month)?, small(day)?, time, offset)?)
+    let mut cursor = Cursor::new(text);
+    let year = cursor.number(4)?;
+    let dash = cursor.one_of(b"-/")?;
+    let month = cursor.number(2)?;
+    cursor.one_of(&[dash])?;
+    let day = cursor.number(2)?;
+    cursor.one_of(b"T t")?;
+    let time = cursor.time_of_day()?;
+    let offset = cursor.offset();
+    cursor.stamp(When::new(Some(i16::try_from(year).ok()?), to_i8(month)?, to_i8(day)?, time, offset)?)
 }
 
-/// Reads a date without year at the start, as syslog and `journalctl -o short` print it, in the words of the machine's language.
+/// Parses a date without a year, as syslog and `journalctl -o short` print it in the host's locale.
 pub(crate) fn syslog(text: &str) -> Option<(Stamp<'_>, &str)> {
-    let (month, name) = month_at(text)?;
-    let mut at = Cursor { text, at: name };
-    at.spaces()?;
-    let day = at.up_to_two_digits()?;
-    at.spaces()?;
-    let time = at.time_of_day()?;
-    at.stamp(When::new(None, month, small(day)?, time, None)?)
+    let (month, name) = leading_month(text)?;
+    let mut cursor = Cursor { text, at: name };
+    cursor.spaces()?;
+    let day = cursor.up_to_two_digits()?;
+    cursor.spaces()?;
+    let time = cursor.time_of_day()?;
+    cursor.stamp(When::new(None, month, to_i8(day)?, time, None)?)
 }
 
-/// Reads journald's long form at the start, `Sun 2026-11-22 22:18:20.000022 UTC`, and gives what follows. Its days are English everywhere.
+/// Parses journald's long format, `Sun 2026-11-22 22:18:20.000022 UTC`. Its weekdays are English in every locale.
 pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
     const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
     let (day, date) = text.split_once(' ').filter(|(day, _)| DAYS.contains(day))?;
@@ -55,17 +58,17 @@ pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
     Some((Stamp::new(as_read, when), rest))
 }
 
-/// Reads klog's `0617 07:19:43.826693` at the start.
+/// Parses klog's `0617 07:19:43.826693`.
 pub(crate) fn klog(text: &str) -> Option<(Stamp<'_>, &str)> {
-    let mut at = Cursor::new(text);
-    let month = at.number(2)?;
-    let day = at.number(2)?;
-    at.one_of(b" ")?;
-    let time = at.time_of_day()?;
-    at.stamp(When::new(None, small(month)?, small(day)?, time, None)?)
+    let mut cursor = Cursor::new(text);
+    let month = cursor.number(2)?;
+    let day = cursor.number(2)?;
+    cursor.one_of(b" ")?;
+    let time = cursor.time_of_day()?;
+    cursor.stamp(When::new(None, to_i8(month)?, to_i8(day)?, time, None)?)
 }
 
-/// Reads the value of zap's `ts`: a date-time or an epoch, in seconds with a fraction or in milli-, micro- or nanoseconds.
+/// Parses zap's `ts`: an ISO date, or an epoch in seconds with a fraction or in milli-, micro- or nanoseconds.
 pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     if let Some((stamp, "")) = iso(value) {
         return Some(stamp);
@@ -73,7 +76,7 @@ pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     let (whole, fraction) = value.split_once('.').unwrap_or((value, ""));
     let instant = if whole.len() >= 9 && value.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
         let whole: i128 = whole.parse().ok()?;
-        // The present is 10 digits of seconds, 13 of milli-, 16 of micro- and 19 of nanoseconds.
+        // A current epoch has 10 digits in seconds, 13 in milli-, 16 in micro- and 19 in nanoseconds.
         let unit = match whole.checked_ilog10().unwrap_or_default() {
             ..=10 => 1_000_000_000,
             11..=13 => 1_000_000,
@@ -92,24 +95,24 @@ pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     Some(Stamp::new(value, When::from_instant(instant)))
 }
 
-/// The time in a minute that the text says from its seconds on, which are two digits. The minute is given by its beginning.
+/// Adds the seconds (two digits and an optional fraction) at the start of `text` to the start of a minute.
 #[inline]
 pub(crate) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
     let [tens @ b'0'..=b'9', ones @ b'0'..=b'9', rest @ ..] = text else { return None };
-    // A leap second has no place of its own.
+    // A leap second counts as second 59.
     let second = ((tens - b'0') * 10 + (ones - b'0')).min(59);
     let nanos = if let [b'.' | b',', digits @ ..] = rest { fraction_nanos(digits) } else { 0 };
     Some(minute.after(second.into(), nanos))
 }
 
-/// The month that begins the text, and where its name ends. English first; then the abbreviations other locales print.
-fn month_at(text: &str) -> Option<(i8, usize)> {
+/// Returns the month at the start of `text` and the length of its name.
+fn leading_month(text: &str) -> Option<(i8, usize)> {
     let end = text.find(' ').filter(|&end| (2..=MAX_MONTH_LEN).contains(&end))?;
     let name = text.get(..end)?;
     month(name).map(|month| (month, end))
 }
 
-fn small(number: u32) -> Option<i8> {
+fn to_i8(number: u32) -> Option<i8> {
     i8::try_from(number).ok()
 }
 
@@ -118,7 +121,7 @@ fn fraction_nanos(digits: &[u8]) -> i32 {
     const PLACES: usize = 9;
     let (number, length) = match leading_number(digits) {
         Some((number, length)) if length <= PLACES => (number, length),
-        // What is below a nanosecond does not count.
+        // Digits beyond nanoseconds are ignored.
         _ => leading_number(digits.get(..PLACES).unwrap_or_default()).unwrap_or_default(),
     };
     POWERS.get(PLACES - length).and_then(|power| i32::try_from(number * power).ok()).unwrap_or_default()
@@ -175,12 +178,12 @@ impl<'a> Cursor<'a> {
         let minute = self.number(2)?;
         self.one_of(b":")?;
         let (second, nanos) = self.second()?;
-        Time::new(small(hour)?, small(minute)?, second, nanos).ok()
+        Time::new(to_i8(hour)?, to_i8(minute)?, second, nanos).ok()
     }
 
-    /// A second and its nanoseconds.
+    /// Parses the seconds and their fraction in nanoseconds.
     fn second(&mut self) -> Option<(i8, i32)> {
-        // A leap second has no place of its own.
+        // A leap second counts as second 59.
         let second = self.number(2)?.min(59);
         let mut nanos = 0;
         if matches!(self.peek(), Some(b'.' | b',')) {
@@ -191,15 +194,15 @@ impl<'a> Cursor<'a> {
                 self.at += 1 + count;
             }
         }
-        Some((small(second)?, nanos))
+        Some((to_i8(second)?, nanos))
     }
 
-    /// `Z`, `+0100`, `+01:00` or `+01`; else nothing is read.
+    /// Parses `Z`, `+0100`, `+01:00` or `+01`. Consumes nothing on failure.
     fn offset(&mut self) -> Option<Offset> {
-        let back = self.at;
+        let start = self.at;
         let read = self.try_offset();
         if read.is_none() {
-            self.at = back;
+            self.at = start;
         }
         read
     }
@@ -222,7 +225,7 @@ impl<'a> Cursor<'a> {
     }
 }
 
-/// Reads `dmesg -T`'s `[Sun Nov 22 16:00:00 2026] ` at the start: a year, no zone.
+/// Parses the date of `dmesg -T`, `[Sun Nov 22 16:00:00 2026] `, which has a year but no zone.
 pub(crate) fn dmesg(text: &str) -> Option<(Stamp<'_>, &str)> {
     let inner = text.strip_prefix('[')?;
     let (as_read, rest) = inner.split_once("] ")?;
@@ -238,7 +241,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_layout_of_zaps_time_gives_its_instant() {
+    fn every_zap_time_format_is_parsed() {
         for (text, instant) in [
             ("2022-02-22T09:08:14.783-0700", "2022-02-22T16:08:14.783Z"),
             ("2023-05-04T10:15:02.123456Z", "2023-05-04T10:15:02.123456Z"),
@@ -260,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn months_are_read_in_the_words_of_other_languages() {
+    fn month_names_of_other_locales_are_parsed() {
         for (name, number) in
             [("Mar", 3), ("3月", 3), ("12月", 12), ("Mär", 3), ("août", 8), ("févr.", 2), ("Okt", 10), ("дек", 12)]
         {

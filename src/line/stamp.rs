@@ -1,4 +1,4 @@
-//! Dates of log lines: what stood there, and how much of a point in time that is.
+//! The date of a log line, which may lack the year or the time zone.
 
 use std::cmp::Ordering;
 
@@ -8,19 +8,20 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::line::month::{ACROSS_NEW_YEAR, HALF_A_YEAR};
 
-/// A leap year that stands in for the missing one, so that 29 February can be held.
-const ANY_YEAR: i16 = 2000;
-/// The beginning of its March.
+/// The placeholder for a missing year. It is a leap year, so that 29 February is valid.
+const PLACEHOLDER_YEAR: i16 = 2000;
+/// The start of 1 March in [`PLACEHOLDER_YEAR`].
 const MARCH: Clock = Clock { seconds: 951_868_800, nanos: 0 };
 
-/// The length of that year, in seconds.
+/// The length of [`PLACEHOLDER_YEAR`] in seconds.
 const YEAR: i64 = 366 * 86_400;
 
-/// From here on a [`Clock`] counts.
+/// The zero of [`Clock`].
 const EPOCH: DateTime = datetime(1970, 1, 1, 0, 0, 0, 0);
 
-/// What a clock showed, as the time since the beginning of 1970 by that clock. A long log has millions of dates: these are compared
-/// without a calendar.
+/// A local date and time, stored as the time since the start of 1970.
+///
+/// A long log has millions of dates, and this form is compared without calendar arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Clock {
     seconds: i64,
@@ -39,7 +40,7 @@ impl Clock {
         EPOCH.saturating_add(self.since(Self { seconds: 0, nanos: 0 }))
     }
 
-    /// The same date in the year before, if it is in the second half of [`ANY_YEAR`].
+    /// Moves a date in the second half of [`PLACEHOLDER_YEAR`] to the year before.
     fn before_new_year(self) -> Self {
         if self.civil().month() > 6 { Self { seconds: self.seconds - YEAR, ..self } } else { self }
     }
@@ -50,7 +51,7 @@ impl Clock {
     }
 }
 
-/// What is known of a point in time. Nothing is added to what was read: no year, no zone.
+/// A date and time as a line printed it. A missing year or time zone is never guessed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct When {
     clock: Clock,
@@ -59,17 +60,17 @@ pub struct When {
 }
 
 impl When {
-    /// An ISO date that stands alone, as in a table of commands.
+    /// Parses an ISO date on its own, such as a cell in a table of commands.
     pub fn read(text: &str) -> Option<Self> {
         super::date::iso(text).map(|(stamp, _)| stamp.when())
     }
 
-    /// The civil time, when the year was written.
+    /// Returns the local date and time, if the year is known.
     pub fn civil(&self) -> Option<DateTime> {
         self.has_year.then(|| self.clock.civil())
     }
 
-    /// The year, when it was written.
+    /// Returns the year, if it is known.
     pub fn year(&self) -> Option<i16> {
         self.civil().map(DateTime::year)
     }
@@ -80,49 +81,53 @@ impl When {
         (self.has_year.then(|| date_time.year()), date_time)
     }
 
-    /// Month and day as numbers.
+    /// Returns the month and the day.
     pub fn month_day(&self) -> (i8, i8) {
         let date = self.clock.civil().date();
         (date.month(), date.day())
     }
 
-    /// The time of day.
+    /// Returns the time of day.
     pub fn time(&self) -> Time {
         self.clock.civil().time()
     }
 
-    /// The distance from UTC, when it was written.
+    /// Returns the offset from UTC, if it is known.
     pub fn offset(&self) -> Option<Offset> {
         self.offset
     }
 
-    /// The instant; only when year and zone were written.
+    /// Returns the instant, if both year and time zone are known.
     pub fn instant(&self) -> Option<Timestamp> {
         Offset::UTC.to_timestamp(self.in_utc()?.civil()).ok()
     }
 
-    /// Which of two is the earlier, when they can be compared: two instants, two civil times with a year and without a zone, or two
-    /// without a year. Two of the last kind which are half a year or more apart may be on both sides of a New Year: there is an
-    /// answer only if they are within a week across it.
+    /// Compares two dates of the same kind: two instants, two with a year but no zone, or two without a year.
+    ///
+    /// Dates without a year that are half a year or more apart may be on different sides of New Year.
+    /// They are compared only if they are within a week of each other across it.
     pub fn order_within(&self, other: &Self) -> Option<Ordering> {
         let (a, b) = self.comparable(other)?;
         Some(a.cmp(&b))
     }
 
-    /// Whether this is later than `other`, though that may have lost its fraction of a second: some lines of a log have whole seconds.
+    /// Whether this is later than `other`, even if `other` was truncated to whole seconds, as some lines of a log are.
     pub fn is_surely_after(&self, other: &Self) -> bool {
-        let is_cut = other.clock.nanos == 0;
+        let is_truncated = other.clock.nanos == 0;
         let is_close = self.difference(other).is_some_and(|gap| gap < SignedDuration::from_secs(1));
-        self.order_within(other) == Some(Ordering::Greater) && !(is_cut && is_close)
+        self.order_within(other) == Some(Ordering::Greater) && !(is_truncated && is_close)
     }
 
-    /// How much later this is than `other`, under the same conditions as [`When::order_within`]. Without a year, there is no answer
-    /// across the end of February: it may have 28 days or 29.
+    /// Returns the time from `other` to this date, under the conditions of [`When::order_within`].
+    ///
+    /// Without a year, returns `None` across the end of February, which may have 28 or 29 days.
     pub fn difference(&self, other: &Self) -> Option<SignedDuration> {
         self.measurable(other).map(|(a, b)| a.since(b))
     }
 
-    /// The same of two dates of one text, of which one may lack the year: in a journal of 3.4 raft's lines tell it, and the others do not.
+    /// Like [`When::difference`], for two dates of one text of which only one may have a year.
+    ///
+    /// In a journal of etcd 3.4, raft's lines have the year and the others do not.
     pub fn difference_in_text(&self, other: &Self) -> Option<SignedDuration> {
         let undated = |when: &Self| {
             let (month, day) = when.month_day();
@@ -131,7 +136,7 @@ impl When {
         self.difference(other).or_else(|| undated(self)?.difference(&undated(other)?))
     }
 
-    /// Whether two are at most so many nanoseconds apart; false where that cannot be told.
+    /// Whether two dates are at most `nanos` nanoseconds apart. False if their difference is unknown.
     #[inline]
     pub(crate) fn is_within(&self, nanos: i64, other: &Self) -> bool {
         self.measurable(other).is_some_and(|(a, b)| {
@@ -140,68 +145,69 @@ impl When {
         })
     }
 
-    /// What both clocks showed, if it can be told how far these are apart.
+    /// Returns both clocks, if their difference is known.
     #[inline]
     fn measurable(&self, other: &Self) -> Option<(Clock, Clock)> {
         self.comparable(other).filter(|(a, b)| self.has_year || (*a < MARCH) == (*b < MARCH))
     }
 
-    /// What both clocks showed, if these can be compared.
+    /// Returns both clocks, if their order is known.
     #[inline]
     fn comparable(&self, other: &Self) -> Option<(Clock, Clock)> {
         if let (Some(a), Some(b)) = (self.in_utc(), other.in_utc()) {
             return Some((a, b));
         }
-        let is_alike = self.has_year == other.has_year && self.offset.is_none() && other.offset.is_none();
+        let is_same_kind = self.has_year == other.has_year && self.offset.is_none() && other.offset.is_none();
         let apart = (self.clock.seconds - other.clock.seconds).abs();
         if self.has_year || apart < HALF_A_YEAR {
-            return is_alike.then_some((self.clock, other.clock));
+            return is_same_kind.then_some((self.clock, other.clock));
         }
-        (is_alike && YEAR - apart <= ACROSS_NEW_YEAR).then(|| (self.clock.before_new_year(), other.clock.before_new_year()))
+        (is_same_kind && YEAR - apart <= ACROSS_NEW_YEAR).then(|| (self.clock.before_new_year(), other.clock.before_new_year()))
     }
 
-    /// What a clock in UTC showed.
+    /// Returns the clock in UTC, if both year and time zone are known.
     #[inline]
     fn in_utc(&self) -> Option<Clock> {
         let offset = self.offset.filter(|_| self.has_year)?;
         Some(Clock { seconds: self.clock.seconds - i64::from(offset.seconds()), ..self.clock })
     }
 
-    /// A time of day on a day whose year may not be known.
+    /// Creates a date, or returns `None` if the day does not exist.
     pub(crate) fn new(year: Option<i16>, month: i8, day: i8, time: Time, offset: Option<Offset>) -> Option<Self> {
-        let date = Date::new(year.unwrap_or(ANY_YEAR), month, day).ok()?;
+        let date = Date::new(year.unwrap_or(PLACEHOLDER_YEAR), month, day).ok()?;
         Some(Self { clock: Clock::of(DateTime::from_parts(date, time)), has_year: year.is_some(), offset })
     }
 
-    /// The beginning of its minute or its hour, by the seconds that these have.
-    pub(crate) fn begin_of(&self, seconds: i64) -> Self {
+    /// Rounds down to a multiple of `seconds`, such as the start of the minute or the hour.
+    pub(crate) fn round_down(&self, seconds: i64) -> Self {
         Self { clock: Clock { seconds: self.clock.seconds - self.clock.seconds.rem_euclid(seconds), nanos: 0 }, ..*self }
     }
 
-    /// So much later than a beginning. `nanos` are less than a second.
+    /// Adds `seconds` and `nanos` to a date without a fraction. `nanos` must be less than a second.
     #[inline]
     pub(crate) fn after(&self, seconds: u16, nanos: i32) -> Self {
         Self { clock: Clock { seconds: self.clock.seconds + i64::from(seconds), nanos }, ..*self }
     }
 
-    /// An instant, as an epoch gives it.
+    /// Creates a date in UTC from an instant.
     pub(crate) fn from_instant(instant: Timestamp) -> Self {
         Self { clock: Clock::of(Offset::UTC.to_datetime(instant)), has_year: true, offset: Some(Offset::UTC) }
     }
 
-    /// Notes the zone of who wrote it, where the date names none and has a year.
+    /// Sets the time zone, if the date has a year but no zone.
     pub(crate) fn place_in(&mut self, zone: Offset) {
         self.offset = self.offset.or(Some(zone).filter(|_| self.has_year));
     }
 
-    /// A key that orders all dates, for lists that need an order: those that say more come first, then by time. Whether one date is
-    /// later than another is a question for [`When::order_within`], which is no total order.
+    /// Returns a key that orders all dates: the most complete ones first, then by time.
+    ///
+    /// To find out which of two dates is later, use [`When::order_within`], which is not a total order.
     pub fn sort_key(&self) -> (u8, DateTime) {
         let civil = self.in_utc().unwrap_or(self.clock).civil();
-        (2 - self.knowledge().min(2), civil)
+        (2 - self.completeness().min(2), civil)
     }
 
-    /// [`When::sort_key`] for the dates of one list. If those without a year cross a New Year, December comes before January.
+    /// Returns [`When::sort_key`] adapted to one list. If its dates without a year cross New Year, December sorts before January.
     pub fn sort_key_among(all: &mut dyn Iterator<Item = Self>) -> impl Fn(Self) -> (u8, DateTime) + Copy + use<> {
         let seconds: Vec<i64> = all.filter(|when| !when.has_year).map(|when| when.clock.seconds).collect();
         let ends = seconds.iter().min().zip(seconds.iter().max());
@@ -212,8 +218,8 @@ impl When {
         }
     }
 
-    /// How much is known: 2 an instant, 1 a civil time with its year, 0 less.
-    pub(crate) fn knowledge(&self) -> u8 {
+    /// Returns 2 if the date has a year and a time zone, 1 if it has only a year, and 0 otherwise.
+    pub(crate) fn completeness(&self) -> u8 {
         match (self.has_year, self.offset) {
             (true, Some(_)) => 2,
             (true, None) => 1,
@@ -222,7 +228,7 @@ impl When {
     }
 }
 
-/// A date with the words it was read from.
+/// A date and the text that it was parsed from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stamp<'a> {
     as_read: &'a str,
@@ -234,17 +240,17 @@ impl<'a> Stamp<'a> {
         Self { as_read, when }
     }
 
-    /// The words as they stood there. They come from the bundle: escape them before they are printed.
+    /// Returns the original text. It comes from the evidence, so escape it before printing.
     pub fn as_read(&self) -> &'a str {
         self.as_read
     }
 
-    /// What is known, free of the line it was read from.
+    /// Returns the date, which does not borrow from the line.
     pub fn when(&self) -> When {
         self.when
     }
 
-    /// The instant; only when year and zone were written.
+    /// Returns the instant, if both year and time zone are known.
     pub fn instant(&self) -> Option<Timestamp> {
         self.when.instant()
     }

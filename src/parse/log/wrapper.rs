@@ -71,7 +71,7 @@ pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
 /// Of two dates on one line the one that says more; etcd's own when both say the same.
 pub(super) fn better_of<'a>(inner: Option<Stamp<'a>>, outer: Option<Stamp<'a>>) -> (Option<Stamp<'a>>, Option<Stamp<'a>>) {
     match (inner, outer) {
-        (Some(inner), Some(outer)) if outer.when().knowledge() > inner.when().knowledge() => (Some(outer), Some(inner)),
+        (Some(inner), Some(outer)) if outer.when().completeness() > inner.when().completeness() => (Some(outer), Some(inner)),
         (Some(inner), outer) => (Some(inner), outer),
         (None, outer) => (outer, None),
     }

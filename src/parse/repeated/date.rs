@@ -37,7 +37,7 @@ impl Dates {
         let has_digits = zone.len() < fraction.len();
         let is_one = seconds.bytes().all(|b| b.is_ascii_digit()) && has_digits == point.is_some();
         // Nothing may stand behind it, as in a string that is no date to its end.
-        let when = read_date(date).filter(|stamp| is_one && stamp.as_read() == date)?.when().begin_of(MINUTE);
+        let when = read_date(date).filter(|stamp| is_one && stamp.as_read() == date)?.when().round_down(MINUTE);
         let (minute, zone) = (minute.as_bytes(), zone.as_bytes());
         Some(Self { minute: minute.into(), next: None, when: Some((minute.len(), when)), point, zone: zone.into() })
     }
@@ -61,7 +61,7 @@ impl Dates {
         let length = text.len() - self.behind_zone(rest.get(fraction..)?)?.len();
         if self.when.is_none() {
             let date = text.get(..length).and_then(|date| std::str::from_utf8(date).ok());
-            self.when = date.and_then(read_date).map(|stamp| (self.minute.len(), stamp.when().begin_of(MINUTE)));
+            self.when = date.and_then(read_date).map(|stamp| (self.minute.len(), stamp.when().round_down(MINUTE)));
         }
         self.next = Stencil::of(text, self.minute.len(), fraction, length);
         Some(length)
@@ -108,7 +108,7 @@ impl Dates {
         let hour = self.minute.len().checked_sub(b"46:".len())?;
         let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] = behind(text, self.minute.get(..hour)?)? else { return None };
         let minute = u16::from((tens - b'0') * 10 + (ones - b'0'));
-        self.when = self.when.map(|(length, when)| (length, when.begin_of(HOUR).after(minute * 60, 0)));
+        self.when = self.when.map(|(length, when)| (length, when.round_down(HOUR).after(minute * 60, 0)));
         self.minute.get_mut(hour..hour + 2)?.copy_from_slice(&[*tens, *ones]);
         self.next = None;
         Some(())
