@@ -18,6 +18,7 @@ mod places;
 mod quotes;
 mod record;
 mod samples;
+mod sequence;
 mod shape;
 mod telling;
 mod varying_parts;
@@ -36,6 +37,7 @@ use places::Places;
 use record::Records;
 pub(super) use samples::Sample;
 use samples::{Beginning, Samples};
+use sequence::Sequence;
 use shape::{Found, Shape, ShapeAt, ShapeSays, Tells};
 use varying_parts::{VaryingParts, of_frame, of_holes, of_words};
 
@@ -63,8 +65,8 @@ pub(super) struct RepeatedLines {
     headers: Vec<Header>,
     /// How many there were.
     numbered: usize,
-    /// The shape of the last line that had one, and that of the line behind it when it was met before.
-    last: Option<(ShapeAt, Option<ShapeAt>)>,
+    /// Predicts the shape of the next line.
+    sequence: Sequence<ShapeAt>,
     /// From when to when the journal reached in the last run.
     span: Option<Span>,
     /// How many shapes remember a line.
@@ -201,20 +203,10 @@ impl RepeatedLines {
         self.headers.iter().position(|header| header.number == number)
     }
 
-    /// Notes which shape followed the last one.
-    #[inline(always)]
-    fn follow(&mut self, met: ShapeAt, next: Option<ShapeAt>) {
-        if let Some((last, _)) = self.last.replace((met, next)).filter(|(_, expected)| *expected != Some(met))
-            && let Some(last) = self.header_at(last.header).and_then(|at| self.headers.get_mut(at)?.shapes.at(last.shape))
-        {
-            last.next = Some(met);
-        }
-    }
-
     /// Takes the next line if it is an earlier one over again, but for its moment and its values; then it is known where it ends.
     #[inline]
     fn same(&mut self, book: &mut Logbook, here: &mut Here<'_>, with_text: bool, longest: usize) -> Option<()> {
-        let expected = self.last.and_then(|(_, next)| self.header_at(next?.header));
+        let expected = self.sequence.predicted().and_then(|next| self.header_at(next.header));
         let mut others = (0..self.headers.len().min(MOST_AT_ONCE)).filter(|at| Some(*at) != expected);
         let mut at = expected.or_else(|| others.next())?;
         while self.same_with(at, book, here, with_text, longest).is_none() {
@@ -249,7 +241,7 @@ impl RepeatedLines {
             (here.place.date, here.minute) = (outer, header.outer_dates().and_then(Dates::minute));
         }
         let mut found = Found::default();
-        let expected = self.last.and_then(|(_, next)| next).filter(|next| next.header == header.number);
+        let expected = self.sequence.predicted().filter(|next| next.header == header.number);
         let at = header.shapes.find(record, date, expected.map(|next| next.shape), &mut found, &mut self.remembered)?;
         let mut length = own + date.1 + found.end;
         if is_wrapped {
@@ -266,7 +258,7 @@ impl RepeatedLines {
         here.place.to = here.place.from + length;
         count(book, (header, at), &mut self.places, (here.place.from + own + date.1, &found), here)?;
         let (met, is_etcd) = (ShapeAt { header: header.number, shape: at }, header.is_etcd);
-        let Shape { tells, kind, next, .. } = header.shapes.at(at)?;
+        let Shape { tells, kind, last_index, .. } = header.shapes.at(at)?;
         if tells.is_aloud {
             self.samples.aloud.push(here.place);
         } else {
@@ -275,8 +267,7 @@ impl RepeatedLines {
                 self.samples.again(kind, here.place);
             }
         }
-        let next = *next;
-        self.follow(met, next);
+        self.sequence.push(met, last_index);
         Some(())
     }
 

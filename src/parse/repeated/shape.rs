@@ -134,8 +134,8 @@ pub(super) struct Shape {
     other_digits: OtherDigits,
     /// Where its last line is kept for the judge.
     pub kind: Option<KindAt>,
-    /// The shape of the line that followed the last one of these: an election, a start and a crash print the same lines in the same order each time.
-    pub next: Option<ShapeAt>,
+    /// The position of its last line in the sequence of recent shapes.
+    pub last_index: Option<usize>,
     pub tells: Tells,
     /// Holes, each with the words behind it.
     steps: Box<[Step]>,
@@ -216,7 +216,7 @@ impl Shape {
             fit: None,
             tells,
             kind: None,
-            next: None,
+            last_index: None,
         })
     }
 
