@@ -17,6 +17,9 @@ pub fn month(name: &str) -> Option<i8> {
     if let Some(found) = ENGLISH.iter().position(|&month| month == name) {
         return i8::try_from(found + 1).ok();
     }
+    if name.len() > MAX_MONTH_LEN {
+        return None;
+    }
     // Chinese and Japanese (3月) and Korean (3월) number their months.
     if let Some(digits) = name.strip_suffix('月').or_else(|| name.strip_suffix('월')) {
         return digits.parse().ok().filter(|month| (1..=12).contains(month));

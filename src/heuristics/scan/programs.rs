@@ -21,6 +21,8 @@ pub(crate) struct Programs {
     headings: Vec<u64>,
     /// Who printed the last line of a sign.
     told_by: BTreeMap<SignAt, usize>,
+    /// The number of the current line and the index of its program, so that each sign in the line need not look it up again.
+    current: Option<(u64, usize)>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -36,8 +38,10 @@ impl Programs {
         if line.text().starts_with("==> ") && self.headings.len() < MOST_PROGRAMS && self.headings.last() < Some(&line.number()) {
             self.headings.push(line.number());
         }
+        self.current = None;
         let Some(time) = time else { return };
         let known = self.of(line);
+        self.current = known.map(|index| (line.number(), index));
         if let Some((_, end)) = known.and_then(|place| self.all.get_mut(place)) {
             *end = time.max(*end);
         } else if self.all.len() < MOST_PROGRAMS {
@@ -52,6 +56,9 @@ impl Programs {
 
     /// The place of the program that wrote a line.
     fn of(&self, line: Line<'_>) -> Option<usize> {
+        if let Some((_, index)) = self.current.filter(|(number, _)| *number == line.number()) {
+            return Some(index);
+        }
         let (part, name) = (self.part(line), name(line.text()));
         self.all.iter().position(|(known, _)| known.part == part && *known.name == *name)
     }
@@ -78,8 +85,12 @@ impl Programs {
 /// The program that a line names before its words; nothing where all lines are of one.
 fn name(line: &str) -> &str {
     // `etcd-1  | 2026-08-28 …`, as Compose writes it
-    if let Some((name, _)) = line.split_once('|').filter(|(name, _)| !name.trim().is_empty() && !name.trim().contains(' ')) {
-        return name.trim();
+    let trimmed = line.trim_start();
+    let len = memchr::memchr2(b' ', b'|', trimmed.as_bytes()).filter(|len| *len > 0);
+    if let Some((name, _)) =
+        len.and_then(|len| trimmed.split_at_checked(len)).filter(|(_, rest)| rest.trim_start().starts_with('|'))
+    {
+        return name.trim_end();
     }
     let mut words = line.split_ascii_whitespace();
     // `Aug 28 09:36:01 db-1 etcd[812]:` and `2026-08-28T09:36:01+0000 db-1 etcd[812]:`

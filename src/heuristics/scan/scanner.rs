@@ -15,7 +15,7 @@ use super::{
     observed::{Heard, MOST_ADDRESSES, Place, Sign},
     programs::Programs,
     subject::{
-        addresses, has_etcd_marker, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
+        etcd_hosts, has_etcd_marker, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
         is_set_to_false, leading_release, names_other_program, releases,
     },
 };
@@ -232,11 +232,11 @@ impl<'k> Listener<'k> {
             known.pause = known.pause.max(pause);
             (known.first, known.last) = (known.first.min(place), known.last.max(place));
             if known.about.len() < MOST_ADDRESSES && known.count < MANY_LINES {
-                known.about.extend(addresses(&plain(line.text())).map(Box::from));
+                known.about.extend(etcd_hosts(line.text()));
             }
             return;
         }
-        let about = addresses(&plain(line.text())).map(Box::from).collect();
+        let about = etcd_hosts(line.text()).into_iter().collect();
         let texts = text.into_iter().collect();
         let is_first = self.heard.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
         let (count, quotes) = (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });

@@ -3,8 +3,9 @@
 use std::{net::SocketAddr, sync::LazyLock};
 
 use aho_corasick::packed;
+use memchr::memmem::Finder;
 
-use crate::catalog::{HANDSHAKE, REJECTS};
+use crate::catalog::{HANDSHAKE, REJECTS, plain};
 
 /// Strings that show that a text is about etcd: its name, its ports, and products that embed it or depend on it.
 const ETCD_MARKERS: [&str; 27] = [
@@ -103,13 +104,26 @@ pub(crate) fn is_set_to_false(line: &str, name: &str) -> bool {
     })
 }
 
+/// The client and peer ports of etcd, and those that releases before 2.0 used.
+const ETCD_PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
+
+/// Returns the hosts that an unnormalized line names with one of etcd's ports. Most lines name none, and are not normalized.
+pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
+    static FINDERS: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| ETCD_PORTS.map(Finder::new));
+    // Escapes, HTML entities, color codes and wide characters can hide the digits of a port.
+    let may_hide_port = !raw.is_ascii() || memchr::memchr3(b'\\', b'&', 0x1b, raw.as_bytes()).is_some();
+    if !may_hide_port && FINDERS.iter().all(|port| port.find(raw.as_bytes()).is_none()) {
+        return Vec::new();
+    }
+    addresses(&plain(raw)).map(Box::from).collect()
+}
+
 /// Returns the hosts that a line names with one of etcd's ports.
-pub(crate) fn addresses(line: &str) -> impl Iterator<Item = &str> {
-    const PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
+fn addresses(line: &str) -> impl Iterator<Item = &str> {
     let is_host_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
     line.match_indices(':').filter_map(move |(at, _)| {
         let rest = line.get(at + 1..)?;
-        let is_port = PORTS.iter().any(|port| rest.strip_prefix(port).is_some_and(|rest| !rest.starts_with(is_host_char)));
+        let is_port = ETCD_PORTS.iter().any(|port| rest.strip_prefix(port).is_some_and(|rest| !rest.starts_with(is_host_char)));
         let host = line.get(..at)?.rsplit(|c| !is_host_char(c)).next()?;
         (is_port && !host.is_empty()).then_some(host)
     })
@@ -157,4 +171,13 @@ fn releases_addresses_votes_and_settings_are_recognized() {
     assert!(is_command_or_key("x509:") && !is_command_or_key("error: x509:"));
     assert!(is_command_or_key("i0430 21:42:51.477991 3976 ssh_runner.go:195] run: openssl x509 -noout -in /certs/a.crt"));
     assert_eq!(addresses("dial tcp 10.0.0.1:2380: x, https://a-b.c:2379/v").collect::<Vec<_>>(), ["10.0.0.1", "a-b.c"]);
+}
+
+#[test]
+fn hosts_are_found_in_unnormalized_lines() {
+    for line in ["dial DB-1:2380", "dial db-1:23\x1b[0m80"] {
+        assert_eq!(etcd_hosts(line), addresses(&plain(line)).map(Box::from).collect::<Vec<_>>(), "{line}");
+    }
+    assert_eq!(etcd_hosts("dial DB-1:2380"), ["db-1".into()]);
+    assert!(etcd_hosts("dial db-1:6443").is_empty());
 }
