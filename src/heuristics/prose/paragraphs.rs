@@ -8,10 +8,7 @@ use crate::{
     catalog::Degree,
     heuristics::{
         Knowledge, Manner,
-        scan::{
-            latency::Latencies,
-            observed::{Heard, LAST, Sign, is_within},
-        },
+        scan::observed::{Heard, LAST, Sign, is_within},
         sentences,
     },
 };
@@ -112,7 +109,7 @@ impl Prose {
 
     /// Adds what it says. Around a whole log, which ends with the line of that number, people write before its first lines and behind its last ones: what
     /// stands between looks like words, as the comments of a file do.
-    pub(crate) fn tell(mut self, whole: Option<u64>, knowledge: &Knowledge, latencies: &mut Latencies, heard: &mut Heard) {
+    pub(crate) fn tell(mut self, whole: Option<u64>, knowledge: &Knowledge, heard: &mut Heard) {
         if let Some(last) = whole {
             let is_around = |line: u64| line <= MOST_AROUND || line + MOST_AROUND > last;
             self.passages.retain(|passage| passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line())));
@@ -127,9 +124,6 @@ impl Prose {
                 at += passage.words.get(at..).and_then(|rest| rest.find(words)).unwrap_or(0);
                 let line = passage.lines.iter().take_while(|(from, _)| *from <= at).last();
                 at += words.len();
-                if let Some((_, quote)) = line {
-                    latencies.sentence(words, &|| quote.clone(), speech);
-                }
                 if !is_speech {
                     continue;
                 }

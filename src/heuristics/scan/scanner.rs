@@ -6,11 +6,6 @@ use std::{
 };
 
 use super::{
-    certificate_dates::Dated,
-    differing_answers::Answers,
-    key_counts::Counted,
-    key_gone::Typed,
-    latency::Latencies,
     line_cache::{Known, Shapes},
     observed::{Heard, MOST_ADDRESSES, Place, Sign},
     programs::Programs,
@@ -71,11 +66,6 @@ pub struct Listener<'k> {
     /// What lines say that were read.
     known: Shapes,
     prose: Prose,
-    answers: Answers,
-    typed: Typed,
-    counted: Counted,
-    dated: Dated,
-    latencies: Latencies,
     timeline: TimeReader,
     time: Option<Place>,
     /// Where a program's line had a text last.
@@ -101,11 +91,6 @@ impl<'k> Listener<'k> {
             heard: Heard::default(),
             known: Shapes::default(),
             prose: Prose::default(),
-            answers: Answers::default(),
-            typed: Typed::default(),
-            counted: Counted::default(),
-            dated: Dated::default(),
-            latencies: Latencies::default(),
             timeline: TimeReader::default(),
             time: None,
             printed: BTreeMap::new(),
@@ -196,9 +181,6 @@ impl<'k> Listener<'k> {
         }
         if !said.is_programs && !said.is_metric {
             self.unframed(line, said);
-        } else if said.is_metric && raw.contains("histogram_quantile") {
-            // What it asked for stands below.
-            self.latencies.line(line, &plain(raw), self.knowledge.speech());
         }
         let is_understood = said.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
         self.last.0.clear();
@@ -383,13 +365,6 @@ impl<'k> Listener<'k> {
             }
         }
         let words = plain(line.text());
-        if self.prose.is_open() {
-            self.answers.line(line, &words);
-            self.typed.line(line, &words);
-            self.counted.line(line, &words);
-            self.dated.line(line, &words);
-            self.latencies.command(&words);
-        }
         let is_quoted = said
             .signs
             .iter()
@@ -408,7 +383,6 @@ impl<'k> Listener<'k> {
             self.prose.edge();
             if self.prose.is_open() {
                 self.prose.row(&words);
-                self.latencies.line(line, &words, self.knowledge.speech());
             }
         } else {
             self.prose.line(line, &words);
@@ -493,17 +467,7 @@ impl<'k> Listener<'k> {
         if is_compared {
             self.heard.common = std::mem::take(&mut self.draft).compared(self.knowledge);
         }
-        std::mem::take(&mut self.prose).tell(
-            is_whole.then_some(last_number),
-            self.knowledge,
-            &mut self.latencies,
-            &mut self.heard,
-        );
-        self.latencies.tell(&mut self.heard);
-        self.answers.tell(&mut self.heard);
-        self.typed.tell(&mut self.heard);
-        self.counted.tell(&mut self.heard);
-        self.dated.tell(&mut self.heard);
+        std::mem::take(&mut self.prose).tell(is_whole.then_some(last_number), self.knowledge, &mut self.heard);
         self.programs.tell(&mut self.heard);
         self.heard.leave_out(measured);
         self.heard
