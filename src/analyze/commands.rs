@@ -162,8 +162,12 @@ pub(super) fn prepare_steps(
         };
     }
     if let Some(at) = first {
-        let mut told =
-            Step { step: telling.sentence(shell_host, words), command: Some(telling.lines.join("\n")), risk: Risk::None };
+        let mut told = Step {
+            step: telling.sentence(shell_host, words),
+            command: Some(telling.lines.join("\n")),
+            risk: Risk::None,
+            is_setup: true,
+        };
         name_what_is_open(&mut told, facts, words);
         steps.insert(at, told);
     }

@@ -239,7 +239,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     if evidence.heard.has_alert_of_watches()
         && let Some(cause) = findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
-        cause.steps.push(Step { step: words.alert_of_watches.to_owned(), command: None, risk: Risk::None });
+        cause.steps.push(Step { step: words.alert_of_watches.to_owned(), command: None, risk: Risk::None, is_setup: false });
     }
     commands::prepare(&mut findings, &mut undecided, facts, words);
     Diagnosis {

@@ -118,6 +118,9 @@ pub struct Step {
     pub command: Option<String>,
     /// What it can do to the cluster.
     pub risk: Risk,
+    /// Whether the step only prepares a shell for the etcdctl commands after it.
+    #[serde(skip)]
+    pub is_setup: bool,
 }
 
 /// A conclusion. It cannot be made without evidence.

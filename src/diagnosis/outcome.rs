@@ -20,6 +20,9 @@ pub struct Gap {
     /// The line that raised it, where one did.
     #[serde(skip)]
     pub shown: Option<Quote>,
+    /// Whether `why` names a possible cause, as opposed to trouble that was observed or evidence that is missing.
+    #[serde(skip)]
+    pub is_possible_cause: bool,
 }
 
 /// What a rule says of the facts. Missing evidence is never a pass and never a failure.

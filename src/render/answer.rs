@@ -263,7 +263,7 @@ impl<'a> Answer<'a> {
     pub(super) fn next(&self) -> Option<String> {
         let steps = self.steps();
         // What etcdctl has to be told is no step by itself.
-        let first = steps.iter().find(|step| !self.language.is_telling(&step.step))?;
+        let first = steps.iter().find(|step| !step.is_setup)?;
         let ends = |(at, c): (usize, char)| {
             let behind = first.step.get(at + c.len_utf8()..).unwrap_or_default();
             // `10.77.0.13:2379` is one word.

@@ -48,7 +48,7 @@ impl Answer<'_> {
             Some(_) => self.seen(),
             None => (Sure::Open, first.map_or_else(|| self.words.open.to_owned(), |gap| in_sentence(&gap.why))),
         };
-        if self.language.is_possible_cause(&why) {
+        if first.is_some_and(|gap| gap.is_possible_cause && in_sentence(&gap.why) == why) {
             return Some(why);
         }
         Some(fill(self.words.sure.get(sure as usize).copied().unwrap_or_default(), &Values::from([("why", why)])))

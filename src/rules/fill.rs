@@ -129,6 +129,7 @@ impl Filling<'_> {
             step: self.with_form(self.sentence(&step.step), step.command.as_deref()),
             command: self.command(text),
             risk: step.risk,
+            is_setup: false,
         };
         // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).
         if text.contains("{hashkv}") && filled.command.is_some() {

@@ -452,6 +452,7 @@ impl Ruling {
                     ask: own.unwrap_or_else(|| filling.ask(&page.ask)),
                     of: open.members.iter().map(|at| facts.key(*at)).collect(),
                     shown: open.shown,
+                    is_possible_cause: false,
                 }
             })),
             Ruling::Fail(drafts) => Outcome::Fail(drafts.into_iter().map(|draft| draft.in_words(rule, facts, words)).collect()),

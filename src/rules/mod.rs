@@ -61,7 +61,7 @@ pub fn told_before(mut finding: Finding, at: Timestamp, words: &Words) -> Findin
     let page = Rule::of(finding.code).map(|rule| rule.page_in(words));
     // What its commands were filled with is not known any more.
     let steps = page.into_iter().flat_map(|page| &page.steps_afterwards).filter(|planned| planned.conditions.is_empty());
-    let step = |step: &Step| Step { step: fill(&step.step, &Values::new()), command: None, risk: step.risk };
+    let step = |step: &Step| Step { step: fill(&step.step, &Values::new()), command: None, risk: step.risk, is_setup: false };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding
 }

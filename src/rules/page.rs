@@ -194,8 +194,10 @@ fn step(item: &str) -> Step {
         .unwrap_or((Risk::None, item));
     let split = item.strip_suffix('`').and_then(|item| item.rsplit_once('`'));
     match split {
-        Some((words, command)) => Step { step: words.trim().replace('`', ""), command: Some(command.to_owned()), risk },
-        None => Step { step: item.replace('`', ""), command: None, risk },
+        Some((words, command)) => {
+            Step { step: words.trim().replace('`', ""), command: Some(command.to_owned()), risk, is_setup: false }
+        }
+        None => Step { step: item.replace('`', ""), command: None, risk, is_setup: false },
     }
 }
 

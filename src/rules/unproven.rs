@@ -152,7 +152,9 @@ impl Rule {
     fn doubt(&self, sentence: &str, values: Values, facts: &Facts, words: &Words) -> Option<Gap> {
         match Ruling::open(LIKELY, values, Vec::new()).in_words(self, facts, words) {
             // The page says it as a fact, which nobody knows yet.
-            Outcome::Unknown(gap) => gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), ..gap }),
+            Outcome::Unknown(gap) => {
+                gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), is_possible_cause: true, ..gap })
+            }
             _ => None,
         }
     }

@@ -100,7 +100,7 @@ impl Case<'_> {
         let signs = undecided.first().filter(|_| trial.ranked.primary.is_none()).map(|gap| trial.signs_of(gap));
         let is_healthy = trial.is_healthy();
         let Trial { ranked, wellbeing, .. } = trial;
-        let is_fact = |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !words.is_possible_cause(&gap.why);
+        let is_fact = |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !gap.is_possible_cause;
         let trouble = is_troubled.then(|| undecided.first().filter(is_fact).map_or(words.unexplained, |gap| &gap.why).to_owned());
         let is_unhurt = ranked.impact == Impact::None || ranked.impact == Impact::Unknown && !is_troubled;
         let may_wait = ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));

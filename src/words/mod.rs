@@ -93,19 +93,6 @@ type Sections = &'static [(&'static str, &'static [(&'static str, &'static str)]
 include!(concat!(env!("OUT_DIR"), "/words.rs"));
 
 impl Words {
-    /// Whether a question names a possible cause: that alone says how sure it is.
-    pub fn is_possible_cause(&self, why: &str) -> bool {
-        let begins_as =
-            |sentence: &str| sentence.split('{').next().is_some_and(|begins| !begins.is_empty() && why.starts_with(begins));
-        begins_as(self.may_be) || begins_as(self.alike)
-    }
-
-    /// Whether a step only tells a shell of etcdctl: it is none by itself, and may end with how to find a value.
-    pub fn is_telling(&self, step: &str) -> bool {
-        let begins_as = |sentence: &str| step.starts_with(sentence.split('{').next().unwrap_or_default());
-        [self.tell_etcdctl, self.tell_etcdctl_on].into_iter().any(begins_as) || self.define_etcdctl.into_iter().any(begins_as)
-    }
-
     /// A value as a sentence of this language has it: a list with its commas, fixed words translated.
     pub fn value(&self, value: &str) -> String {
         let [between, last, _] = self.answer.list;

@@ -22,7 +22,7 @@ impl Page<'_> {
         }
         self.title(out, self.words.text.do_)?;
         // What etcdctl has to be told stands before the command that needs it, and counts as none.
-        let is_told = |at: &usize| steps.get(*at).is_some_and(|step| self.words.is_telling(&step.step));
+        let is_told = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut most = most + (0..steps.len().min(most)).filter(is_told).count();
         // Who takes a risk has to see what comes next: a member that was removed is added again.
         while most < steps.len()
@@ -74,8 +74,7 @@ impl Page<'_> {
             // The first is the reason why there is no verdict, or none that is sure, and stands at the top already.
             if n > 0 || !(is_open || is_healthy) {
                 let why = in_sentence(&gap.why);
-                let is_said = self.words.is_possible_cause(&why);
-                let says = if is_said { why } else { fill(words.open_question, &Values::from([("why", why)])) };
+                let says = if gap.is_possible_cause { why } else { fill(words.open_question, &Values::from([("why", why)])) };
                 self.item(out, "", &says)?;
             }
             self.item(out, "", words.ask)?;

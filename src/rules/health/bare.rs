@@ -15,5 +15,13 @@ pub(super) fn asked(facts: &Facts, words: &Words) -> Option<Gap> {
     let shown = facts.asked_bare.clone()?;
     let why = fill(words.trouble.asked_bare, &Values::from([("place", shown.place())]));
     let missing = vec![words.kinds.health];
-    Some(Gap { code: Code::HEALTHY, why, missing, ask: question(facts, None, ASK, words), of: Vec::new(), shown: Some(shown) })
+    Some(Gap {
+        code: Code::HEALTHY,
+        why,
+        missing,
+        ask: question(facts, None, ASK, words),
+        of: Vec::new(),
+        shown: Some(shown),
+        is_possible_cause: false,
+    })
 }

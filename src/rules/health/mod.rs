@@ -327,7 +327,7 @@ fn silences(facts: &Facts, words: &Words) -> Vec<Ground> {
 
 fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Option<Trouble>) -> Option<Gap> {
     let of = |why: String, missing: Vec<&'static str>, ask: String| {
-        Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown: None })
+        Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown: None, is_possible_cause: false })
     };
     let health = || vec![words.kinds.health];
     if let Some(Trouble { why, shown }) = trouble {
@@ -339,7 +339,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
                 None => (health(), ask_health(facts, words)),
             },
         };
-        return Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown });
+        return Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown, is_possible_cause: false });
     }
     match healthy {
         Some(Confidence::High) => None,

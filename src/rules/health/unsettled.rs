@@ -36,7 +36,7 @@ pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
     let missing = (doubt.missing)(&words.kinds);
     let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
     let ask = question(facts, doubt.at, doubt.ask, words);
-    Some(Gap { code: Code::HEALTHY, why, missing: vec![missing], ask, of: Vec::new(), shown: None })
+    Some(Gap { code: Code::HEALTHY, why, missing: vec![missing], ask, of: Vec::new(), shown: None, is_possible_cause: false })
 }
 
 /// What a member tells another one that it does not know, in etcd 3.1 to 3.7: it began without the cluster's members (`rafthttp`, stream.go).

@@ -94,7 +94,7 @@ pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
 
 fn some_gap() -> Option<Gap> {
     let code = etcd_triage::diagnosis::Code::HEALTHY;
-    Some(Gap { code, why: String::new(), missing: vec![], ask: String::new(), of: vec![], shown: None })
+    Some(Gap { code, why: String::new(), missing: vec![], ask: String::new(), of: vec![], shown: None, is_possible_cause: false })
 }
 
 fn moment() -> Moment {
@@ -123,8 +123,12 @@ fn read() -> &'static Evidence {
 }
 
 fn finding(finding: Finding) -> Finding {
-    let steps =
-        finding.steps.into_iter().map(|step| Step { step: words(), command: step.command.map(|_| words()), risk: step.risk });
+    let steps = finding.steps.into_iter().map(|step| Step {
+        step: words(),
+        command: step.command.map(|_| words()),
+        risk: step.risk,
+        is_setup: false,
+    });
     Finding {
         members: vec![untrusted(), untrusted()],
         seen_by: vec![untrusted()],

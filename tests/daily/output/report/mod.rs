@@ -119,7 +119,7 @@ fn the_whole_report_has_every_quote_the_timeline_and_the_measurements() {
 fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where_it_is() {
     let mut diagnosis = fixture("lab-quorum-lost-3.5.1");
     let finding = diagnosis.findings.iter_mut().find(|f| f.code.as_str() == "quorum.lost").expect("the quorum is lost");
-    let step = Step { step: "Wipe the disk.".to_owned(), command: None, risk: Risk::Dangerous };
+    let step = Step { step: "Wipe the disk.".to_owned(), command: None, risk: Risk::Dangerous, is_setup: false };
     finding.steps.insert(0, step);
     let first = text(render::text::write, &diagnosis, 80);
     assert!(!first.contains("Wipe the disk") && !first.contains("DANGEROUS"), "{first}");
