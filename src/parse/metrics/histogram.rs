@@ -157,7 +157,7 @@ impl Histogram {
             return Difference::Incomparable;
         }
         let sum = self.sum.zip(earlier.sum).map(|(now, then)| now - then);
-        let count = (!self.is_cut && !earlier.is_cut).then_some(self.count - earlier.count);
+        let count = (!self.is_cut && !earlier.is_cut).then(|| self.count - earlier.count);
         let parts = Parts { buckets, count, sum };
         Self::build(parts, self.citation.clone()).map_or(Difference::Incomparable, Difference::Histogram)
     }
@@ -309,6 +309,13 @@ mod tests {
         let earlier = build(&[(0.001, 50)], Some(100)).unwrap();
         assert_eq!(build(&[(0.001, 2)], Some(3)).unwrap().since(&earlier), Difference::Reset);
         assert_eq!(build(&[(0.001, 49)], Some(200)).unwrap().since(&earlier), Difference::Reset);
+    }
+
+    #[test]
+    fn a_truncated_later_sample_with_a_lower_total_does_not_underflow() {
+        let earlier = build(&[(0.001, 50), (0.002, 90)], Some(100)).unwrap();
+        let Difference::Histogram(between) = build(&[(0.001, 60)], None).unwrap().since(&earlier) else { panic!("not comparable") };
+        assert_eq!(between.buckets(), [Bucket { le: 0.001, count: 10 }]);
     }
 
     #[test]
