@@ -314,7 +314,9 @@ mod tests {
     #[test]
     fn a_truncated_later_sample_with_a_lower_total_does_not_underflow() {
         let earlier = build(&[(0.001, 50), (0.002, 90)], Some(100)).unwrap();
-        let Difference::Histogram(between) = build(&[(0.001, 60)], None).unwrap().since(&earlier) else { panic!("not comparable") };
+        let Difference::Histogram(between) = build(&[(0.001, 60)], None).unwrap().since(&earlier) else {
+            panic!("not comparable")
+        };
         assert_eq!(between.buckets(), [Bucket { le: 0.001, count: 10 }]);
     }
 

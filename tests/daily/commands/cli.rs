@@ -387,6 +387,7 @@ fn on_terminal(arguments: &str, typed: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "needs script: tests/run runs it"]
 fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
     let hint = "With evidence, this page has the values for names such as <MOUNT>: `etcd-triage explain disk.full INPUT`";
     let page = out(&run(&["explain", "disk.full"]));
@@ -401,6 +402,7 @@ fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
 }
 
 #[test]
+#[ignore = "needs script: tests/run runs it"]
 fn who_pastes_into_a_terminal_is_told_how_to_end() {
     let shown = on_terminal("analyze -", format!("{DOWN}\u{4}").as_bytes());
     assert!(shown.contains("Paste the text, then press Ctrl-D.") && !shown.contains("reading:"), "{shown}");

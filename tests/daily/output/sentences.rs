@@ -25,13 +25,6 @@ const ODD: &[(&str, &str)] = &[
 /// Most words of a sentence.
 const MOST: usize = 30;
 
-/// The strings of a source file, without its comments.
-fn strings(source: &str) -> Vec<String> {
-    let code: Vec<&str> = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
-    let code = code.join("\n").replace("\\\"", "'");
-    code.split('"').skip(1).step_by(2).map(|text| text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
-}
-
 /// What is odd in a sentence.
 fn complaint(sentence: &str) -> Option<String> {
     let odd = ODD.iter().find(|(word, _)| sentence.to_lowercase().contains(word));
@@ -54,7 +47,6 @@ fn the_fixed_words_are_short_and_in_the_terms_of_etcd() {
 fn what_is_odd_is_seen() {
     assert!(complaint("The cluster is all right.").is_some() && complaint(&"word ".repeat(31)).is_some());
     assert_eq!(complaint("The disk of db-2 is too slow for etcd: p99 WAL fsync 620 ms."), None);
-    assert_eq!(strings("// \"no\"\nconst A: &str = \"one \\\"two\\\"\n  three\";"), ["one 'two' three"]);
 }
 
 /// `1 lines`, `(1 times`, `{name}`, `()`: what no sentence of a report may hold.

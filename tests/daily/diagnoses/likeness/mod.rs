@@ -39,7 +39,7 @@ const PARTS: usize = 6;
 const WRITTEN: f64 = 0.3;
 
 const HEAD: &str = "\
-# What speaks for each cause, learned by tests/likeness from reports. A model decided which cause each has: of a public one from the end of its thread.
+# What speaks for each cause, learned by tests/daily/diagnoses/classifier from reports. A model decided which cause each has: of a public one from the end of its thread.
 feature\trarity\tcauses
 ";
 
