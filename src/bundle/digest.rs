@@ -1,24 +1,24 @@
-//! What an input holds, as one number: the same for a folder and for each archive of it.
+//! A hash of an input's content. A folder and any archive of that folder have the same hash.
 
 use sha2::{Digest as _, Sha256};
 
 use crate::text::hex;
 
-/// Names the content of an input: over sorted path, length and CRC-32 of the entries. File names of the input do not enter.
+/// A hash over the sorted paths, lengths and checksums of an input's entries. The name of the input itself is not included.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Digest(String);
 
-/// What stands for the content of an entry.
+/// The checksum of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Sum<'a> {
-    /// As counted while reading.
+    /// Computed while reading.
     Crc32(u32),
-    /// As the manifest of its bundle says.
+    /// Taken from the bundle's manifest.
     Sha256(&'a str),
 }
 
 impl Digest {
-    /// Over entries in any order: `(path, length, sum)`.
+    /// Hashes `(path, length, checksum)` entries, independently of their order.
     pub fn of_entries<'a>(entries: impl IntoIterator<Item = (&'a str, u64, Sum<'a>)>) -> Self {
         let mut rows: Vec<_> = entries.into_iter().collect();
         rows.sort_unstable();
@@ -33,7 +33,7 @@ impl Digest {
         Self(hex(&sha.finalize()))
     }
 
-    /// Over several inputs of one cluster, in any order.
+    /// Combines the digests of several inputs of one cluster, independently of their order.
     pub fn of_inputs<'a>(inputs: impl IntoIterator<Item = &'a Digest>) -> Self {
         let mut all: Vec<_> = inputs.into_iter().collect();
         if let [only] = all.as_slice() {
@@ -48,7 +48,7 @@ impl Digest {
         Self(hex(&sha.finalize()))
     }
 
-    /// As 64 hex digits.
+    /// Returns the digest as 64 hex digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }

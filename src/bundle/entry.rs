@@ -1,4 +1,4 @@
-//! One entry: what it is, its lines, and the archive that it may be.
+//! Reads one entry: detects its type, then decodes its lines or opens it as a nested archive.
 
 use std::io::{self, Read};
 
@@ -26,10 +26,10 @@ use super::{
 };
 use crate::text::{escape, hex};
 
-/// Said of an entry whose bytes are not those that were packed.
+/// The message for an entry that fails its checksum.
 pub(super) const SUM_WRONG: &str = "its checksum is not the one that the archive gives: it was altered or damaged";
 
-/// What an archive says of an entry. None of it is believed.
+/// The length and checksum that an archive declares for an entry. They are verified, not trusted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Claim {
     pub(super) length: u64,
@@ -40,42 +40,42 @@ pub(super) struct Claim {
 pub(super) struct Given<'r> {
     pub(super) claim: Option<Claim>,
     pub(super) from: &'r mut dyn Read,
-    /// The same bytes, where they lie in a file as they are: an archive among them can be read from any place.
+    /// Random access to the entry's bytes, if they are stored uncompressed. Lets a nested zip archive be read by seeking.
     pub(super) bytes: Option<Bytes>,
 }
 
-/// What an entry holds.
+/// The content of an entry.
 #[derive(Debug)]
 pub(super) enum Found<T> {
-    /// What was made of its lines.
+    /// The result of parsing the entry's lines.
     Text(T),
-    /// It is an archive.
+    /// The contents of a nested archive.
     Archive(Contents<T>),
 }
 
-/// What came of an entry: what it said, and what is to be noted of it.
+/// The result of reading an entry: its content and any problems.
 pub(super) struct Outcome<T> {
     pub(super) entry: Option<Entry<Found<T>>>,
-    /// Why it was not read to its end.
+    /// The reasons why the entry was not read completely.
     pub(super) cuts: Vec<String>,
-    /// Why it was not read at all.
+    /// The reason why the entry was not read at all.
     pub(super) refusal: Option<String>,
 }
 
 impl<T> Outcome<T> {
-    /// It could not be read.
+    /// Creates the outcome for an entry that could not be read.
     pub(super) fn unread(why: String) -> Self {
         Self { entry: None, cuts: Vec::new(), refusal: Some(why) }
     }
 }
 
-/// Makes something of the lines of a text.
+/// The callback that parses the lines of a text entry.
 type Make<'m, T> = &'m mut dyn FnMut(&mut Lines<'_>) -> T;
 
-/// What was read of an entry, with what was missing though it was read; or why it was not read.
+/// An entry's content with an optional note about missing parts, or the reason why it was not read.
 type Reading<T> = Result<(Found<T>, Option<String>), String>;
 
-/// Reads an entry, and holds it against what the archive says of it.
+/// Reads an entry and checks it against the length and checksum that the archive declares.
 pub(super) fn read_entry<T>(path: &str, given: Given<'_>, tally: &Tally, limits: &Limits, each: Make<'_, T>) -> Outcome<T> {
     let Given { claim, from, bytes } = given;
     let source = Source::new(path);
@@ -87,7 +87,7 @@ pub(super) fn read_entry<T>(path: &str, given: Given<'_>, tally: &Tally, limits:
     let (crc32, sha) = counted.sums();
     let is_told = matches!(read, Ok((_, Some(_))));
     let short = match (beyond, drained, claim) {
-        // Where it stopped among the lines is said already.
+        // The note already reports where reading stopped.
         (Some(_), ..) | (_, Err(_), _) if is_told => None,
         (Some(why), ..) => Some(format!("read in part: {why}")),
         (None, Err(error), _) => Some(format!("cut off after {length} bytes: {}", escape(&error.to_string()))),
@@ -109,14 +109,14 @@ pub(super) fn read_entry<T>(path: &str, given: Given<'_>, tally: &Tally, limits:
     }
 }
 
-/// The first bytes of an entry, behind a hole if it begins with one, and what it is by them.
+/// Reads the first bytes of an entry, skipping a leading hole of NULs, and detects the file type from them.
 fn look_at(from: &mut impl Read) -> (Head, Content) {
     let (head, is_behind_hole) = Head::behind_hole(from);
     let kind = if is_behind_hole { kind_behind_hole(&head.bytes) } else { kind_of(&head.bytes) };
     (head, kind)
 }
 
-/// Where an entry is read, and under which limits.
+/// The source and the limits for reading one entry.
 struct Reader<'r> {
     source: &'r Source,
     tally: &'r Tally,
@@ -124,11 +124,11 @@ struct Reader<'r> {
 }
 
 impl Reader<'_> {
-    /// Hands the text of an entry on as lines, as it is or out of one layer of compression, or reads the archive that it is.
+    /// Reads an entry as text, as a mail, as compressed data (one layer) or as a nested archive.
     fn read<T>(&self, counted: &mut Counted<'_>, bytes: Option<Bytes>, each: Make<'_, T>) -> Reading<T> {
         let (head, kind) = look_at(counted);
         let encoding = wide(&head.bytes);
-        // What a tar archive holds counts when it is read out of it: the same bytes count once.
+        // A tar archive's bytes are counted when its entries are read, so do not count them here too.
         counted.leave_count(matches!(kind, Content::Archive(Archive::Tar)));
         let mut rest = head.before(&mut *counted);
         let read = match kind {
@@ -148,7 +148,7 @@ impl Reader<'_> {
         let name = packing.name();
         match if head.starts_with(&[0; HOLE]) { Content::Text } else { kind_of(&head) } {
             Content::Text => {
-                // What comes out counts as well: a small file can hold a very long text.
+                // Count the decompressed bytes too: a small file can contain a very long text.
                 let mut inner = Counted::new(&mut rest, self.tally, self.limits, false);
                 match look_at(&mut inner) {
                     (head, Content::Text) => Ok(self.lines(wide(&head.bytes), &mut head.before(inner), each)),
@@ -169,7 +169,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Says why an archive is not opened that lies too deep in others.
+    /// Fails with an explanation if a nested archive exceeds the depth limit.
     fn may_open(&self, what: &str) -> Result<(), String> {
         match self.tally.depth() {
             depth if depth < self.limits.layers => Ok(()),
@@ -180,7 +180,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Reads what a mail holds as the entries of an archive.
+    /// Reads the body and attachments of a mail like the entries of an archive.
     fn mail<T>(&self, from: &mut dyn Read, each: Make<'_, T>) -> Reading<T> {
         let mut held = Vec::new();
         let error = from.take(mail::MOST_BYTES + 1).read_to_end(&mut held).err();
@@ -199,7 +199,7 @@ impl Reader<'_> {
         Ok((Found::Archive(walk.finish(false)), note))
     }
 
-    /// Reads an archive within the input as the input itself is read.
+    /// Reads a nested archive in the same way as a top-level input.
     fn archive<T>(
         &self,
         archive: Archive,
@@ -221,11 +221,11 @@ impl Reader<'_> {
         Ok((Found::Archive(walk.finish(false)), note))
     }
 
-    /// Reads a zip archive by the directory at its end, where it can be come to; else in the order of its entries.
+    /// Reads a zip archive through its central directory if it is seekable or fits in memory; otherwise reads it sequentially.
     fn zip<T>(&self, from: &mut dyn Read, bytes: Option<Bytes>, walk: &mut Walk<'_, T>) -> Result<Option<String>, String> {
         let refused = |why: String| format!("a zip archive that cannot be read: {why}");
         if let Some(bytes) = bytes {
-            // Its sum is taken, and what is wrong with it shows to whom it was given.
+            // Drain the stream to compute its checksum. The caller detects and reports any problem with it.
             let _ = io::copy(from, &mut io::sink());
             return read_zip(&bytes, walk).map(|()| None).map_err(refused);
         }

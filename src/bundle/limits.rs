@@ -1,41 +1,37 @@
-//! How much of an input is read. Sizes that an archive's headers claim are not believed; these are counted while reading.
+//! Limits on how much of an input is read. Sizes are counted while reading; the sizes in archive headers are not trusted.
 
 use super::stream::metered::Meter;
 
-/// Bounds under which inputs are read. What exceeds one is left out, and the report names it.
+/// Limits for reading inputs. Anything beyond a limit is skipped and listed in the report.
 #[derive(Clone, Debug)]
 pub struct Limits {
-    /// Most entries of one input and of the archives in it, read or not. A must-gather of a large cluster has some 20 000.
+    /// Maximum number of entries in one input and its nested archives, read or not. A must-gather of a large cluster has about 20,000.
     pub entries: usize,
-    /// Longest path, in bytes (`PATH_MAX` of Linux).
+    /// Maximum length of a path, in bytes (Linux's `PATH_MAX`).
     pub path_bytes: usize,
-    /// Most bytes of all paths together: they are kept until the end. 20 000 paths of a must-gather take 3 MB.
+    /// Maximum total length of all paths, in bytes; they stay in memory until the end. The 20,000 paths of a must-gather take 3 MB.
     pub paths_bytes: usize,
-    /// Most bytes of what describes an entry in a tar archive: long names, PAX records. A path has 4 KiB at most, an attribute 64 KiB.
+    /// Maximum size of a tar entry's metadata (long names, PAX records), in bytes. A path has at most 4 KiB, an attribute 64 KiB.
     pub header_bytes: u64,
-    /// Most bytes of one line that are looked at; the rest of the line is passed over. etcd's longest lines quote a request of 1.5 MiB.
+    /// Maximum number of bytes read of one line; the rest of the line is skipped. etcd's longest lines quote a request of 1.5 MiB.
     pub line_bytes: usize,
-    /// Most bytes of one entry, after decompression.
+    /// Maximum size of one entry after decompression, in bytes.
     pub entry_bytes: u64,
-    /// Most bytes of all entries together, after decompression.
+    /// Maximum total size of all entries after decompression, in bytes.
     pub total_bytes: u64,
-    /// How many times its own size an input may grow to, beyond [`Limits::free_bytes`]. Logs of etcd grow eight times by gzip and a log that
-    /// repeats one line some hundred times; gzip can do 1032 times at most, and only with nothing in it.
+    /// Maximum compression ratio of an input, checked after [`Limits::free_bytes`]. With gzip, etcd logs reach 8 and a log that repeats one line a few hundred. gzip's maximum is 1032, which only data without content reaches.
     pub ratio: u64,
-    /// Bytes that come out before the ratio is looked at.
+    /// The number of decompressed bytes allowed before the ratio is checked.
     pub free_bytes: u64,
-    /// How deep archives in archives are read: 1 is an archive in a folder or in an archive, and none in that. Customers pack what belongs to a
-    /// ticket, and some of what they pack has the nodes' own archives in it; what lies deeper than that is a bomb's, or nearly so.
+    /// Maximum nesting depth of archives: 1 reads an archive inside a folder or archive, but no archive inside that one. Customers pack all files of a ticket, which may include per-node archives. Anything deeper is almost certainly an archive bomb.
     pub layers: usize,
-    /// Most bytes of a zip archive within another archive that are held in memory, for a zip is read from its end. Of a larger one the entries
-    /// are read in their order, and held against its directory then. As many are held at once as there are [`Limits::threads`].
+    /// Maximum size of a nested zip archive that is buffered in memory, in bytes; a zip is read from its end. A larger one is read sequentially and then checked against its central directory. Up to [`Limits::threads`] buffers exist at once.
     pub held_bytes: u64,
-    /// Whether SHA-256 of each entry is taken on the way. It costs as much time as reading a log, so only who checks a bundle wants it.
+    /// Whether to compute the SHA-256 of each entry. This takes as long as reading a log, so it is only used to verify a bundle.
     pub sha256: bool,
-    /// How many entries of a folder or a zip archive are read at once; where it is one, an archive is also unpacked on the thread that reads it. It
-    /// changes how long that takes and nothing else.
+    /// The number of entries of a folder or zip archive that are read in parallel. With 1, decompression also runs on the reading thread. Affects only the speed, never the result.
     pub threads: usize,
-    /// Counts what is read of the input's files, for whoever watches.
+    /// Counts the bytes read from the input's files, for progress reporting.
     pub meter: Meter,
 }
 

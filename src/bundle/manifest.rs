@@ -1,4 +1,4 @@
-//! The manifest of a bundle: what was planned, what became of it, and what it cost. Writer and reader share this file.
+//! The manifest of a bundle: the planned items, their results and the cost of collecting them. Used for both writing and reading.
 
 use std::collections::BTreeMap;
 
@@ -7,45 +7,45 @@ use serde::{Deserialize, Serialize};
 /// The file's name, at the top of a bundle.
 pub const MANIFEST: &str = "manifest.json";
 
-/// The format that this program writes. A newer minor one is read, a newer major one is not.
+/// The format that this program writes. A newer minor version can be read, a newer major version cannot.
 pub const FORMAT: &str = "etcd-triage/bundle/1.0";
 
-/// What a command printed on standard error lies beside its output, under the same name with this behind it.
+/// The suffix of the file that stores a command's standard error, next to its output.
 pub const STDERR: &str = ".stderr";
 
-/// What every format begins with.
+/// The prefix of every format identifier.
 const FAMILY: &str = "etcd-triage/bundle/";
 
-/// The major format that is read.
+/// The highest major version that can be read.
 const MAJOR: u32 = 1;
 
-/// What one collection planned and got.
+/// The plan and the results of one collection.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Manifest {
     /// [`FORMAT`].
     pub format: String,
-    /// Who wrote it.
+    /// The program that wrote the bundle.
     pub tool: Writer,
-    /// Tells this collection from others: 16 hex digits by chance.
+    /// The collection's id: 16 random hex digits.
     pub collection: String,
-    /// The host on which it ran, as the host calls itself.
+    /// The hostname of the machine on which the collection ran.
     pub host: String,
-    /// When it began: RFC 3339, UTC.
+    /// The start time: RFC 3339, UTC.
     pub started: String,
-    /// When it was sealed; absent in an unfinished bundle.
+    /// The time when the bundle was sealed; absent in an unfinished bundle.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finished: Option<String>,
-    /// What ended it before the plan was done.
+    /// The reason why the collection ended early, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended_by: Option<EndedBy>,
-    /// What was found on the host, and where: so that a reader knows what the plan was made from.
+    /// The discoveries on the host that the plan was based on, with their locations.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub found: Vec<String>,
-    /// What it cost the host.
+    /// The resources used on the host.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<Cost>,
-    /// A row for everything that was planned, in the order of the plan.
+    /// One row per planned item, in the order of the plan.
     pub rows: Vec<Row>,
 }
 
@@ -53,32 +53,32 @@ pub struct Manifest {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Writer {
-    /// Its name.
+    /// The program's name.
     pub name: String,
-    /// Its version.
+    /// The program's version.
     pub version: String,
 }
 
-/// What ends a collection early.
+/// The reason why a collection ended early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum EndedBy {
-    /// Its own deadline.
+    /// The collection reached its deadline.
     Deadline,
     /// Ctrl-C, SIGTERM or SIGHUP.
     Signal,
-    /// Something that a newer version knows.
+    /// A reason added by a newer version.
     #[serde(other)]
     Other,
 }
 
-/// What a collection cost.
+/// The resources that a collection used.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Cost {
-    /// From the first command to the seal, in seconds.
+    /// The time from the first command until sealing, in seconds.
     pub seconds: f64,
-    /// Programs that were started.
+    /// The number of programs started.
     pub commands: u64,
     /// Processor time of those programs and of the collector, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -86,23 +86,23 @@ pub struct Cost {
     /// Processor time of the collector alone, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub own_cpu_seconds: Option<f64>,
-    /// Most memory of the collector that was resident at once.
+    /// The collector's peak resident memory, in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub own_peak_bytes: Option<u64>,
-    /// How long requests were held back because etcd had become slow, in seconds.
+    /// The time that requests were delayed because etcd had become slow, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waited_seconds: Option<f64>,
     /// Bytes that were written before packing.
     pub bytes: u64,
 }
 
-/// One thing that was planned, and what became of it.
+/// One planned item and its result.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Row {
-    /// Where its output lies in the bundle.
+    /// The path of the output in the bundle.
     pub path: String,
-    /// What kind of evidence it is: `etcdctl`, `metrics`, `http`, `journal`, `host`.
+    /// The kind of evidence: `etcdctl`, `metrics`, `http`, `journal`, `host`.
     pub kind: String,
     /// The command line, without any secret.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -110,52 +110,52 @@ pub struct Row {
     /// Variables that were set for the command, without any secret.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub env: BTreeMap<String, String>,
-    /// The files that were read, where no command was run.
+    /// The files that were read, if no command was run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reads: Vec<String>,
-    /// What became of it; absent as long as it was not reached.
+    /// The result; absent until the collector reaches this row.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<RowState>,
-    /// Why it is absent or incomplete, in words.
+    /// The reason why the output is absent or incomplete.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
-    /// With what the command ended.
+    /// The command's exit code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exit_code: Option<i32>,
     /// The signal that ended the command.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signal: Option<i32>,
-    /// When it was started: RFC 3339, UTC.
+    /// The start time: RFC 3339, UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub started: Option<String>,
-    /// How long it took, in milliseconds.
+    /// The duration, in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ms: Option<u64>,
-    /// Bytes in the bundle; absent where there is no such file.
+    /// The size of the file in the bundle; absent if there is no file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bytes: Option<u64>,
     /// SHA-256 of the file in the bundle.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sha256: Option<String>,
-    /// What was said on standard error, in the file [`STDERR`] beside it.
+    /// The command's standard error, stored next to the output with the suffix [`STDERR`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stderr: Option<Beside>,
-    /// How the output was cut.
+    /// A description of how the output was truncated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub truncated: Option<String>,
-    /// What was taken out before it was written, by kind, with how often.
+    /// The number of redactions made before writing, by kind.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub redactions: BTreeMap<String, u64>,
 }
 
 impl Row {
-    /// Whether what was planned is there, or does not apply to this host.
+    /// Whether the item was collected, or does not apply to this host.
     pub fn is_obtained(&self) -> bool {
         use RowState::{Collected, Empty, Skipped, Truncated, Withheld};
         matches!(self.state, Some(Collected | Empty | Truncated | Skipped | Withheld))
     }
 
-    /// The command line as one would type it; empty where no command was run.
+    /// Returns the shell-quoted command line, or an empty string if no command was run.
     pub fn typed(&self) -> String {
         let mut typed = String::new();
         for (name, value) in &self.env {
@@ -172,7 +172,7 @@ impl Row {
     }
 }
 
-/// Adds a word as a shell would take it.
+/// Appends a word, quoted for the shell if necessary.
 fn quote(word: &str, to: &mut String) {
     let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-_./:=,@%+[]".contains(&b);
     if !word.is_empty() && word.bytes().all(is_plain) {
@@ -182,47 +182,47 @@ fn quote(word: &str, to: &mut String) {
     }
 }
 
-/// A file beside another one.
+/// The size and checksum of a file that accompanies a row's output.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Beside {
-    /// Its length in bytes.
+    /// The file's length in bytes.
     pub bytes: u64,
-    /// Its SHA-256.
+    /// The file's SHA-256.
     pub sha256: String,
 }
 
-/// What became of a planned row.
+/// The result of a planned row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RowState {
-    /// It is there.
+    /// The output was collected.
     Collected,
-    /// It ran well and printed nothing.
+    /// The command succeeded and printed nothing.
     Empty,
-    /// The command ended with an error; what it printed is there.
+    /// The command failed; its output was kept.
     Failed,
-    /// It did not end in its time; what it printed until then is there.
+    /// The command timed out; its output up to then was kept.
     #[serde(rename = "timed out")]
     TimedOut,
-    /// There is no such program or file here.
+    /// The program or file does not exist on this host.
     #[serde(rename = "not found")]
     NotFound,
-    /// The rights are missing.
+    /// Permission was denied.
     Denied,
-    /// It is there in part: it was longer than is kept.
+    /// The output exceeded the size limit and was kept in part.
     Truncated,
-    /// It does not apply here, or the collection ended before it.
+    /// The row does not apply to this host, or the collection ended before reaching it.
     Skipped,
-    /// It is there, and must not leave the site.
+    /// The data exists but must not leave the site.
     Withheld,
-    /// Something that a newer version knows.
+    /// A state added by a newer version.
     #[serde(other)]
     Other,
 }
 
 impl RowState {
-    /// As it stands in a manifest.
+    /// Returns the state's name as written in a manifest.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Collected => "collected",
@@ -242,25 +242,25 @@ impl RowState {
 /// Why a manifest cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {
-    /// It is of a newer major format.
+    /// The manifest has a newer major version.
     #[error("is of the bundle format {found}, and this version reads up to {MAJOR}: it takes an etcd-triage that writes {found}")]
     Newer {
         /// The format's number, like `2.0`.
         found: String,
     },
-    /// It is not one, or damaged.
+    /// The manifest is damaged or invalid.
     #[error("is no manifest that can be read: {why}")]
     Damaged {
-        /// What is wrong.
+        /// The parser's error message.
         why: String,
     },
 }
 
 impl Manifest {
-    /// Reads a manifest. `None` where the text is of something else: a file of that name is found in many archives.
+    /// Parses a manifest. Returns `None` for an unrelated file, since many archives contain a `manifest.json`.
     ///
     /// # Errors
-    /// When it is a manifest, and damaged or of a newer major format.
+    /// Fails if the manifest is damaged or has a newer major version.
     pub fn read(text: &str) -> Result<Option<Self>, ManifestError> {
         let head = String::from_utf8_lossy(text.as_bytes().get(..4096).unwrap_or(text.as_bytes()));
         if !head.contains(FAMILY) {
@@ -274,10 +274,10 @@ impl Manifest {
         serde_json::from_str(text).map(Some).map_err(|error| ManifestError::Damaged { why: error.to_string() })
     }
 
-    /// As it is written: the head a field a line, then a row a line, so that people can read it and a report can cite a row.
+    /// Serializes the manifest with one line per header field and one per row, so that it is readable and a report can cite a row.
     ///
     /// # Errors
-    /// None that is known; the types hold nothing that JSON cannot say.
+    /// None is known: all the types can be represented in JSON.
     pub fn to_text(&self) -> Result<String, serde_json::Error> {
         let head = serde_json::to_string_pretty(&Self { rows: Vec::new(), ..self.clone() })?;
         let rows: Vec<String> = self.rows.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;

@@ -1,4 +1,4 @@
-//! What a bundle is: its entries, where they were read, and the limits under which they are read.
+//! Reads and writes bundles: their entries, citations of their lines, and the limits that apply while reading.
 
 mod archive;
 mod decode;

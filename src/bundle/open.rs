@@ -1,4 +1,4 @@
-//! The doors through which evidence comes in: folders, `.tar`, plain or compressed, `.zip`, single files, standard input.
+//! Opens the inputs: folders, `.tar` (plain or compressed), `.zip`, single files and standard input.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: files and standard input are opened here")]
 
@@ -31,14 +31,14 @@ use super::{
 };
 use crate::text::{shown, without_errno};
 
-/// Something to analyse.
+/// An input to analyse.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// Text or `.tar` on standard input, plain or compressed.
     Stdin,
     /// A folder, an archive or a single file.
     Path(PathBuf),
-    /// Entries that are in memory already: path and content. The cases of a rule's page are read this way.
+    /// In-memory entries, as path and content. Used for the example cases on a rule's page.
     Memory(Vec<(String, Vec<u8>)>),
 }
 
@@ -48,63 +48,63 @@ pub enum OpenError {
     /// The file or folder could not be opened.
     #[error("cannot open {path}: {why}")]
     Path {
-        /// As it was given.
+        /// The path as the user gave it.
         path: String,
-        /// What the system says.
+        /// The operating system's error message.
         why: String,
     },
-    /// It is neither a file nor a folder.
+    /// The path is neither a file nor a folder.
     #[error("{path} is neither a file nor a folder: give a folder, an archive (.tar.gz, .tar.xz, .tar, .zip) or a text file")]
     Kind {
-        /// As it was given.
+        /// The path as the user gave it.
         path: String,
     },
-    /// A form that is not read.
+    /// The input has an unsupported archive format.
     #[error("{path} is {what}, which is not read: {hint}")]
     Form {
-        /// As it was given.
+        /// The path as the user gave it.
         path: String,
-        /// What it is.
+        /// The detected format.
         what: &'static str,
-        /// What to do.
+        /// Advice for the user.
         hint: &'static str,
     },
     /// A bundle of a format that this version does not know.
     #[error("{path} {why}")]
     Format {
-        /// Where its manifest lies.
+        /// The path of the bundle's manifest.
         path: String,
-        /// Which format it is, and what it takes.
+        /// The bundle's format, and the version of etcd-triage needed to read it.
         why: String,
     },
-    /// Inputs of several clusters.
+    /// The inputs belong to more than one cluster.
     #[error("what was given is of several clusters, and a report is of one: analyse them apart\n{clusters}{hint}")]
     Clusters {
-        /// A line for each cluster, with what is of it, as it was given.
+        /// One line per cluster, listing its inputs as the user gave them.
         clusters: String,
-        /// What to do.
+        /// Advice for the user.
         hint: &'static str,
     },
     /// The archive is damaged from its beginning.
     #[error("{path} cannot be read as an archive: {why}")]
     Archive {
-        /// As it was given.
+        /// The path as the user gave it.
         path: String,
-        /// What the reader says.
+        /// The archive reader's error message.
         why: String,
     },
 }
 
 impl Input {
-    /// Reads all entries in one pass; `each` is handed the lines of every text and makes something of them.
+    /// Reads all entries in one pass, calling `each` with the lines of every text entry and collecting its results.
     ///
     /// # Errors
-    /// When the input cannot be opened. What is unreadable within it becomes part of [`Contents::unread`].
+    /// Fails if the input cannot be opened. Unreadable entries are listed in [`Contents::unread`] instead.
     pub fn read<T>(&self, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Result<Contents<T>, OpenError> {
         self.walk(Walk::new(limits, Each::InTurn(each)))
     }
 
-    /// The same, where entries may be read at once ([`Limits::threads`]).
+    /// Like [`Input::read`], but may read entries in parallel ([`Limits::threads`]).
     ///
     /// # Errors
     /// As [`Input::read`].
@@ -124,7 +124,7 @@ impl Input {
         }
     }
 
-    /// Bytes of its files as they lie on the disk, where that is known before reading.
+    /// Returns the total size of the input's files on disk, if it is known before reading.
     pub fn bytes(&self) -> Option<u64> {
         match self {
             Input::Stdin | Input::Memory(_) => None,
@@ -132,7 +132,7 @@ impl Input {
         }
     }
 
-    /// As it was given, for messages.
+    /// Returns the input's name as the user gave it, for messages.
     pub fn name(&self) -> String {
         match self {
             Input::Memory(_) => "memory".into(),
@@ -142,7 +142,7 @@ impl Input {
     }
 }
 
-/// Bytes of a file, or of all files below a folder. Links are not followed, as they are not read.
+/// Returns the size of a file, or of all files below a folder. Skips symbolic links, which are not read either.
 fn bytes_below(path: &Path) -> u64 {
     match fs::metadata(path) {
         Ok(kind) if kind.is_file() => kind.len(),
@@ -157,7 +157,7 @@ fn bytes_below(path: &Path) -> u64 {
     }
 }
 
-/// A stream that is over where it ended first: a terminal would wait for more, and who pressed Ctrl-D would have to press it again.
+/// A reader that keeps returning EOF after the first EOF. Otherwise a terminal would wait for more input, and the user would have to press Ctrl-D twice.
 struct ToItsEnd<R> {
     stream: R,
     is_over: bool,
@@ -226,10 +226,10 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     read_stream(&shown(path), file, walk)
 }
 
-/// What the system says of a file that this user may not read, as [`plain`] has it: etcd's own files are mostly for root alone.
+/// The permission error as [`without_errno`] formats it. It is common because etcd's own files are usually readable only by root.
 const DENIED: &str = "Permission denied";
 
-/// The same with what helps, of a file and of a folder.
+/// The permission error with advice, for a file and for a folder.
 const DENIED_FILE: &str = "Permission denied: run this as root (sudo), or get a copy that you may read";
 const DENIED_FOLDER: &str = "Permission denied for all of its files: run this as root (sudo), or get a copy that you may read";
 
@@ -237,28 +237,26 @@ fn with_advice(error: &io::Error) -> String {
     if error.kind() == io::ErrorKind::PermissionDenied { DENIED_FILE.to_owned() } else { without_errno(error) }
 }
 
-/// Whether there was something to read, and this user may read nothing of it.
+/// Whether nothing was read and at least one file was denied to this user.
 fn is_denied<T>(contents: &Contents<T>) -> bool {
     contents.entries.is_empty() && contents.within.is_empty() && contents.unread.iter().any(|unread| unread.why == DENIED)
 }
 
-/// Whether a file ends like a zip archive without a comment, whatever was put before it.
+/// Whether a file ends like a zip archive without a comment, regardless of any data prepended to it.
 fn ends_as_zip(file: &mut File) -> bool {
     let mut end = [0; 22];
     let is_read = file.seek(SeekFrom::End(-22)).is_ok() && file.read_exact(&mut end).is_ok();
     is_read && end.starts_with(b"PK\x05\x06") && end.ends_with(&[0, 0])
 }
 
-/// A stored fixture is a folder with `provenance.md` or `expected.json` beside its `input`, `input.tar.gz` or `input.txt`: its input is
-/// the evidence, the rest never is.
+/// Returns the input of a stored fixture: a folder with `provenance.md` or `expected.json` next to its `input`, `input.tar.gz` or `input.txt`. The fixture's other files are never evidence.
 fn fixture_input(folder: &Path) -> Option<PathBuf> {
     let about = ["expected.json", "provenance.md"].iter().any(|name| folder.join(name).is_file());
     let inputs = ["input", "input.tar.gz", "input.txt", "input.tar", "input.zip"];
     inputs.iter().map(|name| folder.join(name)).find(|path| about && path.exists())
 }
 
-/// Reads a folder in the order of names. Links are not followed: a bundle that was unpacked from an unknown archive may hold links
-/// to anything.
+/// Reads a folder in name order. Symbolic links are not followed: a bundle unpacked from an untrusted archive may link to anything.
 fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
     let (children, more) = match children(folder, walk.limits.entries) {
         Ok(children) => children,
@@ -289,7 +287,7 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
     }
 }
 
-/// What a folder holds, by name: of a folder that holds more than is read, what comes first. The second is how many more there are.
+/// Returns the first `max_entries` children of a folder in name order, and the number of children left out.
 fn children(folder: &Path, most: usize) -> io::Result<(BTreeMap<OsString, io::Result<FileType>>, u64)> {
     let (mut first, mut more) = (BTreeMap::new(), 0);
     for child in fs::read_dir(folder)? {
@@ -303,7 +301,7 @@ fn children(folder: &Path, most: usize) -> io::Result<(BTreeMap<OsString, io::Re
     Ok((first, more))
 }
 
-/// A file and nothing else, though somebody puts a link or a pipe there in this moment.
+/// Opens a regular file. Fails if it was replaced by a symbolic link or a pipe after it was listed.
 fn open_file(path: &Path) -> io::Result<File> {
     let flags = OFlags::NOFOLLOW | OFlags::NONBLOCK;
     let file = File::options().read(true).custom_flags(flags.bits().cast_signed()).open(path)?;
@@ -323,7 +321,7 @@ fn what_is(kind: FileType) -> &'static str {
 }
 
 fn read_stream<T>(name: &str, from: impl Read + Send + 'static, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
-    // What is read ahead counts when it is used: else it would hang on the moment what a limit cuts off.
+    // Bytes read ahead are counted only when consumed. Otherwise the point at which a limit cuts the input would depend on timing.
     let read = Meter::default();
     let (head, stream) = peek(read.over(from));
     if let Some(error) = refused(name, &head) {

@@ -1,4 +1,4 @@
-//! Entries that can be read apart from each other: on several threads, and taken in as if one had read them in their order.
+//! Reads independent entries on several threads, with the same result as reading them sequentially.
 
 use std::{
     cmp::Reverse,
@@ -16,13 +16,13 @@ use super::{
     walk::Shared,
 };
 
-/// Opens an entry. What is read of the input's files is counted in the tally.
+/// Opens an entry. Bytes read from the input's files are counted in the tally.
 type Open = Box<dyn Fn(&Tally, &Limits) -> io::Result<Opened> + Send + Sync>;
 
 /// An entry to be read.
 pub(super) struct Opened {
     pub(super) stream: Box<dyn Read>,
-    /// Its bytes, where they lie in a file as they are.
+    /// Random access to the entry's bytes, if they are stored uncompressed.
     pub(super) bytes: Option<Bytes>,
 }
 
@@ -30,13 +30,13 @@ pub(super) struct Opened {
 pub(super) struct ParallelEntry {
     pub(super) path: String,
     pub(super) claim: Option<Claim>,
-    /// How much work it seems to be, in bytes that are read: what is much is begun early.
+    /// The estimated cost, in bytes to read. Expensive entries are started first.
     pub(super) work: u64,
     pub(super) open: Open,
 }
 
 impl ParallelEntry {
-    /// Reads it.
+    /// Opens and reads the entry.
     pub(super) fn read<T>(&self, tally: &Tally, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Outcome<T> {
         match (self.open)(tally, limits) {
             Ok(Opened { mut stream, bytes }) => {
@@ -48,10 +48,9 @@ impl ParallelEntry {
     }
 }
 
-/// Reads entries on several threads; what came of them is in their order.
+/// Reads entries on several threads and returns their outcomes in the original order.
 ///
-/// None where a limit of the whole input may have been met: what it cuts off is the same in each run only where one thread reads. So that this
-/// is known, each entry is held against the limit of growth for itself: if none grows too much, then all together do not either.
+/// Returns `None` if a limit of the whole input may have been reached, because only a sequential read cuts the input at the same point in every run. To detect this, the compression ratio is checked per entry: if no entry exceeds it, the total cannot either.
 pub(super) fn read_parallel<T: Send>(
     entries: &[ParallelEntry],
     tally: &Tally,
@@ -73,7 +72,7 @@ pub(super) fn read_parallel<T: Send>(
     };
     let mut read = thread::scope(|scope| {
         let others = 1..limits.threads.min(entries.len());
-        // Where no thread is to be had, the others do the work.
+        // If a thread cannot be spawned, the remaining threads do its work.
         let others: Vec<_> =
             others.map_while(|_| thread::Builder::new().name("read".into()).spawn_scoped(scope, work).ok()).collect();
         let mut read = work();

@@ -1,14 +1,14 @@
-//! Paths inside a bundle: relative, with `/`, and stripped of the one folder in which everything lies.
+//! Normalizes the paths inside a bundle: relative, separated by `/`, and without the common top folder.
 
 use super::limits::Limits;
 use crate::text::escape;
 
-/// Most characters of a path in a sentence about another one.
+/// Maximum number of characters of a path that is mentioned in a message about another entry.
 const SHOWN: usize = 200;
 
-/// A path within a sentence: escaped, and cut where it is very long.
+/// Formats a path for a message: escaped, and truncated if it is very long.
 pub(super) fn shown(path: &str) -> String {
-    // No longer in characters than in bytes.
+    // A string never has more characters than bytes.
     if path.len() <= SHOWN {
         return escape(path).to_string();
     }
@@ -18,7 +18,7 @@ pub(super) fn shown(path: &str) -> String {
     }
 }
 
-/// An entry's path as archives and folders give it, made relative and plain, or why it is refused.
+/// Converts an entry's raw path to a normalized relative path, or returns the reason to reject it.
 pub(super) fn normalise(raw: &[u8], limits: &Limits) -> Result<String, &'static str> {
     if raw.len() > limits.path_bytes {
         return Err("its path is too long");
@@ -41,7 +41,7 @@ pub(super) fn normalise(raw: &[u8], limits: &Limits) -> Result<String, &'static 
     if path.is_empty() { Err("its path is empty") } else { Ok(path) }
 }
 
-/// The folder in which everything lies, if there is one and it is not `nodes`, which is a bundle's own.
+/// Returns the top folder shared by all paths, unless it is `nodes`, which is part of the bundle layout.
 pub(super) fn common_top<'a>(mut paths: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let (top, _) = paths.next()?.split_once('/')?;
     let shared = paths.all(|path| path.split_once('/').is_some_and(|(first, _)| first == top));

@@ -1,7 +1,6 @@
-//! Sealing: from a folder of evidence to one archive that any other program can open.
+//! Seals a bundle: packs a folder of evidence into one archive that standard tools can open.
 //!
-//! In a `.tar.gz` each entry is a gzip member of its own, and the member's header carries its length, so that a reader can go from entry
-//! to entry without inflating. Equal content gives an equal tar: the manifest first, then by path; owner, mode and times are fixed.
+//! In a `.tar.gz`, each entry is a separate gzip member with its length in the header, so a reader can skip entries without decompressing. The tar is reproducible: the manifest comes first, then the entries by path; owner, mode and times are fixed.
 
 use std::io::{self, Read, Seek, SeekFrom, Write};
 
@@ -11,23 +10,23 @@ use flate2::{Compression, GzBuilder};
 /// the whole member.
 const SUBFIELD: [u8; 4] = [b'E', b'T', 8, 0];
 
-/// Where the subfield's value begins in a member: ten bytes of header, two of the extra field's length, four of [`SUBFIELD`].
+/// The offset of the subfield's value in a member: ten bytes of header, two for the extra field's length, four for [`SUBFIELD`].
 const LENGTH_AT: u64 = 16;
 
-/// Mode of every entry: what is in a bundle is for who holds the bundle.
+/// The mode of every entry: only the owner may access a bundle's files.
 const MODE: u32 = 0o600;
 
-/// The form of the archive.
+/// The format of the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
     /// `.tar.gz`.
     TarGz,
-    /// `.zip`, for desks without tar.
+    /// `.zip`, for machines without tar.
     Zip,
 }
 
 impl Form {
-    /// How the name of such a file ends.
+    /// Returns the file name extension, including the dot.
     pub fn ending(self) -> &'static str {
         match self {
             Self::TarGz => ".tar.gz",
@@ -38,18 +37,18 @@ impl Form {
 
 /// One file that goes into an archive.
 pub struct Sealed<'a> {
-    /// Its path below the top folder.
+    /// The file's path below the top folder.
     pub path: &'a str,
-    /// Its length in bytes.
+    /// The file's length in bytes.
     pub length: u64,
-    /// Opens its content.
+    /// Opens the file.
     pub open: &'a dyn Fn() -> io::Result<Box<dyn Read>>,
 }
 
-/// Writes an archive: its entries in the order given, below the folder `top`, dated `at` (seconds since 1970).
+/// Writes an archive with the entries in the given order, below the folder `top`, dated `at` (seconds since 1970).
 ///
 /// # Errors
-/// What the output, or a file that is packed, says: a full disk above all.
+/// Fails if writing the output or reading a file fails, typically because the disk is full.
 pub fn seal<W: Write + Seek>(form: Form, top: &str, at: u64, entries: &[Sealed<'_>], mut out: W) -> io::Result<W> {
     match form {
         Form::TarGz => tar_gz(top, at, entries, &mut out)?,
@@ -74,12 +73,12 @@ fn tar_gz<W: Write + Seek>(top: &str, at: u64, entries: &[Sealed<'_>], out: &mut
     member(out, |gzip| gzip.write_all(&[0; END]))
 }
 
-/// The content, of just the length that was told: a file that shrank meanwhile would shift all that follows.
+/// Returns the content, padded or truncated to the declared length. A file that shrank would otherwise shift all later entries.
 fn content(entry: &Sealed<'_>) -> io::Result<impl Read> {
     Ok((entry.open)()?.chain(io::repeat(0)).take(entry.length))
 }
 
-/// One gzip member; its length is entered in its header when it is known.
+/// Writes one gzip member, then fills in the length in its header.
 fn member<W: Write + Seek>(
     out: &mut W,
     fill: impl FnOnce(&mut flate2::write::GzEncoder<&mut W>) -> io::Result<()>,
@@ -95,10 +94,10 @@ fn member<W: Write + Seek>(
     out.seek(SeekFrom::Start(end)).map(drop)
 }
 
-/// The zeros with which a tar archive ends.
+/// The number of zero bytes that end a tar archive.
 const END: usize = 1024;
 
-/// Keeps back what `tar::Builder` writes at the end of an archive: the archive goes on in the next member.
+/// A writer that drops the trailer written by `tar::Builder`, because the archive continues in the next gzip member.
 struct WithoutEnd<W> {
     to: W,
     held: Vec<u8>,
@@ -121,7 +120,7 @@ impl<W: Write> Write for WithoutEnd<W> {
 fn zip<W: Write + Seek>(top: &str, entries: &[Sealed<'_>], out: &mut W) -> io::Result<()> {
     let mut archive = zip::ZipWriter::new(out);
     for entry in entries {
-        // The default date, 1980, is the same everywhere; a zip cannot say in which zone a time is.
+        // Use the default date, 1980, which is reproducible: zip timestamps have no time zone.
         let options = zip::write::SimpleFileOptions::default()
             .compression_method(zip::CompressionMethod::Deflated)
             .last_modified_time(zip::DateTime::default())

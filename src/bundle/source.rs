@@ -1,4 +1,4 @@
-//! Where something was read: an entry's lines, and the citations that only reading can mint.
+//! Lines of an entry, and the citations that point to them. A citation can only be created from a line that was read.
 
 use std::{
     cmp::Ordering,
@@ -7,15 +7,14 @@ use std::{
 
 use crate::text::{Untrusted, escape};
 
-/// Most characters of a line that a quote keeps; the rest is cut with `…`.
+/// Maximum number of characters that a quote keeps; the rest is replaced by `…`.
 const EXCERPT_CHARS: usize = 480;
 
-/// A path that is known in full only when the whole input was read: which folder is the top, which number the input gets among several,
-/// and where the archive lies that holds the entry, shows at the end.
+/// An entry's path, which is final only after the whole input was read. Only then are the top folder, the input's number and the path of the enclosing archive known.
 #[derive(Debug)]
 struct Path {
     read: Box<str>,
-    /// Where in it the part below the top folder begins.
+    /// The byte offset in `original` of the part below the top folder.
     below_top: OnceLock<usize>,
     placed: OnceLock<Box<str>>,
 }
@@ -27,14 +26,14 @@ impl Path {
     }
 }
 
-/// One entry of an input while it is read. Only this room's readers make one, and only its lines make citations.
+/// Identifies one entry of an input. Only the readers in this module create sources, and only a source's lines create citations.
 #[derive(Clone, Debug)]
 pub struct Source {
     path: Arc<Path>,
 }
 
 impl Source {
-    /// An entry by its path as it was read.
+    /// Creates a source from the entry's path as it was read.
     pub(crate) fn new(path: &str) -> Self {
         Self { path: Arc::new(Path { read: path.into(), below_top: OnceLock::new(), placed: OnceLock::new() }) }
     }
@@ -44,13 +43,13 @@ impl Source {
         self.path.get()
     }
 
-    /// Takes the top folder off, which has so many bytes: for the entry and for all citations that were minted from it. Once, when all paths are known.
+    /// Strips the top folder, `top` bytes long, from the path of this entry and of all its citations. Call once, when all paths are known.
     pub(super) fn below_top(&self, top: usize) {
         // A second call would change nothing.
         let _ = self.path.below_top.set(top);
     }
 
-    /// Puts the input's number in front, where there are several, and the path of the archive in it. Once, when all inputs were read.
+    /// Sets the final path, which includes the input's number (if there are several) and the enclosing archive. Call once, after all inputs were read.
     pub(super) fn placed(&self, path: &str) {
         let _ = self.path.placed.set(path.into());
     }
@@ -61,24 +60,24 @@ impl Source {
     }
 }
 
-/// One line of an entry, without its line end; or a record that a copy broke over several.
+/// One line of an entry without its line ending, or a record that copy and paste split over several lines.
 #[derive(Clone, Copy, Debug)]
 pub struct Line<'a> {
     source: &'a Source,
     number: u64,
     end: u64,
     text: &'a str,
-    /// What stands in the file, where the text is read otherwise.
+    /// The text in the file, if `text` differs from it.
     raw: Option<&'a str>,
 }
 
 impl<'a> Line<'a> {
-    /// The text, without line end and byte order mark. A hostile string: wrap what you keep in [`Untrusted`].
+    /// The text, without line ending and byte order mark. It is untrusted input: wrap anything you keep in [`Untrusted`].
     pub fn text(&self) -> &'a str {
         self.text
     }
 
-    /// Its number in the entry, from 1.
+    /// The line number in the entry, starting at 1.
     pub fn number(&self) -> u64 {
         self.number
     }
@@ -88,58 +87,58 @@ impl<'a> Line<'a> {
         self.source.path()
     }
 
-    /// The same place with other words: a part of the line, or the line without what a terminal tore into it.
+    /// Returns the line with different text, such as a substring or the text without terminal artifacts.
     pub fn with_text(self, text: &'a str) -> Line<'a> {
         Line { text, ..self }
     }
 
-    /// Keeps the line beyond its time, where those around it tell what it is.
+    /// Returns an owned copy, for lines that can only be interpreted together with their neighbours.
     pub fn hold(&self) -> Held {
         let shown = self.raw.map(|_| self.text.to_owned());
         let raw = self.raw.unwrap_or(self.text).into();
         Held { source: self.source.clone(), number: self.number, end: self.end, raw, shown }
     }
 
-    /// Quotes the line: as it stands in the file, whatever it was read as.
+    /// Quotes the line as it appears in the file, even if it was cleaned up for parsing.
     pub fn quote(&self) -> Quote {
         Quote { citation: self.cite(), excerpt: excerpt_of(self.raw.unwrap_or(self.text)) }
     }
 
-    /// The place alone.
+    /// Returns the line's location without its text.
     pub fn cite(&self) -> Citation {
         Citation { path: self.source.path.clone(), line: self.number, end_line: self.end }
     }
 }
 
-/// A line that is kept, and may be read otherwise than it stands in the file: without a disguise, or with the lines that continue it.
+/// An owned line. Its text may differ from the file's: cleaned up, or joined with its continuation lines.
 #[derive(Clone, Debug)]
 pub struct Held {
     source: Source,
     number: u64,
     end: u64,
-    /// Shared by the pieces of a line: of one in which a thousand records ran together each would have a copy of its own.
+    /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would be copied a thousand times.
     raw: Arc<str>,
     shown: Option<String>,
 }
 
 impl Held {
-    /// The text as it is read.
+    /// The text to parse.
     pub fn text(&self) -> &str {
         self.shown.as_deref().unwrap_or(&self.raw)
     }
 
-    /// Reads the line as these words. What is quoted stays what stands in the file.
+    /// Replaces the text to parse. Quotes still show the text in the file.
     pub fn show(&mut self, text: String) {
         self.shown = (text != *self.raw).then_some(text);
     }
 
-    /// Reads the line and the later one as one record with these words. The first of them is what is quoted.
+    /// Merges the lines up to `last` into one record with the given text. Quotes show the first line.
     pub fn join(&mut self, last: &Self, text: String) {
         self.end = self.end.max(last.end);
         self.shown = Some(text);
     }
 
-    /// The line, to be read.
+    /// Borrows this as a [`Line`].
     pub fn line(&self) -> Line<'_> {
         let raw = self.shown.is_some().then_some(&*self.raw);
         Line { source: &self.source, number: self.number, end: self.end, text: self.text(), raw }
@@ -151,7 +150,7 @@ fn excerpt_of(text: &str) -> Untrusted {
     if text.len() <= EXCERPT_CHARS {
         return text.into();
     }
-    // In most lines a character is a byte.
+    // Fast path: most lines are ASCII.
     let is_ascii = text.as_bytes().get(..EXCERPT_CHARS).is_some_and(<[u8]>::is_ascii);
     let cut = if is_ascii { Some(EXCERPT_CHARS) } else { text.char_indices().nth(EXCERPT_CHARS).map(|(cut, _)| cut) };
     match cut.and_then(|cut| text.get(..cut)) {
@@ -160,7 +159,7 @@ fn excerpt_of(text: &str) -> Untrusted {
     }
 }
 
-/// A place in the evidence. It can only be minted by reading.
+/// A location in the evidence. It can only be created from a line that was read.
 #[derive(Clone, Debug)]
 pub struct Citation {
     path: Arc<Path>,
@@ -204,7 +203,7 @@ impl Citation {
         self.end_line
     }
 
-    /// The same place, reaching on to a later line of the same entry.
+    /// Extends the citation to a later line of the same entry.
     pub fn through(mut self, last: &Citation) -> Self {
         if last.path() == self.path() {
             self.end_line = self.end_line.max(last.end_line);
@@ -213,7 +212,7 @@ impl Citation {
     }
 }
 
-/// A place in the evidence with the words that stand there.
+/// A location in the evidence, with the text found there.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Quote {
     citation: Citation,
@@ -221,22 +220,22 @@ pub struct Quote {
 }
 
 impl Quote {
-    /// Where it stands.
+    /// The location of the quote.
     pub fn citation(&self) -> &Citation {
         &self.citation
     }
 
-    /// The same in words: `node-1/etcd.log:12`.
+    /// Formats the location: `node-1/etcd.log:12`.
     pub fn place(&self) -> String {
         format!("{}:{}", escape(self.citation.path()), self.citation.line())
     }
 
-    /// What stands there, cut after some 480 characters.
+    /// The quoted text, truncated after 480 characters.
     pub fn excerpt(&self) -> &Untrusted {
         &self.excerpt
     }
 
-    /// The same quote, its place reaching on to a later line.
+    /// Extends the quote's location to a later line.
     pub fn through(mut self, last: &Citation) -> Self {
         self.citation = self.citation.through(last);
         self

@@ -1,4 +1,4 @@
-//! What came out of an input so far, held against the limits while it is read.
+//! Counts the bytes and entries read from an input and enforces the limits.
 
 use std::{
     io::{self, Read},
@@ -15,35 +15,35 @@ use super::{
     stream::metered::{Meter, Metered},
 };
 
-/// What one input gave, and what was read of its files for that.
+/// The running totals of one input: bytes read from its files, bytes produced and entries seen.
 #[derive(Debug, Default)]
 pub(super) struct Tally {
     counts: Arc<Counts>,
-    /// Bytes that went in. An archive whose entries share bytes is read more than once, so [`Tally::whole`] bounds it.
+    /// Bytes read from the input. Overlapping archive entries are read more than once, so this is capped at [`Tally::input_len`].
     within: Meter,
-    /// Length of the input, where it is known.
+    /// The length of the input, if known.
     whole: Option<u64>,
-    /// Where it counts one entry of several that are read at once: what they give together.
+    /// The totals of all entries that are read in parallel, if this tally counts one of them.
     together: Option<Arc<Together>>,
-    /// In how many archives of the input's own the counted ones lie.
+    /// The nesting depth of the archive being counted; 0 for the input itself.
     depth: usize,
 }
 
 #[derive(Debug, Default)]
 struct Counts {
-    /// Bytes that came out, of all layers of compression.
+    /// Bytes produced, summed over all layers of compression.
     out: AtomicU64,
-    /// Entries that were met, whether or not they were read.
+    /// Entries seen, whether or not they were read.
     met: AtomicU64,
-    /// Bytes of their paths.
+    /// The total length of the entries' paths, in bytes.
     paths: AtomicU64,
 }
 
-/// What entries gave that are read at once.
+/// The totals of the entries that are read in parallel.
 #[derive(Debug, Default)]
 struct Together {
     counts: Counts,
-    /// Whether one of them may have met a limit of the input.
+    /// Whether any of the entries may have reached a limit of the input.
     is_spoiled: AtomicBool,
 }
 
@@ -52,7 +52,7 @@ fn get(count: &AtomicU64) -> u64 {
 }
 
 impl Counts {
-    /// Why no more entries are read, if so.
+    /// Returns a message if the limit on entries or on path bytes is exceeded.
     fn beyond(&self, limits: &Limits) -> Option<String> {
         if get(&self.met) > limits.entries as u64 {
             Some(format!("more than {} entries", limits.entries))
@@ -65,7 +65,7 @@ impl Counts {
 }
 
 impl Tally {
-    /// The tally of all entries that are read at once, beside what was met of the input before.
+    /// Creates the shared tally for a parallel read, starting from the entries and paths counted so far.
     pub(super) fn together(&self) -> Self {
         let counts = Counts::default();
         counts.met.store(get(&self.counts.met), Ordering::Relaxed);
@@ -74,12 +74,12 @@ impl Tally {
         Self { together: Some(Arc::new(together)), depth: self.depth, ..Self::default() }
     }
 
-    /// The tally of one of them.
+    /// Creates the tally for one entry of a parallel read.
     pub(super) fn apart(&self) -> Self {
         Self { together: self.together.clone(), depth: self.depth, ..Self::default() }
     }
 
-    /// The tally of an archive within: it counts for the input, whose bytes were counted on the way to it.
+    /// Creates the tally for a nested archive. It shares the input's counters, which already include the archive's own bytes.
     pub(super) fn within_archive(&self) -> Self {
         Self {
             counts: Arc::clone(&self.counts),
@@ -90,24 +90,24 @@ impl Tally {
         }
     }
 
-    /// In how many archives of the input's own the counted entries lie.
+    /// The nesting depth of the archive being counted; 0 for the input itself.
     pub(super) fn depth(&self) -> usize {
         self.depth
     }
 
-    /// Whether one of them may have met a limit of the input.
+    /// Whether any entry of a parallel read may have reached a limit of the input.
     pub(super) fn is_spoiled(&self) -> bool {
         self.together.as_ref().is_some_and(|all| all.is_spoiled.load(Ordering::Relaxed))
     }
 
-    /// Tells how long the input is. An archive within it is only a part.
+    /// Records the length of the input. Ignored for a nested archive, which is only a part of the input.
     pub(super) fn know(&mut self, whole: u64) {
         if self.depth == 0 {
             self.whole = Some(whole);
         }
     }
 
-    /// A reader of the input's file. What an archive within is read from was counted when it was come to.
+    /// Wraps a file of the input to count its bytes. A nested archive is not counted again.
     pub(super) fn over<R>(&self, limits: &Limits, file: R) -> Metered<Metered<R>> {
         if self.depth > 0 {
             return Meter::default().over(Meter::default().over(file));
@@ -115,17 +115,17 @@ impl Tally {
         self.within.over(limits.meter.over(file))
     }
 
-    /// A reader of the input's bytes that counts for the input alone.
+    /// Wraps a stream to count its bytes in this tally only, not in the progress meter.
     pub(super) fn within<R>(&self, stream: R) -> Metered<R> {
         self.within.over(stream)
     }
 
-    /// The counter of the bytes that went in.
+    /// Returns the counter of bytes read from the input.
     pub(super) fn meter(&self) -> Meter {
         self.within.clone()
     }
 
-    /// Counts an entry that is met.
+    /// Counts one entry.
     pub(super) fn meet(&self) {
         self.count(|counts| &counts.met, 1);
     }
@@ -146,7 +146,7 @@ impl Tally {
         }
     }
 
-    /// Why no more entries are read of this input, if so.
+    /// Returns a message if any limit forbids reading more entries of this input.
     pub(super) fn is_full(&self, limits: &Limits) -> Option<String> {
         let Some(all) = &self.together else { return self.counts.beyond(limits).or_else(|| self.beyond(limits)) };
         if all.counts.beyond(limits).is_some() {
@@ -155,7 +155,7 @@ impl Tally {
         self.beyond(limits)
     }
 
-    /// Why no more bytes are read of this input, if so.
+    /// Returns a message if the limit on total size or on compression ratio is exceeded.
     pub(super) fn beyond(&self, limits: &Limits) -> Option<String> {
         if let Some(all) = &self.together {
             return self.beyond_apart(all, limits);
@@ -171,8 +171,7 @@ impl Tally {
         }
     }
 
-    /// The same for one of several entries that are read at once. It may be asked for too much, and never for too little: what grows too much
-    /// for itself need not do so together with others.
+    /// Checks the byte limits for one entry of a parallel read. The check is conservative: one entry may exceed the ratio although the whole input does not.
     fn beyond_apart(&self, all: &Together, limits: &Limits) -> Option<String> {
         let (out, within) = (get(&self.counts.out), self.within.bytes());
         let grows = within > 0 && out / limits.ratio > within;
@@ -183,7 +182,7 @@ impl Tally {
     }
 }
 
-/// Counts and sums what is read, and ends at the limits.
+/// A reader that counts and checksums its bytes, and fails when a limit is exceeded.
 pub(super) struct Counted<'r> {
     from: &'r mut dyn Read,
     crc: crc32fast::Hasher,
@@ -192,7 +191,7 @@ pub(super) struct Counted<'r> {
     tally: &'r Tally,
     limits: &'r Limits,
     beyond: Option<String>,
-    /// Whether who reads on counts what comes out.
+    /// Whether a downstream reader adds these bytes to the tally.
     is_counted_within: bool,
 }
 
@@ -202,29 +201,29 @@ impl<'r> Counted<'r> {
         Self { from, crc: crc32fast::Hasher::new(), sha, length: 0, tally, limits, beyond: None, is_counted_within: false }
     }
 
-    /// Says whether who reads on counts what comes out, as who reads an archive does.
+    /// Sets whether a downstream reader, such as an archive reader, adds these bytes to the tally instead.
     pub(super) fn leave_count(&mut self, is_counted_within: bool) {
         self.is_counted_within = is_counted_within;
     }
 
-    /// Bytes so far.
+    /// The number of bytes read so far.
     pub(super) fn length(&self) -> u64 {
         self.length
     }
 
-    /// Which limit ended it.
+    /// The message of the limit that stopped the reader, if any.
     pub(super) fn beyond(&self) -> Option<&str> {
         self.beyond.as_deref()
     }
 
-    /// Reads on to the end; why it did not come to it, where a limit is the reason.
+    /// Reads to the end, and returns a message if a limit stopped the reader first.
     pub(super) fn drain(mut self) -> Option<String> {
-        // What is wrong with the stream itself shows at the next header.
+        // An error in the stream itself is detected at the next header.
         let _ = self.skip();
         self.beyond
     }
 
-    /// Reads on to the end. Mostly nothing is left, and a buffer for much is not made for it.
+    /// Reads to the end. Usually nothing is left, so a small read is tried before setting up a large buffer.
     pub(super) fn skip(&mut self) -> io::Result<()> {
         loop {
             match self.read(&mut [0; 64]) {
@@ -236,7 +235,7 @@ impl<'r> Counted<'r> {
         }
     }
 
-    /// The CRC-32, and the SHA-256 where it was asked for.
+    /// Returns the CRC-32, and the SHA-256 if it was requested.
     pub(super) fn sums(self) -> (u32, Option<Sha256>) {
         (self.crc.finalize(), self.sha)
     }

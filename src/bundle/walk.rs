@@ -1,4 +1,4 @@
-//! The entries of an input, one after the other, in one pass: each is counted, checked for what it is, and handed on as lines.
+//! Walks the entries of an input in one pass: counts each, detects its type and passes its lines to a callback.
 
 use std::{
     collections::BTreeSet,
@@ -18,82 +18,82 @@ use super::{
 };
 use crate::text::Untrusted;
 
-/// Most entries that are named as not read; the others are counted.
+/// Maximum number of unread entries that are listed; the rest are only counted.
 const MOST_UNREAD: usize = 1000;
 
-/// Most bytes that are kept of a path that is refused.
+/// Maximum number of bytes kept of a rejected path.
 const SHOWN_BYTES: usize = 400;
 
 /// One entry that was read.
 #[derive(Debug)]
 pub struct Entry<T> {
-    /// Where it lies.
+    /// The entry's location.
     pub source: Source,
-    /// Its length in bytes, as counted.
+    /// The number of bytes read.
     pub length: u64,
-    /// The CRC-32 of its bytes, as counted.
+    /// The CRC-32 of the bytes read.
     pub crc32: u32,
-    /// Its SHA-256 as hex, where [`Limits::sha256`] asks for it.
+    /// The SHA-256 in hex, if [`Limits::sha256`] is set.
     pub sha256: Option<String>,
-    /// What was made of it.
+    /// The result of parsing the entry.
     pub content: T,
 }
 
 /// An entry, or a part of one, that could not be read.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Unread {
-    /// Where it lies.
+    /// The entry's path.
     pub path: Untrusted,
     /// Why it was not read, as the end of a sentence.
     pub why: String,
-    /// Whether the reading broke off, or passed over a part: at the end of a cut stream, at damage, or at a limit.
+    /// Whether reading stopped early or skipped a part, because of truncation, damage or a limit.
     pub is_cut: bool,
 }
 
 impl Unread {
-    /// An entry that was left out as a whole, or a remark on one that was read.
+    /// Creates a note on an entry that was skipped entirely, or a remark on an entry that was read.
     pub fn new(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
         Self { path: path.into(), why: why.into(), is_cut: false }
     }
 
-    /// An entry that was not read to its end. Without a path it is the archive itself.
+    /// Creates a note on an entry that was not read to its end. An empty path means the archive itself.
     pub fn cut(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
         Self { is_cut: true, ..Self::new(path, why) }
     }
 
-    /// Whether it may say something of the cluster: etcd's own data, programs and what is no file say nothing that anybody reads.
+    /// Whether the entry might contain evidence. etcd's binary data, programs, special files and empty files contain none that can be read.
     pub fn may_tell(&self) -> bool {
         const NO_FILES: [&str; 5] = ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
         !NO_FILES.iter().any(|what| self.why.starts_with(what)) && !is_mute(&self.why)
     }
 }
 
-/// What one input holds.
+/// The contents of one input.
 #[derive(Debug)]
 pub struct Contents<T> {
     /// The entries that were read, sorted by path.
     pub entries: Vec<Entry<T>>,
-    /// What was not read.
+    /// Notes on the entries that were not read, or not completely.
     pub unread: Vec<Unread>,
-    /// The name of its entries, without the archives within.
+    /// The hash of the entries, excluding nested archives.
     pub digest: Digest,
-    /// A single file or standard input rather than a folder or archive.
+    /// Whether the input is a single file or standard input rather than a folder or archive.
     pub lone: bool,
-    /// The archives among its entries, and those in them, sorted by path.
+    /// The nested archives at any depth, sorted by path.
     pub within: Vec<Within<T>>,
 }
 
-/// An archive within an input.
+/// An archive nested in an input.
 #[derive(Debug)]
 pub struct Within<T> {
-    /// Where it lies.
+    /// The archive's path.
     pub path: String,
-    /// What it holds, without the archives in it: they stand beside it.
+    /// The archive's contents. Archives nested in it are listed next to it, not here.
     pub contents: Contents<T>,
 }
 
 impl<T> Contents<T> {
-    /// Puts the way to an archive in front of all paths in it. What is noted of it as a whole stands under its own path.
+    /// Prefixes all paths with the path of their archive. Notes on the whole archive get the archive's own path.
     pub fn place_within(&mut self, way: &str) {
         self.place_below(&format!("{way}/"));
         for note in self.unread.iter_mut().filter(|note| note.path.raw().strip_suffix('/') == Some(way)) {
@@ -101,7 +101,7 @@ impl<T> Contents<T> {
         }
     }
 
-    /// Puts this in front of all paths: several inputs, and the archives in them, are told apart by it.
+    /// Prefixes all paths with `folder`, to distinguish several inputs and their nested archives.
     pub fn place_below(&mut self, folder: &str) {
         if folder.is_empty() {
             return;
@@ -116,18 +116,18 @@ impl<T> Contents<T> {
     }
 }
 
-/// Makes something of the lines of an entry.
+/// The callback that parses the lines of an entry.
 pub(super) enum Each<'a, T> {
-    /// For one entry after the other.
+    /// Called for one entry at a time.
     InTurn(&'a mut dyn FnMut(&mut Lines<'_>) -> T),
-    /// For several at once, and what reads them so.
+    /// Called from several threads, by the given function.
     AtOnce(Shared<'a, T>, ReadParallel<T>),
 }
 
-/// What several threads may do.
+/// A parsing callback that several threads can share.
 pub(super) type Shared<'a, T> = &'a (dyn Fn(&mut Lines<'_>) -> T + Sync);
 
-/// [`read_parallel`](super::parallel::read_parallel), where it can be had.
+/// The type of [`read_parallel`](super::parallel::read_parallel), which is only available if `T` is `Send`.
 type ReadParallel<T> = fn(&[ParallelEntry], &Tally, &Limits, Shared<'_, T>) -> Option<Vec<Outcome<T>>>;
 
 impl<T> Each<'_, T> {
@@ -139,18 +139,18 @@ impl<T> Each<'_, T> {
     }
 }
 
-/// Reads entries as they come and makes something of each.
+/// Reads the entries of an input and collects the result of parsing each.
 pub(super) struct Walk<'a, T> {
     pub(super) limits: &'a Limits,
-    /// What the input gave so far.
+    /// The input's running totals.
     pub(super) tally: Tally,
     each: Each<'a, T>,
     entries: Vec<(String, Entry<Found<T>>)>,
-    /// Entries that are read when all are known.
+    /// Entries that are read after all have been listed.
     parallel: Vec<ParallelEntry>,
     folders: BTreeSet<String>,
     unread: Vec<Unread>,
-    /// Entries whose path is refused; it says nothing of where the others lie.
+    /// Entries with a rejected path. They are ignored when looking for the common top folder.
     refused: Vec<Unread>,
     unread_more: u64,
     full: bool,
@@ -161,7 +161,7 @@ impl<'a, T> Walk<'a, T> {
         Self::within(limits, Tally::default(), each)
     }
 
-    /// Through an archive within an input, whose tally goes on.
+    /// Creates a walk through a nested archive that continues the input's tally.
     pub(super) fn within(limits: &'a Limits, tally: Tally, each: Each<'a, T>) -> Self {
         Self {
             limits,
@@ -177,17 +177,17 @@ impl<'a, T> Walk<'a, T> {
         }
     }
 
-    /// Notes what could not be read. Without a path it is a part of the archive, and nobody knows which entries it held.
+    /// Records an unreadable entry. An empty path means a part of the archive with unknown entries.
     pub(super) fn unread(&mut self, path: &str, why: impl Into<String>) {
         self.note(path, why.into(), path.is_empty());
     }
 
-    /// Notes an entry that was not read to its end, or is damaged.
+    /// Records an entry that is truncated or damaged.
     pub(super) fn cut(&mut self, path: &str, why: impl Into<String>) {
         self.note(path, why.into(), true);
     }
 
-    /// Notes that the archive has no entries, so nothing of it is missing.
+    /// Records that the archive is empty, which does not count as truncation.
     pub(super) fn empty(&mut self) {
         self.note("", "the archive is empty".to_owned(), false);
     }
@@ -200,7 +200,7 @@ impl<'a, T> Walk<'a, T> {
         }
     }
 
-    /// The same, where the path itself is refused: of a very long one the beginning is kept.
+    /// Records an entry with a rejected path. A very long path is truncated.
     fn refuse(&mut self, path: &str, why: impl Into<String>) {
         if self.has_room_for_a_note() {
             self.refused.push(Unread::new(cut(path, SHOWN_BYTES), why));
@@ -213,14 +213,14 @@ impl<'a, T> Walk<'a, T> {
         has_room
     }
 
-    /// Counts an entry that is met, whether or not it is read; true where the input has more entries, or bytes, than are read.
+    /// Counts an entry, whether or not it is read. Returns true if the input has exceeded a limit on entries or bytes.
     pub(super) fn is_full(&mut self) -> bool {
         self.tally.meet();
         let why = self.tally.is_full(self.limits);
         self.stops(why)
     }
 
-    /// Tells once why no more is read, if so.
+    /// Returns true if there is a reason to stop, and records that reason once.
     fn stops(&mut self, why: Option<String>) -> bool {
         let Some(why) = why else { return false };
         if !std::mem::replace(&mut self.full, true) {
@@ -229,12 +229,12 @@ impl<'a, T> Walk<'a, T> {
         true
     }
 
-    /// Whether nothing was noted so far.
+    /// Whether no notes have been recorded yet.
     pub(super) fn is_silent(&self) -> bool {
         self.unread.is_empty() && self.refused.is_empty()
     }
 
-    /// Notes that there is a folder of this path.
+    /// Records a folder.
     pub(super) fn folder(&mut self, raw_path: &[u8]) {
         if let Ok(path) = normalise(raw_path, self.limits) {
             self.tally.keep_path(&path);
@@ -242,7 +242,7 @@ impl<'a, T> Walk<'a, T> {
         }
     }
 
-    /// Reads one entry, and holds it against what the archive says of it.
+    /// Reads one entry and checks it against the length and checksum that the archive declares.
     pub(super) fn entry(&mut self, raw_path: &[u8], claim: Option<Claim>, from: &mut dyn Read) {
         let Some(path) = self.path_of(raw_path) else { return };
         let given = Given { claim, from, bytes: None };
@@ -250,7 +250,7 @@ impl<'a, T> Walk<'a, T> {
         self.take(path, outcome);
     }
 
-    /// An entry that can be read apart from the others: it is read when all are known. `open` is asked for it then, perhaps twice.
+    /// Queues an entry that can be read independently, after all have been listed. `open` may be called twice.
     pub(super) fn parallel_entry(
         &mut self,
         raw_path: &[u8],
@@ -262,7 +262,7 @@ impl<'a, T> Walk<'a, T> {
         self.parallel.push(ParallelEntry { path, claim, work, open: Box::new(open) });
     }
 
-    /// The path of an entry that is to be read, if it is none that is refused.
+    /// Normalizes and counts an entry's path. Records a note and returns `None` if the path is rejected.
     fn path_of(&mut self, raw_path: &[u8]) -> Option<String> {
         match normalise(raw_path, self.limits) {
             Ok(path) => {
@@ -288,7 +288,7 @@ impl<'a, T> Walk<'a, T> {
 }
 
 impl<T> Walk<'_, T> {
-    /// Reads the entries that can be read apart.
+    /// Reads the queued entries, in parallel if possible.
     fn read_parallel(&mut self) {
         let parallel = std::mem::take(&mut self.parallel);
         let read_before = self.limits.meter.bytes();
@@ -304,10 +304,10 @@ impl<T> Walk<'_, T> {
             }
             return;
         }
-        // What is read again counts once.
+        // Reset the meter so that bytes read again are counted once.
         self.limits.meter.set(read_before);
         for entry in parallel {
-            // They were counted when they were listed; an archive among them counts its own.
+            // These entries were counted when they were listed; a nested archive counts its own entries.
             let why = self.tally.beyond(self.limits);
             if self.stops(why) {
                 return;
@@ -317,7 +317,7 @@ impl<T> Walk<'_, T> {
         }
     }
 
-    /// Ends the walk: copies are left out, paths get their top folder taken off, entries their order.
+    /// Finishes the walk: drops duplicates, strips the top folder from the paths and sorts the entries.
     pub(super) fn finish(mut self, lone: bool) -> Contents<T> {
         self.read_parallel();
         self.entries.sort_by(|(a, one), (b, other)| (a, one.crc32, one.length).cmp(&(b, other.crc32, other.length)));
@@ -353,7 +353,7 @@ impl<T> Walk<'_, T> {
                 }
             }
         }
-        // Notes of all archives together are as many as those of one.
+        // The limit on notes applies to all nested archives together.
         let mut room = MOST_UNREAD.saturating_sub(self.unread.len());
         for Within { contents, .. } in &mut within {
             self.unread_more += contents.unread.len().saturating_sub(room) as u64;
@@ -371,7 +371,7 @@ impl<T> Walk<'_, T> {
     }
 }
 
-/// The beginning of a path.
+/// Truncates a path to at most `bytes` bytes, at a character boundary.
 fn cut(path: &str, bytes: usize) -> &str {
     let end = (0..=bytes.min(path.len())).rev().find(|at| path.is_char_boundary(*at));
     path.get(..end.unwrap_or_default()).unwrap_or_default()

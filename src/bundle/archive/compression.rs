@@ -1,5 +1,4 @@
-//! One layer of compression around a text or an archive: gzip, xz, zstd, bzip2, each with several members in one stream and with a bound on
-//! the memory that it may ask for.
+//! Decompresses one layer of gzip, xz, zstd or bzip2. Supports several members in one stream and limits the memory that a stream may request.
 
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -12,14 +11,14 @@ use ruzstd::decoding::{
 
 use super::gzip::Members;
 
-/// Most memory that an xz stream may ask for, in KiB: `xz -9` takes 65 MiB to unpack (xz(1), the table of presets).
+/// Maximum memory that an xz stream may request, in KiB: `xz -9` needs 65 MiB to decompress (xz(1), the table of presets).
 const XZ_KIB: u32 = 80 << 10;
-/// Largest window of a zstd stream, in bytes: what zstd itself takes without `--long=31` (zstd(1): 128 MiB).
+/// Maximum window of a zstd stream, in bytes: the limit of zstd itself without `--long=31` (zstd(1): 128 MiB).
 const ZSTD_WINDOW: u64 = 128 << 20;
-/// What is read ahead of a compressed stream, in bytes.
+/// The size of the read buffer for a compressed stream, in bytes.
 const AHEAD: usize = 128 << 10;
 
-/// How a stream is compressed.
+/// A compression format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::bundle) enum Packing {
     Gzip,
@@ -29,21 +28,21 @@ pub(in crate::bundle) enum Packing {
 }
 
 impl Packing {
-    /// By the first bytes.
+    /// Detects the format from the first bytes.
     pub(in crate::bundle) fn of(head: &[u8]) -> Option<Self> {
         match head {
             [0x1f, 0x8b, ..] => Some(Self::Gzip),
             [0xfd, b'7', b'z', b'X', b'Z', 0, ..] => Some(Self::Xz),
-            // The second is a frame to be skipped, which some writers begin with.
+            // The second pattern is a skippable frame, which some writers put first.
             [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Some(Self::Zstd),
-            // A block follows the level, or the end of an empty stream.
+            // The level is followed by a block, or by the end marker of an empty stream.
             [b'B', b'Z', b'h', b'1'..=b'9', 0x31, 0x41, 0x59, 0x26, ..]
             | [b'B', b'Z', b'h', b'1'..=b'9', 0x17, 0x72, 0x45, ..] => Some(Self::Bzip2),
             _ => None,
         }
     }
 
-    /// Its name, for messages.
+    /// Returns the format's name, for messages.
     pub(in crate::bundle) fn name(self) -> &'static str {
         match self {
             Self::Gzip => "gzip",
@@ -53,7 +52,7 @@ impl Packing {
         }
     }
 
-    /// What is in the stream.
+    /// Returns a reader that decompresses the stream.
     pub(in crate::bundle) fn unpack<R: Read>(self, from: R) -> Unpacked<R> {
         let from = BufReader::with_capacity(AHEAD, from);
         match self {
@@ -65,7 +64,7 @@ impl Packing {
     }
 }
 
-/// A compressed stream, unpacked while it is read.
+/// A reader that decompresses a stream.
 pub(in crate::bundle) enum Unpacked<R: Read> {
     Gzip(Box<Members<BufReader<R>>>),
     Xz(Box<XzReader<BufReader<R>>>),
@@ -84,7 +83,7 @@ impl<R: Read> Read for Unpacked<R> {
     }
 }
 
-/// A zstd stream: frames one after the other, some of which are to be skipped.
+/// Decodes a sequence of zstd frames, ignoring skippable frames.
 pub(in crate::bundle) struct Frames<R> {
     from: R,
     decoder: FrameDecoder,
@@ -115,7 +114,7 @@ impl<R: BufRead> Frames<R> {
         Ok(false)
     }
 
-    /// At the end of a frame: whether its sum is right.
+    /// Finishes a frame and verifies its checksum.
     fn end(&mut self) -> io::Result<()> {
         self.is_within = false;
         match (self.decoder.get_checksum_from_data(), self.decoder.get_calculated_checksum()) {
@@ -166,7 +165,7 @@ mod tests {
             assert_eq!(unpacked(bytes).unwrap(), "etcd\n", "{form:?}");
             assert_eq!(unpacked(&[bytes, bytes].concat()).unwrap(), "etcd\netcd\n", "{form:?}");
         }
-        // pzstd writes a frame to skip before each of its own.
+        // pzstd writes a skippable frame before each data frame.
         let skipped = [b"\x50\x2a\x4d\x18\x04\0\0\0abcd".as_slice(), ZSTD].concat();
         assert_eq!(unpacked(&skipped).unwrap(), "etcd\n");
         for text in ["BZh is a word", "BZh9", "(\u{b5}/", ""] {

@@ -1,11 +1,10 @@
-//! gzip streams with all their members (RFC 1952). `flate2` reads headers and unpacks; the checksum is held against crc32fast's, which takes half the time
-//! of the one that flate2 has with `zlib-rs`: a thirtieth of what a long log takes.
+//! Decodes multi-member gzip streams (RFC 1952). `flate2` parses headers and inflates. The checksum is computed with `crc32fast`, which takes half the time of flate2's with `zlib-rs` and saves a thirtieth of the time for a long log.
 
 use std::io::{self, BufRead, Read};
 
 use flate2::bufread::{DeflateDecoder, GzDecoder};
 
-/// Where in the stream the reading is.
+/// The decoder's position in the stream.
 enum At<R> {
     /// Before a member, or at the end.
     Header(R),
@@ -13,7 +12,7 @@ enum At<R> {
     End,
 }
 
-/// What is in a stream, unpacked while it is read.
+/// A reader that decompresses all members of a gzip stream.
 pub(in crate::bundle) struct Members<R>(At<R>);
 
 impl<R: BufRead> Members<R> {
@@ -21,7 +20,7 @@ impl<R: BufRead> Members<R> {
         Self(At::Header(from))
     }
 
-    /// Goes on from the end of a member's body: what comes behind it, if its sums are right.
+    /// Verifies the checksum and length after a member's body, and returns the next state.
     fn behind(mut body: DeflateDecoder<R>, crc: crc32fast::Hasher) -> io::Result<At<R>> {
         let (mut sum, mut length) = ([0; 4], [0; 4]);
         body.get_mut().read_exact(&mut sum)?;
@@ -41,7 +40,7 @@ impl<R: BufRead> Members<R> {
 fn begin<R: BufRead>(from: R) -> io::Result<At<R>> {
     let mut header = GzDecoder::new(from);
     if header.header().is_none() {
-        // The reason is told to who reads on.
+        // `GzDecoder` returns the header error on the next read.
         header.read_exact(&mut [0])?;
     }
     Ok(At::Body(DeflateDecoder::new(header.into_inner()), crc32fast::Hasher::new()))
@@ -60,7 +59,7 @@ impl<R: BufRead> Read for Members<R> {
                     return Ok(n);
                 }
             }
-            // After an error nothing more comes.
+            // After an error, the state remains `End`.
             self.0 = match std::mem::replace(&mut self.0, At::End) {
                 At::Header(from) => begin(from)?,
                 At::Body(body, crc) => Self::behind(body, crc)?,

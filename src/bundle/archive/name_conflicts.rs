@@ -1,5 +1,4 @@
-//! Names of entries that programs understand differently: two of one name, of one name but for case, a file that is a folder as well, and
-//! names that a terminal would obey.
+//! Finds entry names that tools treat differently: duplicates, names that differ only in case, files that are also folders, and names with terminal control characters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +7,14 @@ use crate::{
     text::is_harmless,
 };
 
-/// What is known of an entry for this.
+/// The properties of an entry that are needed to find conflicts.
 pub(in crate::bundle) struct Named<'a> {
     pub(in crate::bundle) path: &'a str,
     pub(in crate::bundle) length: u64,
     pub(in crate::bundle) crc32: u32,
 }
 
-/// What is said of the names, and which entries say nothing new: places in `entries`, which are sorted by path and sum.
+/// Returns notes on conflicting names, and the indices of exact duplicates. `entries` must be sorted by path and checksum.
 pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<String>) -> (Vec<Unread>, BTreeSet<usize>) {
     let (mut notes, mut copies) = (Vec::new(), BTreeSet::new());
     let mut note = |path: &str, why: String| notes.push(Unread::new(path, why));
@@ -55,7 +54,7 @@ pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<Str
             }),
         );
     }
-    // Of two names that differ in case alone one has a letter that is not in lower case. Most have none, and are not copied.
+    // If two names differ only in case, one of them is not all lower case. Most names are, and need not be copied.
     let is_lower = |path: &str| path.bytes().all(|b| b.is_ascii() && !b.is_ascii_uppercase());
     let mut folded: BTreeMap<String, Vec<&str>> =
         paths.iter().filter(|path| !is_lower(path)).map(|path| (path.to_lowercase(), Vec::new())).collect();
@@ -78,12 +77,12 @@ pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<Str
     (notes, copies)
 }
 
-/// Files that are the folder of another entry as well, with that entry where it is known.
+/// Returns the files that are also folders, each with an entry inside that folder if one is known.
 fn also_folders<'a>(paths: &BTreeSet<&'a str>, folders: &BTreeSet<String>) -> Vec<(&'a str, Option<&'a str>)> {
     let sorted: Vec<&'a str> = paths.iter().copied().collect();
     let is_below = |path: &str, other: &str| other.strip_prefix(path).is_some_and(|rest| rest.starts_with('/'));
     let inner = |path: &str| {
-        // As it would be for `path/`.
+        // Finds the position at which `path/` would sort.
         let at = sorted.partition_point(|other| match other.strip_prefix(path) {
             Some(rest) => rest < "/",
             None => *other < path,

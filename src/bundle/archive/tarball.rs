@@ -1,4 +1,4 @@
-//! Tar archives, read once from front to end, and what in them is not as it should be.
+//! Reads tar archives in one pass and reports anomalies in them.
 
 use std::{
     cell::Cell,
@@ -13,14 +13,13 @@ use crate::{
     text::escape,
 };
 
-/// Bytes of padding that may lie between the end of an entry and the next header; headers come beside it.
+/// The allowance for padding between the end of an entry and the next header, in bytes, on top of the header limit.
 const BLOCKS: u64 = 4 * 512;
 
-/// What stands for the last entry before the first.
+/// Replaces the previous entry's name in messages when no entry has been read yet.
 const BEGINNING: &str = "its beginning";
 
-/// How much of the stream may be read before the next entry is there. Long names and PAX records lie in front of an entry and are held in
-/// memory as long as they claim to be, so that what lies between two entries is bounded.
+/// Limits the bytes read between two entries. Long names and PAX records precede an entry and are loaded into memory, whatever size they declare.
 #[derive(Debug, Default)]
 struct Gate {
     left: Cell<Option<u64>>,
@@ -68,7 +67,7 @@ pub(in crate::bundle) fn read_tar<T>(stream: impl Read, walk: &mut Walk<'_, T>) 
     }
 }
 
-/// Whether the end of the archive was reached, and the path of the last entry.
+/// Reads the entries. Returns whether the end of the archive was reached, and the path of the last entry.
 fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, gate: &Gate, walk: &mut Walk<'_, T>) -> (bool, String) {
     let mut last = BEGINNING.to_owned();
     loop {
@@ -97,7 +96,7 @@ fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, gate: &Gate, walk:
         let path = entry.path_bytes().into_owned();
         last = shown(&String::from_utf8_lossy(&path));
         read_entry(&path, &mut entry, walk);
-        // What lies between this entry's end and the next header was not read by anybody who counts.
+        // Drain the rest of the entry here, so that skipped bytes also count towards the limits.
         if Counted::new(&mut entry, &walk.tally, walk.limits, false).drain().is_some() {
             walk.is_full();
             return (false, last);
@@ -119,7 +118,7 @@ fn read_entry<T>(path: &[u8], entry: &mut Entry<'_, impl Read>, walk: &mut Walk<
         walk.unread(&name, why);
     }
     match kind {
-        // Before POSIX a folder was a file whose name ends so.
+        // Before POSIX, a folder was stored as a file with a trailing slash.
         EntryType::Directory => walk.folder(path),
         EntryType::Regular if path.ends_with(b"/") && entry.size() == 0 => walk.folder(path),
         EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
@@ -130,7 +129,7 @@ fn read_entry<T>(path: &[u8], entry: &mut Entry<'_, impl Read>, walk: &mut Walk<
     }
 }
 
-/// Records for all entries behind them. Only their comments are harmless to pass over.
+/// Reads a global PAX header, which applies to all later entries. It is ignored, with a note if it sets a path or size.
 fn read_global<T>(entry: &mut Entry<'_, impl Read>, walk: &mut Walk<'_, T>) {
     if entry.size() > walk.limits.header_bytes {
         return walk.unread("", format!("PAX records for all entries of {} bytes were not read", entry.size()));
@@ -147,7 +146,7 @@ fn read_global<T>(entry: &mut Entry<'_, impl Read>, walk: &mut Walk<'_, T>) {
     }
 }
 
-/// What the PAX records of an entry say beside what is followed.
+/// The PAX records of an entry that may change its name, size or content.
 #[derive(Default)]
 struct Records {
     keys: Vec<String>,
@@ -158,7 +157,7 @@ struct Records {
 impl Records {
     fn of(entry: &mut Entry<'_, impl Read>) -> Self {
         let mut out = Self::default();
-        // An entry without records has none to be broken.
+        // An entry without PAX records has nothing to check.
         let Ok(Some(records)) = entry.pax_extensions() else { return out };
         for record in records {
             let Ok(record) = record else {
@@ -200,7 +199,7 @@ fn what_is(kind: EntryType) -> String {
     }
 }
 
-/// What follows the last entry: the mark of the end, and nothing else. It is read on, for the checksum of a compressed stream stands there.
+/// Checks that only the end marker follows the last entry. Reading to the end also verifies the checksum of a compressed stream.
 fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Walk<'_, T>) {
     if is_ended {
         return walk.unread("", format!("the archive has no end behind {last}: it may have been cut off there"));

@@ -1,49 +1,49 @@
-//! The directory at the end of a zip archive, entry by entry as it stands there: two of one name are two (APPNOTE.TXT 6.3.10, 4.3 to 4.5).
+//! Parses a zip archive's central directory and headers (APPNOTE.TXT 6.3.10, 4.3 to 4.5). Entries with the same name are kept separate.
 
 use std::io::{self, Read, Seek, SeekFrom};
 
 use memchr::memmem::rfind_iter;
 
-/// What begins the record at the very end, and its length without a comment.
+/// The signature and fixed length of each record type, starting with the end of central directory record.
 const END: (&[u8], usize) = (b"PK\x05\x06", 22);
 const END_64: (&[u8], usize) = (b"PK\x06\x06", 56);
 const LOCATOR_64: (&[u8], usize) = (b"PK\x06\x07", 20);
 const LISTED: (&[u8], usize) = (b"PK\x01\x02", 46);
 const LOCAL: (&[u8], usize) = (b"PK\x03\x04", 30);
-/// What may begin the sums behind an entry (4.3.9).
+/// The optional signature of the data descriptor after an entry (4.3.9).
 const SUMS: &[u8] = b"PK\x07\x08";
-/// Fewest bytes that these sums take.
+/// Minimum size of a data descriptor, in bytes.
 pub(in crate::bundle) const SUMS_BYTES: u64 = 12;
 
-/// Flags of an entry (4.4.4): it is encrypted, its sums follow its content.
+/// Flags of an entry (4.4.4): encrypted, and followed by a data descriptor.
 pub(in crate::bundle) const ENCRYPTED: u16 = 1;
 pub(in crate::bundle) const SUMS_FOLLOW: u16 = 1 << 3;
 
-/// The method that all writers use (4.4.5).
+/// The compression method that all writers use (4.4.5).
 pub(in crate::bundle) const DEFLATED: u16 = 8;
 
-/// Longest comment behind the end.
+/// Maximum length of the archive comment, in bytes.
 const COMMENT: usize = 0xffff;
 
-/// Marks a number that stands in the record for large archives instead.
+/// Marks a field that has its real value in a Zip64 record.
 const LARGE: u64 = 0xffff_ffff;
 
-/// Where the directory of an archive lies.
+/// The location of an archive's central directory, with a cursor over its entries.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct Directory {
-    /// Entries that it says it has.
+    /// The number of entries that the directory declares.
     pub(in crate::bundle) claimed: u64,
-    /// Bytes that stand before the archive.
+    /// The number of bytes before the archive.
     pub(in crate::bundle) before: u64,
-    /// Bytes that stand behind it.
+    /// The number of bytes after the archive.
     pub(in crate::bundle) behind: u64,
-    /// Where it begins.
+    /// The offset of the directory.
     pub(in crate::bundle) start: u64,
     end: u64,
     next: u64,
 }
 
-/// An entry as the directory lists it.
+/// An entry's header in the central directory.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct Listed {
     pub(in crate::bundle) name: Vec<u8>,
@@ -52,15 +52,15 @@ pub(in crate::bundle) struct Listed {
     pub(in crate::bundle) crc32: u32,
     pub(in crate::bundle) packed: u64,
     pub(in crate::bundle) length: u64,
-    /// The kind of file in `st_mode`, where the archive was made on Unix.
+    /// The file type bits of `st_mode`, if the archive was made on Unix.
     pub(in crate::bundle) kind: Option<u32>,
-    /// Whether the archive was made where folders are parted by `\`.
+    /// Whether the archive was made on a system that uses `\` as the path separator.
     pub(in crate::bundle) is_dos: bool,
-    /// Where its own header lies.
+    /// The offset of the entry's local header.
     pub(in crate::bundle) at: u64,
 }
 
-/// An entry as its own header has it.
+/// The header that directly precedes an entry's content.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct Local {
     pub(in crate::bundle) name: Vec<u8>,
@@ -69,12 +69,12 @@ pub(in crate::bundle) struct Local {
     pub(in crate::bundle) crc32: u32,
     pub(in crate::bundle) packed: u64,
     pub(in crate::bundle) length: u64,
-    /// Where its content begins.
+    /// The offset of the entry's content.
     pub(in crate::bundle) content: u64,
 }
 
 impl Directory {
-    /// Looks for the directory; none where the archive has no end.
+    /// Finds the central directory. Returns `None` if the archive has no end record.
     pub(in crate::bundle) fn find(file: &mut (impl Read + Seek)) -> io::Result<Option<Self>> {
         let whole = file.seek(SeekFrom::End(0))?;
         let from = whole.saturating_sub((END.1 + COMMENT) as u64);
@@ -91,7 +91,7 @@ impl Directory {
         Ok(None)
     }
 
-    /// The directory that a record at `at` speaks of, if there is one.
+    /// Returns the directory that the end record at `at` points to, if there is one.
     fn of_end(file: &mut (impl Read + Seek), record: &[u8], at: u64, behind: u64) -> io::Result<Option<Self>> {
         let (mut end, mut claimed) = (at, u64::from(u16_at(record, 10)));
         let (mut bytes, mut offset) = (u64::from(u32_at(record, 12)), u64::from(u32_at(record, 16)));
@@ -101,7 +101,7 @@ impl Directory {
             (end, claimed) = (large_at, u64_at(&large, 32));
             (bytes, offset) = (u64_at(&large, 40), u64_at(&large, 48));
         }
-        // Where the directory ends at this record, what is missing to its offset stands before the archive; else the offset is right.
+        // If the directory ends at this record, any difference from its declared offset is data before the archive. Otherwise use the declared offset.
         for start in [end.checked_sub(bytes), Some(offset)].into_iter().flatten() {
             let Some(before) = start.checked_sub(offset) else { continue };
             if claimed == 0 || read_at(file, start, LISTED.0.len())?.as_deref() == Some(LISTED.0) {
@@ -111,12 +111,12 @@ impl Directory {
         Ok(None)
     }
 
-    /// A directory that begins there and whose end is not known yet.
+    /// Creates a directory that begins at `start` and has an unknown end.
     pub(in crate::bundle) fn from(start: u64) -> Self {
         Self { claimed: 0, before: 0, behind: 0, start, end: u64::MAX, next: start }
     }
 
-    /// The next entry of a directory whose end is not known yet; none where something else stands.
+    /// Returns the next entry of a directory with an unknown end, or `None` if other data follows.
     pub(in crate::bundle) fn next_until_its_end(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<Listed>> {
         match standing_at(file, self.next)? {
             Standing::Directory => self.next(file),
@@ -124,7 +124,7 @@ impl Directory {
         }
     }
 
-    /// Whether behind the entries that were taken out the record of the end stands, tells their number, and ends the archive.
+    /// Whether the entries read are followed by an end record that declares `number` entries and ends the archive.
     pub(in crate::bundle) fn ends_the_archive(&self, file: &mut (impl Read + Seek), number: u64) -> io::Result<bool> {
         let mut rest = Vec::new();
         let most = END_64.1 + LOCATOR_64.1 + END.1 + COMMENT;
@@ -139,7 +139,7 @@ impl Directory {
         Ok(claimed == number && record.len() == END.1 + usize::from(u16_at(record, 20)))
     }
 
-    /// The next entry; an error where the directory goes on with something else.
+    /// Returns the next entry. Fails if the directory contains other data.
     pub(in crate::bundle) fn next(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<Listed>> {
         if self.next >= self.end {
             return Ok(None);
@@ -170,7 +170,7 @@ impl Directory {
     }
 }
 
-/// The header that lies before an entry's content, if one lies there.
+/// Reads the local header at an offset, if there is one.
 pub(in crate::bundle) fn local_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<Local>> {
     let Some(head) = read_at(file, at, LOCAL.1)?.filter(|head| head.starts_with(LOCAL.0)) else { return Ok(None) };
     let (name, extra) = (usize::from(u16_at(&head, 26)), usize::from(u16_at(&head, 28)));
@@ -188,7 +188,7 @@ pub(in crate::bundle) fn local_at(file: &mut (impl Read + Seek), at: u64) -> io:
     }))
 }
 
-/// What stands where no header of an entry can be read.
+/// The kind of data at an offset that has no readable local header.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) enum Standing {
     /// The directory.
@@ -198,7 +198,7 @@ pub(in crate::bundle) enum Standing {
     Other,
 }
 
-/// What stands there, where [`local_at`] finds no header.
+/// Classifies the data at an offset where [`local_header_at`] finds no header.
 pub(in crate::bundle) fn standing_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Standing> {
     Ok(match read_at(file, at, LISTED.0.len())?.as_deref() {
         Some(head) if head == LISTED.0 => Standing::Directory,
@@ -207,15 +207,15 @@ pub(in crate::bundle) fn standing_at(file: &mut (impl Read + Seek), at: u64) -> 
     })
 }
 
-/// What follows an entry whose header does not know it yet (4.3.9).
+/// The record that follows an entry if its checksum and sizes were unknown when the header was written (4.3.9).
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct Sums {
     pub(in crate::bundle) crc32: u32,
-    /// Where they end.
+    /// The offset of the descriptor's end.
     pub(in crate::bundle) end: u64,
 }
 
-/// The sums behind an entry of so many packed bytes, if they lie there: with their signature or without, of large archives or not.
+/// Reads the data descriptor after an entry of `packed` compressed bytes, if there is one: with or without signature, Zip64 or not.
 pub(in crate::bundle) fn sums_at(file: &mut (impl Read + Seek), at: u64, packed: u64) -> io::Result<Option<Sums>> {
     let signed = read_at(file, at, SUMS.len())?.is_some_and(|head| head == SUMS);
     let begin = at.saturating_add(if signed { SUMS.len() as u64 } else { 0 });
@@ -229,18 +229,18 @@ pub(in crate::bundle) fn sums_at(file: &mut (impl Read + Seek), at: u64, packed:
     Ok(None)
 }
 
-/// Whether the archive has so many bytes.
+/// Whether the archive is at least `end` bytes long.
 pub(in crate::bundle) fn reaches(file: &mut (impl Read + Seek), end: u64) -> io::Result<bool> {
     Ok(end == 0 || read_at(file, end - 1, 1)?.is_some())
 }
 
-/// The record of large archives, which a locator in front of the ordinary one points to.
+/// Reads the Zip64 end record through the locator that precedes the ordinary end record.
 fn large_end(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, Vec<u8>)>> {
     let Some(locator) = at.checked_sub(LOCATOR_64.1 as u64) else { return Ok(None) };
     let Some(found) = read_at(file, locator, LOCATOR_64.1)?.filter(|found| found.starts_with(LOCATOR_64.0)) else {
         return Ok(None);
     };
-    // Where bytes stand before the archive the locator is off by them; the record mostly lies right before it.
+    // Data before the archive shifts the locator's offset; the record is usually directly before the locator.
     for at in [u64_at(&found, 8), locator.saturating_sub(END_64.1 as u64)] {
         if let Some(record) = read_at(file, at, END_64.1)?.filter(|record| record.starts_with(END_64.0)) {
             return Ok(Some((at, record)));
@@ -249,7 +249,7 @@ fn large_end(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, 
     Ok(None)
 }
 
-/// Length, packed length and place, each from the extra field of large archives (4.5.3) where it does not fit.
+/// Replaces the length, compressed length and offset by their values in the Zip64 extra field (4.5.3), where they overflow.
 fn with_large(mut sizes: [u64; 3], mut extra: &[u8]) -> [u64; 3] {
     while let Some((head, rest)) = extra.split_at_checked(4) {
         let Some((field, rest)) = rest.split_at_checked(usize::from(u16_at(head, 2))) else { break };
@@ -265,7 +265,7 @@ fn with_large(mut sizes: [u64; 3], mut extra: &[u8]) -> [u64; 3] {
     sizes
 }
 
-/// So many bytes from there, if there are so many.
+/// Reads exactly `bytes` bytes at an offset. Returns `None` if the file is too short.
 fn read_at(file: &mut (impl Read + Seek), at: u64, bytes: usize) -> io::Result<Option<Vec<u8>>> {
     let mut out = vec![0; bytes];
     file.seek(SeekFrom::Start(at))?;

@@ -1,4 +1,4 @@
-//! Zip archives, read by their directory, and what in them other programs would read otherwise.
+//! Reads zip archives through their central directory, and reports entries that other tools would read differently.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,10 +16,10 @@ use crate::{
     text::escape,
 };
 
-/// Where an unlisted entry may begin behind another: at its end, or behind the sums that follow it.
+/// The offsets after an entry at which an unlisted entry may begin: directly, or after a data descriptor.
 const BEHIND: [u64; 5] = [0, 12, 16, 20, 24];
 
-/// Reads all entries; an error says why nothing can be read.
+/// Reads all entries. Fails with a message if nothing can be read.
 pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) -> Result<(), String> {
     let mut file = walk.tally.over(walk.limits, archive.reader());
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
@@ -105,18 +105,17 @@ fn read_listed<T>(
     });
 }
 
-/// To unpack a byte takes as long as to read so many: of two logs that are as long as each other, the one that packs worse takes a third longer.
+/// The cost of decompressing one byte, in bytes read. Of two equally long logs, the one that compresses worse takes a third longer.
 const UNPACKING: u64 = 8;
 /// Bytes of the archive that are read at once.
 const BUFFER: usize = 64 * 1024;
 
-/// Whether a name has signs as systemd escapes them: `dev-disk-by\x2dlabel`. On Unix hardly any other name has a `\`.
+/// Whether a name contains systemd escapes, as in `dev-disk-by\x2dlabel`. On Unix, hardly any other name contains a `\`.
 fn has_escapes(name: &[u8]) -> bool {
     name.windows(4).any(|part| matches!(part, [b'\\', b'x', high, low] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit()))
 }
 
-/// A path with `/` between its folders. Old programs of Windows write its sign there, which APPNOTE 4.4.17 forbids; some say of themselves that they run on
-/// Unix.
+/// Converts backslashes to `/` in a path that has no `/`. Old Windows programs write backslashes although APPNOTE 4.4.17 forbids it, and some of them claim to run on Unix.
 pub(in crate::bundle) fn parted(mut path: Vec<u8>) -> Vec<u8> {
     if !path.contains(&b'/') {
         path.iter_mut().filter(|b| **b == b'\\').for_each(|b| *b = b'/');
@@ -124,8 +123,7 @@ pub(in crate::bundle) fn parted(mut path: Vec<u8>) -> Vec<u8> {
     path
 }
 
-/// What the header before the content says otherwise than the directory. Who reads the archive from its beginning follows that header, and
-/// gets something else.
+/// Describes a mismatch between an entry's local header and the central directory. Streaming tools follow the local header and would see different content.
 fn differs(listed: &Listed, local: &Local) -> Option<String> {
     let sums_follow = (listed.flags | local.flags) & SUMS_FOLLOW != 0;
     let what = if listed.name != local.name {
@@ -145,7 +143,7 @@ fn differs(listed: &Listed, local: &Local) -> Option<String> {
     Some(format!("the header before it contradicts the archive's directory ({what}): programs read different things from it"))
 }
 
-/// Why an entry cannot be read though nothing is wrong with it.
+/// Returns the reason why a valid entry cannot be read: encryption or an unsupported compression method.
 pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
     if flags & ENCRYPTED != 0 || method == 99 {
         return Some("it is encrypted: unpack the archive with its password, and give the folder".to_owned());
@@ -164,16 +162,16 @@ pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
     Some(format!("it is compressed by {name} ({method}), which is not read in a zip archive: unpack it, and give the folder"))
 }
 
-/// Which bytes of the archive belong to an entry: from, to.
+/// The byte ranges of the archive that belong to an entry, as start and end.
 #[derive(Debug, Default)]
 struct Taken {
     ranges: BTreeMap<u64, u64>,
-    /// Where entries begin that the directory lists, whether or not they were read.
+    /// The offsets of the entries in the central directory, whether or not they were read.
     listed: BTreeSet<u64>,
 }
 
 impl Taken {
-    /// Whether nobody had these before.
+    /// Reserves a range. Returns false if it overlaps an earlier one.
     fn take(&mut self, from: u64, to: u64) -> bool {
         let before = self.ranges.range(..=from).next_back().is_some_and(|(_, end)| *end > from);
         let behind = self.ranges.range(from..).next().is_some_and(|(start, _)| *start < to);
@@ -184,7 +182,7 @@ impl Taken {
         true
     }
 
-    /// Names of entries that lie between the others and are in no directory.
+    /// Returns the names of entries found between the listed entries but missing from the central directory.
     fn unlisted(&self, file: &mut (impl Read + Seek), begin: u64, end: u64) -> io::Result<Vec<String>> {
         let ends = [begin].into_iter().chain(self.ranges.values().copied());
         let starts = self.ranges.keys().copied().chain([end]);

@@ -1,5 +1,4 @@
-//! A zip archive that comes as a stream, and is too large to be held until its end is there: read in the order of its entries, and then held
-//! against the directory that follows them.
+//! Reads a streamed zip archive that is too large to buffer: reads the entries sequentially, then checks them against the central directory.
 
 use std::io::{self, Read, Seek};
 
@@ -12,7 +11,7 @@ use crate::{
     text::escape,
 };
 
-/// Reads what is there; an error says why nothing can be read.
+/// Reads all available entries. Fails with a message if nothing can be read.
 pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T>) -> Result<(), String> {
     let mut stream = Forward::new(stream);
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
@@ -36,7 +35,7 @@ pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T
     Ok(())
 }
 
-/// Whether the directory tells what was read: then who reads by it gets the same.
+/// Whether the central directory matches the entries that were read, so that tools that use it would see the same files.
 fn agrees(stream: &mut (impl Read + Seek), read: InOrder) -> io::Result<bool> {
     let InOrder { mut entries, end, .. } = read;
     let mut directory = Directory::from(end);
@@ -50,7 +49,7 @@ fn agrees(stream: &mut (impl Read + Seek), read: InOrder) -> io::Result<bool> {
     Ok(entries.is_empty() && directory.ends_the_archive(stream, claimed)?)
 }
 
-/// Whether an entry is a file or a folder that was read as it is listed.
+/// Whether an entry is a file or folder with a local header that matches the central directory.
 fn is_as_listed(listed: &Listed, local: &Local) -> bool {
     let kind = if listed.name.ends_with(b"/") { 0o040_000 } else { 0o100_000 };
     listed.name == local.name
@@ -81,7 +80,7 @@ mod tests {
         read(bytes).unread.iter().map(|it| it.why.as_str()).collect::<Vec<_>>().join("\n")
     }
 
-    /// The place of the first entry in the directory.
+    /// Returns the offset of the first central directory entry.
     fn listed(bytes: &[u8]) -> usize {
         bytes.windows(4).position(|four| four == b"PK\x01\x02").unwrap()
     }
@@ -104,7 +103,7 @@ mod tests {
                 bytes
             };
             let end = archive.len() - 22;
-            // Method, checksum, length, its place; a link; a name; the number of entries; what stands behind.
+            // Alters the method, checksum, length, offset, name, entry count and file type (link), and appends data.
             let link = [altered(at + 5, 3), altered(at + 41, 0xa1)].map(|bytes| bytes[at..at + 46].to_vec());
             let mut linked = archive.to_vec();
             linked[at + 5] = link[0][5];

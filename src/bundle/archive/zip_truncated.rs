@@ -1,5 +1,4 @@
-//! A zip archive whose end is missing, or not at hand, and its directory with it: read from its beginning, each entry by the header before it, as far as it
-//! shows where an entry ends.
+//! Reads a zip archive without its central directory, which is missing or not yet available. Follows the local headers from the start, for as long as each entry's end can be determined.
 
 use std::{
     collections::BTreeMap,
@@ -19,39 +18,39 @@ use crate::bundle::{
     walk::Walk,
 };
 
-/// Where an entry ends.
+/// The end of an entry.
 enum End {
     At(u64),
     /// The archive ends within the entry.
     Cut,
-    /// Nothing shows it.
+    /// The end cannot be determined.
     Unknown,
 }
 
-/// Where the reading stopped.
+/// The reason why sequential reading stopped.
 pub(in crate::bundle) enum Stop {
-    /// Not even one entry begins.
+    /// The data does not begin with an entry.
     Nothing,
-    /// A limit was met, which is told.
+    /// A limit was reached and has been reported.
     Full,
-    /// Behind the last entry, the directory begins.
+    /// The central directory begins after the last entry.
     Directory(InOrder),
-    /// Elsewhere, in words.
+    /// The archive is truncated or damaged, as the message describes.
     Broken(String),
 }
 
-/// All entries that were read in their order.
+/// The entries found by sequential reading.
 pub(in crate::bundle) struct InOrder {
-    /// Each by its place, with the lengths and the sum that were found.
+    /// The local headers by offset, updated with the actual lengths and checksums.
     pub(in crate::bundle) entries: BTreeMap<u64, Local>,
     last: String,
-    /// Where the directory begins.
+    /// The offset of the central directory.
     pub(in crate::bundle) end: u64,
 }
 
-/// Reads what is there; false where not even one entry begins.
+/// Reads all available entries of a truncated archive. Returns false if the data does not begin with an entry.
 ///
-/// Links, devices, and the system on which the archive was made stand in the directory alone: a link is read as a file that holds its target.
+/// Only the central directory records links, devices and the creating system, so a link is read as a file that contains its target.
 pub(in crate::bundle) fn read_cut<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<bool> {
     let stopped = match read_in_order(file, walk)? {
         Stop::Nothing => return Ok(false),
@@ -63,10 +62,10 @@ pub(in crate::bundle) fn read_cut<T>(file: &mut (impl Read + Seek), walk: &mut W
     Ok(true)
 }
 
-/// Said of an archive that has no directory.
+/// The message for an archive without a central directory.
 pub(in crate::bundle) const CUT: &str = "the archive is cut off: its directory, which stands at the end, is missing or in part, and each entry was read by its own header";
 
-/// Reads entry after entry, from the beginning on.
+/// Reads the entries sequentially from the start.
 pub(in crate::bundle) fn read_in_order<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<Stop> {
     let (mut at, mut last) = (0, None);
     let mut entries = BTreeMap::new();
@@ -139,14 +138,14 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], 
     })
 }
 
-/// An entry whose lengths and sum follow it: where it ends, its own stream shows.
+/// Reads an entry that has its lengths and checksum in a trailing data descriptor. The deflate stream itself marks the end.
 fn read_unsized<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], walk: &mut Walk<'_, T>) -> io::Result<End> {
     file.seek(SeekFrom::Start(local.content))?;
     let mut stream = CrcReader::new(DeflateDecoder::new(BufReader::new(&mut *file)));
     let is_folder = path.ends_with(b"/");
     if is_folder {
         walk.folder(path);
-        // Some writers give a folder a stream with nothing in it. What a limit ends here, is told by the next entry.
+        // Some writers give a folder an empty deflate stream. A limit reached here is reported at the next entry.
         let _ = Counted::new(&mut stream, &walk.tally, walk.limits, false).drain();
     } else {
         walk.entry(path, None, &mut stream);
@@ -168,9 +167,9 @@ mod tests {
     use super::*;
     use crate::bundle::{Contents, Limits, archive::zip_file::read_zip, stream::random_access::Bytes, walk::Each};
 
-    /// `a/one.log` and `a/two.log`, which hold `one` and `two`: packed by Python's zipfile into a stream, so that sums follow what is packed.
+    /// `a/one.log` and `a/two.log`, containing `one` and `two`. Written to a stream by Python's zipfile, so each has a data descriptor.
     const SUMS_FOLLOW: &[u8] = include_bytes!("zip_truncated/sums-follow.zip");
-    /// The same, packed into a file.
+    /// The same two logs written to a file, without data descriptors.
     const SIZED: &[u8] = include_bytes!("zip_truncated/sized.zip");
 
     fn read(bytes: &[u8]) -> Result<Contents<String>, String> {
@@ -204,7 +203,7 @@ mod tests {
                 most = read;
             }
             assert_eq!(most, 2);
-            // With all entries there, what is missing is the directory alone: the evidence is the same.
+            // If only the central directory is damaged, the evidence is unchanged.
             let part = read(&archive[..archive.len() - 1]).unwrap();
             assert_eq!(part.digest, whole.digest);
             assert!(

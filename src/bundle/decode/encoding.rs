@@ -1,5 +1,4 @@
-//! Which encoding a text is in: UTF-8, else UTF-16 by its mark or its shape, else line by line GBK or a code page of Windows. Lines in UTF-16 may follow
-//! others: PowerShell's `>>` adds such to any file.
+//! Detects and decodes text encodings: UTF-8, UTF-16 (by byte order mark or byte pattern), and per line GBK or a Windows code page. A file may mix encodings, because PowerShell's `>>` appends UTF-16 to any file.
 
 use std::borrow::Cow;
 use std::io::{self, Read};
@@ -9,19 +8,18 @@ use encoding_rs::{Decoder, Encoding, GB18030, UTF_16BE, UTF_16LE, WINDOWS_1252};
 /// Bytes of UTF-16 that are decoded at once.
 const BLOCK: usize = 32 * 1024;
 
-/// Fewest characters from which on UTF-16 is believed without a byte order mark.
+/// Minimum number of code units needed to detect UTF-16 without a byte order mark.
 const FEWEST_UNITS: usize = 16;
 
-/// The encoding of a text that has two bytes a character, by its first bytes. PowerShell's `>` writes such files.
+/// Detects UTF-16 and its byte order from the first bytes of a text. PowerShell's `>` writes such files.
 ///
-/// Without a byte order mark half of the characters must be ASCII. A run of NULs that a power cut left in a log is not, nor is a first line in one byte a
-/// character, behind which others were added.
+/// Without a byte order mark, half of the characters must be ASCII. This excludes a run of NULs left in a log by a power cut. A single-byte first line with UTF-16 lines appended is excluded too.
 pub(in crate::bundle) fn wide(head: &[u8]) -> Option<&'static Encoding> {
     match head {
         [0xff, 0xfe, 0, 0, ..] => None,
         [0xff, 0xfe, ..] => Some(UTF_16LE),
         [0xfe, 0xff, ..] => Some(UTF_16BE),
-        // An ASCII character has one.
+        // Every ASCII character in UTF-16 contains a NUL byte.
         _ if memchr::memchr(0, head).is_none() || is_narrow(head) == Some(true) => None,
         _ if looks_wide(head, u16::from_le_bytes) => Some(UTF_16LE),
         _ if looks_wide(head, u16::from_be_bytes) => Some(UTF_16BE),
@@ -35,25 +33,25 @@ fn looks_wide(head: &[u8], unit: fn([u8; 2]) -> u16) -> bool {
     units().count() >= FEWEST_UNITS && ascii * 2 >= units().count() && units().all(|unit| unit < 0xfffe)
 }
 
-/// Printable bytes from which on the beginning of a line has one a character: as UTF-16 they would be as many rare signs.
+/// The number of leading printable ASCII bytes that rule out UTF-16, in which they would all be rare characters.
 const NARROW: usize = 8;
 
-/// Whether a line that begins a text has one byte a character; none where the text ends before that shows.
+/// Whether the first line uses single-byte code units rather than UTF-16. Returns `None` if the text is too short to decide.
 fn is_narrow(text: &[u8]) -> Option<bool> {
     let printed = text.iter().take(NARROW).take_while(|byte| matches!(byte, b'\t' | b' '..=b'~')).count();
     match text.get(printed..)? {
         _ if printed == NARROW => Some(true),
-        // No character of UTF-16 is made of these two.
+        // These two bytes do not form a UTF-16 character.
         [b'\r', b'\n', ..] => Some(true),
         [] | [b'\r'] => None,
         _ => is_utf8(text),
     }
 }
 
-/// Bytes of a line in which words in UTF-8 show: what is written in UTF-16 is hardly ever valid for so long.
+/// The number of bytes checked to recognize UTF-8. UTF-16 text is hardly ever valid UTF-8 for this long.
 const WORDS: usize = 24;
 
-/// The same of a line with words that are not ASCII.
+/// Whether a line with non-ASCII text is UTF-8. Returns `None` if the text is too short to decide.
 fn is_utf8(text: &[u8]) -> Option<bool> {
     let begin = text.get(..WORDS).unwrap_or(text);
     let valid = begin.utf8_chunks().next()?.valid();
@@ -66,14 +64,14 @@ fn is_utf8(text: &[u8]) -> Option<bool> {
     }
 }
 
-/// A stream in UTF-16 as UTF-8, in bounded memory. Lines that a program added in another encoding are handed on as they stand, with all behind them.
+/// Converts a UTF-16 stream to UTF-8 in bounded memory. From the first appended line in another encoding, the rest is passed through unchanged.
 pub(in crate::bundle) struct Utf8<'r> {
     from: &'r mut dyn Read,
     decoder: Decoder,
-    /// How a line ends.
+    /// The newline character in this byte order.
     line_end: [u8; 2],
     raw: Vec<u8>,
-    /// Bytes of it that were not decoded.
+    /// The number of bytes at the start of `raw` that are not decoded yet.
     kept: usize,
     begins_line: bool,
     is_narrow: bool,
@@ -112,7 +110,7 @@ impl<'r> Utf8<'r> {
         Ok(())
     }
 
-    /// Up to where so many bytes are in UTF-16; what may belong to a line in another encoding is left for the next time.
+    /// Returns how many of the `read` bytes are UTF-16. Bytes that may start a line in another encoding are left for the next call.
     fn end_of_wide(&mut self, read: usize) -> usize {
         let raw = self.raw.get(..read).unwrap_or_default();
         let units = raw.as_chunks::<2>().0;
@@ -140,14 +138,14 @@ impl Read for Utf8<'_> {
     }
 }
 
-/// Reads lines of one text, of which some may be GBK or in a code page: what consoles and editors of Windows save.
+/// Decodes the lines of one text. Some may be in GBK or a code page, as saved by Windows consoles and editors.
 #[derive(Debug, Default)]
 pub(in crate::bundle) struct Words {
     is_gbk: bool,
 }
 
 impl Words {
-    /// The line's words. Bytes that are neither UTF-8, nor Chinese in GBK, nor signs of Windows become U+FFFD.
+    /// Decodes a line. Bytes that are not UTF-8, Chinese text in GBK or common Windows punctuation become U+FFFD.
     pub(in crate::bundle) fn of<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, str> {
         if let Some(text) = added(bytes) {
             return Cow::Owned(text);
@@ -165,24 +163,23 @@ impl Words {
     }
 }
 
-/// A line in UTF-16 behind others that are not. It was cut between the two bytes of its line end, so that the next one begins with the second.
+/// Decodes a UTF-16 line appended to a file in another encoding. Lines are split in the middle of the two-byte newline, so the next line begins with its second byte.
 fn added(bytes: &[u8]) -> Option<String> {
     let line = match bytes {
         [0, rest @ ..] | [0xff, 0xfe, rest @ ..] => rest,
         [_, 0, ..] => bytes,
         _ => return None,
     };
-    // PowerShell ends each line so, and a run of NULs that a power cut left does not.
+    // PowerShell ends every line with CRLF; a run of NULs left by a power cut does not.
     let line = if line.is_empty() { line } else { line.strip_suffix(b"\r\0")? };
     let (units, odd) = line.as_chunks::<2>();
     let text = String::from_utf16(&units.iter().map(|unit| u16::from_le_bytes(*unit)).collect::<Vec<_>>()).ok()?;
     odd.is_empty().then_some(text)
 }
 
-/// The line as GBK, if that gives Chinese words: most characters among the 3755 common ones of GB 2312, and two of them at least, or the
-/// month of a date. Latin and Cyrillic letters of Windows seldom come in such pairs.
+/// Decodes the line as GBK if the result looks like Chinese. Most characters must be among the 3755 common ones of GB 2312, and there must be at least two of those or the month character of a date. Latin and Cyrillic text in Windows code pages rarely has such byte pairs.
 fn chinese(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
-    // Where most is UTF-8, a byte was damaged.
+    // A line that is mostly valid UTF-8 has a damaged byte and is not GBK.
     let wide = |text: &str| text.chars().filter(|c| !c.is_ascii()).map(char::len_utf8).filter(|n| *n > 2).sum::<usize>();
     let utf8: usize = bytes.utf8_chunks().map(|chunk| wide(chunk.valid())).sum();
     if utf8 * 2 >= bytes.iter().filter(|b| !b.is_ascii()).count() {
@@ -209,8 +206,7 @@ fn chinese(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
     (is_gbk || (common > other && (common >= 2 || words.contains('月')))).then_some(words)
 }
 
-/// The line with the signs that all code pages of Windows have in common: quotation marks, dashes, `µ`, a space that does not break. Their letters
-/// differ, and become U+FFFD. Nothing where some of it is UTF-8: then a byte was damaged.
+/// Decodes the symbols that all Windows code pages share: quotation marks, dashes, `µ` and the non-breaking space. Letters differ between code pages and become U+FFFD. Returns `None` if the line contains multi-byte UTF-8, which indicates a damaged byte instead.
 fn signs(bytes: &[u8]) -> Option<String> {
     let is_common = |byte: u8| {
         matches!(byte, 0x82 | 0x84..=0x87 | 0x89 | 0x8b | 0x91..=0x97 | 0x99 | 0x9b)
@@ -219,7 +215,7 @@ fn signs(bytes: &[u8]) -> Option<String> {
     let is_code_page = bytes.utf8_chunks().all(|chunk| chunk.valid().is_ascii());
     let sign = |byte: &u8| match *byte {
         byte if byte.is_ascii() => char::from(byte),
-        // Word processors and web pages make such of each space that stands beside another, or of all.
+        // Word processors and web pages turn repeated spaces, or all spaces, into non-breaking ones.
         0xa0 => ' ',
         byte if is_common(byte) => WINDOWS_1252.decode_without_bom_handling(&[byte]).0.chars().next().unwrap_or_default(),
         _ => char::REPLACEMENT_CHARACTER,

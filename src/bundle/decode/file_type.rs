@@ -1,9 +1,9 @@
-//! What an entry is by its first bytes: text, compressed, or something that is sent instead of text, with what to send in its place.
+//! Detects an entry's file type from its first bytes. For an unreadable type, describes it and suggests what to ask for instead.
 
 use super::{encoding::wide, mail::is_mail};
 use crate::bundle::archive::compression::Packing;
 
-/// What first bytes say of the rest.
+/// The file type detected from an entry's first bytes.
 pub(in crate::bundle) enum Content {
     Text,
     Mail,
@@ -12,7 +12,7 @@ pub(in crate::bundle) enum Content {
     Other(&'static str),
 }
 
-/// Archives that are read.
+/// The supported archive formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::bundle) enum Archive {
     Tar,
@@ -20,7 +20,7 @@ pub(in crate::bundle) enum Archive {
 }
 
 impl Archive {
-    /// What it is, for messages.
+    /// Returns the format's name, for messages.
     pub(in crate::bundle) fn name(self) -> &'static str {
         match self {
             Self::Tar => "a tar archive",
@@ -41,10 +41,10 @@ const NOTHING: &str = "an empty zip archive";
 const ZEROS: &str = "only NUL bytes";
 const OFFICE: &str = "a document of an office program: ask for the text, copied out of it into a plain file";
 
-/// Fewest bytes of a first line that is believed.
+/// Minimum length of a first line that counts as proof of text, in bytes.
 const SHORTEST: usize = 16;
 
-/// The leading bytes of things that are sent instead of text, and what they are.
+/// Magic numbers of unreadable file types, with their descriptions.
 const MAGIC: &[(&[u8], &str)] = &[
     (b"PK\x05\x06", NOTHING),
     (b"PK\x07\x08PK\x03\x04", SPLIT),
@@ -87,7 +87,7 @@ pub(in crate::bundle) fn kind_of(head: &[u8]) -> Content {
     if is_mail(head) {
         return Content::Mail;
     }
-    // A power cut leaves a run of NULs in a log, behind whole lines; what else is mostly control characters is no log.
+    // A power cut leaves a run of NULs in a log, after complete lines. Other data with many control characters is not a log.
     if begins_with_a_line(head) {
         return Content::Text;
     }
@@ -95,7 +95,7 @@ pub(in crate::bundle) fn kind_of(head: &[u8]) -> Content {
     if control * 4 > head.len() || is_noise(head, control) { Content::Other("binary data") } else { Content::Text }
 }
 
-/// The same of what stands behind a hole: only a text goes on there.
+/// Detects the type of the data after a hole of NULs. Only text is accepted there.
 pub(in crate::bundle) fn kind_behind_hole(head: &[u8]) -> Content {
     match kind_of(head) {
         _ if head.is_empty() => Content::Other(ZEROS),
@@ -104,13 +104,12 @@ pub(in crate::bundle) fn kind_behind_hole(head: &[u8]) -> Content {
     }
 }
 
-/// Whether what was not read holds nothing that anybody could read in it, by what is said of it.
+/// Whether the reason for skipping an entry names a file type that contains no readable evidence.
 pub(in crate::bundle) fn is_mute(why: &str) -> bool {
     [WAL, SNAP, DB, SQLITE, PROGRAM, NOTHING].iter().any(|what| why.starts_with(what))
 }
 
-/// Whether bytes are as evenly spread as those of something packed or encrypted: a tenth of them are control characters, half are no ASCII. No text of any
-/// encoding has so many of both.
+/// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth are control characters and half are not ASCII. No text in any encoding has so many of both.
 fn is_noise(head: &[u8], control: usize) -> bool {
     const FEWEST: usize = 256;
     let high = head.iter().filter(|byte| **byte >= 0x80).count();
@@ -119,13 +118,13 @@ fn is_noise(head: &[u8], control: usize) -> bool {
     head.len() >= FEWEST && control * 20 > head.len() && high * 3 > head.len() && !is_utf8()
 }
 
-/// Whether the first line is one that a person can read.
+/// Whether the first line is complete, long enough and printable ASCII.
 fn begins_with_a_line(head: &[u8]) -> bool {
     let line = head.split(|b| *b == b'\n').next().filter(|line| line.len() < head.len());
     line.is_some_and(|line| line.len() >= SHORTEST && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~')))
 }
 
-/// Html, which is what a site sends instead of a file to who is not logged in.
+/// Whether the data is an HTML document. Sites send a login page instead of a file if the user is not logged in.
 pub(in crate::bundle) fn is_page(head: &[u8]) -> bool {
     let begin = head.trim_ascii_start();
     [b"<!doctype html".as_slice(), b"<html"].iter().any(|tag| begin.get(..tag.len()).is_some_and(|b| b.eq_ignore_ascii_case(tag)))
@@ -136,13 +135,13 @@ pub(in crate::bundle) fn is_tar(head: &[u8]) -> bool {
     head.get(257..262) == Some(b"ustar")
 }
 
-/// An empty archive is two blocks of zeros. So is the beginning of a log behind a hole: only the name tells them apart.
+/// Whether the data is an empty tar archive: two blocks of zeros. A log with a leading hole looks the same, so the file name decides.
 pub(in crate::bundle) fn is_empty_tar(name: &str, head: &[u8]) -> bool {
     let is_called_so = name.rsplit('.').take(2).any(|ending| ["tar", "tgz"].contains(&ending));
     is_called_so && head.len() >= 1024 && head.iter().all(|byte| *byte == 0)
 }
 
-/// Word, Excel, PowerPoint and OpenDocument are zip archives whose first entry says so.
+/// Detects Word, Excel, PowerPoint and OpenDocument files: zip archives recognizable by their first entry.
 pub(in crate::bundle) fn document(head: &[u8]) -> Option<&'static str> {
     let first = head.strip_prefix(b"PK\x03\x04")?.get(26..)?;
     let names: [&[u8]; 7] =
@@ -151,8 +150,7 @@ pub(in crate::bundle) fn document(head: &[u8]) -> Option<&'static str> {
     names.iter().any(is_named).then_some(OFFICE)
 }
 
-/// etcd's own files. A WAL's first record holds a checksum (type 4) behind its length in eight bytes; a snapshot of the old store is
-/// a checksum and one field of JSON; bbolt has its magic in the first page.
+/// Detects etcd's data files. A WAL starts with an eight-byte length and a checksum record (type 4). A v2 store snapshot is a checksum and one JSON field. A bbolt database has its magic number in the first page.
 fn of_etcd(head: &[u8]) -> Option<&'static str> {
     let is_wal = head.get(8..11) == Some(b"\x08\x04\x10") && head.get(2..7) == Some(&[0; 5]);
     let is_snap = || {

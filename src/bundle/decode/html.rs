@@ -1,21 +1,21 @@
-//! Web pages as the text that they show: logs that were saved out of a browser, copied with their format, or sent by a mail program.
+//! Extracts the visible text from HTML: logs saved from a browser, copied with formatting, or sent by a mail program.
 
 use std::io::{self, Read};
 
 /// Bytes of a page that are read at once.
 const BLOCK: usize = 32 * 1024;
 
-/// Longest name of a tag or an entity that is looked at.
+/// Maximum number of bytes kept of a tag or entity name.
 const LONGEST_NAME: usize = 16;
 
-/// Most blanks in a row that are kept.
+/// Maximum number of consecutive spaces that are kept.
 const MOST_BLANKS: usize = 1024;
 
-/// How a page begins, and what was copied out of one: its first tag has a class or a style. Markdown may begin with tags as well, and its lines count.
+/// The first tags of an HTML document and of a copied fragment. A fragment's first tag must have a class, style or charset, because Markdown may also begin with a tag, and its line breaks matter.
 const PAGES: &[&[u8]] = &[b"<!doctype html", b"<html", b"<!--startfragment"];
 const COPIES: &[&[u8]] = &[b"<table", b"<div", b"<span", b"<p ", b"<pre", b"<meta"];
 
-/// What our own reports have in their title: they are known by it, and are no evidence.
+/// A marker in the title of etcd-triage's own HTML reports, which are not evidence.
 const OWN: &[u8] = b" \xc2\xb7 etcd-triage ";
 
 /// Tags that begin or end a line.
@@ -62,10 +62,10 @@ const BLOCKS: &[&[u8]] = &[
     b"ul",
 ];
 
-/// Elements of which nobody sees the text.
+/// Elements with invisible content.
 const UNSEEN: &[&[u8]] = &[b"script", b"style", b"title", b"template"];
 
-/// Entities that have names, as far as logs and words about them have such.
+/// The named entities that occur in logs and in text about logs.
 const ENTITIES: &[(&[u8], &str)] = &[
     (b"quot", "\""),
     (b"amp", "&"),
@@ -86,7 +86,7 @@ const ENTITIES: &[(&[u8], &str)] = &[
     (b"shy", ""),
 ];
 
-/// Whether a text is a page, by its first bytes.
+/// Whether the first bytes indicate an HTML document or fragment.
 pub(in crate::bundle) fn is_page(head: &[u8]) -> bool {
     let begin = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head).trim_ascii_start();
     let begins =
@@ -97,34 +97,34 @@ pub(in crate::bundle) fn is_page(head: &[u8]) -> bool {
     (begins(PAGES) || is_copy()) && memchr::memmem::find(begin, OWN).is_none()
 }
 
-/// In what the next byte of a page stands.
+/// The state of the HTML tokenizer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Place {
     Text,
-    /// Behind `<`.
+    /// After `<`.
     Open,
     Name,
-    /// Behind a tag's name; whether `=` was the last sign.
+    /// After a tag's name. The flag is set if the last character was `=`.
     Attributes(bool),
     Quoted(u8),
-    /// In a comment, behind so many dashes.
+    /// In a comment, with the number of dashes just seen.
     Comment(u8),
     Entity,
 }
 
-/// Makes text of a page, byte by byte.
+/// Converts HTML to text, byte by byte.
 #[derive(Debug)]
 struct Reader {
     place: Place,
-    /// Of a tag or an entity, so far.
+    /// The tag or entity name read so far.
     name: Vec<u8>,
-    /// How many elements are open in which each line end counts.
+    /// The number of open `pre` elements, in which line breaks are kept.
     plain: usize,
-    /// The element that is open and not seen.
+    /// The hidden element that is currently open.
     unseen: Option<&'static [u8]>,
-    /// Whether the line has anything.
+    /// Whether the current line has any text.
     is_begun: bool,
-    /// Blanks before the next sign, and whether a line end is among them: then they are one.
+    /// The number of pending spaces. `is_folded` is set if they include a line break, which collapses them into one.
     blanks: usize,
     is_folded: bool,
 }
@@ -197,7 +197,7 @@ impl Reader {
         }
     }
 
-    /// A tag is over.
+    /// Handles the end of a tag.
     fn tag(&mut self, out: &mut Vec<u8>) {
         self.place = Place::Text;
         let name = std::mem::take(&mut self.name);
@@ -237,7 +237,7 @@ impl Reader {
         }
     }
 
-    /// The page is over, perhaps in the middle of something.
+    /// Flushes any incomplete tag or entity at the end of the input.
     fn finish(&mut self, out: &mut Vec<u8>) {
         match self.place {
             Place::Open => self.write(b"<", out),
@@ -263,7 +263,7 @@ impl Reader {
     }
 }
 
-/// The sign of `#39` or `#x27`.
+/// Decodes a numeric entity such as `#39` or `#x27`.
 fn numbered(name: &[u8]) -> Option<char> {
     let digits = str::from_utf8(name.strip_prefix(b"#")?).ok()?;
     let number = match digits.strip_prefix(['x', 'X']) {
@@ -273,7 +273,7 @@ fn numbered(name: &[u8]) -> Option<char> {
     char::from_u32(number).map(|sign| if sign == '\u{a0}' { ' ' } else { sign })
 }
 
-/// The text of a page, in bounded memory. Its lines are those that a browser shows.
+/// A reader that converts HTML to text in bounded memory, with the line breaks that a browser would show.
 pub(in crate::bundle) struct Page<R> {
     from: R,
     reader: Reader,

@@ -1,4 +1,4 @@
-//! An entry's text, line by line, in bounded memory.
+//! Reads an entry's text line by line, in bounded memory.
 
 use std::{
     borrow::Cow,
@@ -12,30 +12,30 @@ use memchr::{memchr, memrchr};
 use super::encoding::Words;
 use crate::bundle::source::{Line, Source};
 
-/// Most bytes that are held at once.
+/// Maximum size of the buffer, in bytes.
 const BLOCK: usize = 256 * 1024;
-/// A line of which less is left in the block is put before the next one, so that it need not be read by itself.
+/// If a partial line shorter than this remains, the buffer is refilled after it, so that the line need not be read separately.
 const SHORT: usize = 4 * 1024;
-/// How many there is room for at first.
+/// The initial size of the buffer, in bytes.
 const SMALL_BLOCK: usize = 8 * 1024;
 
-/// What lies ahead of an entry, for who can take many lines at once: as it stands there, without a carriage return.
+/// The upcoming text of an entry, for parsers that process many lines at once. It contains no carriage returns.
 #[derive(Clone, Copy, Debug)]
 pub struct Block<'a> {
     /// The entry.
     pub source: &'a Source,
-    /// The text. It begins with a line; the last one may not be whole.
+    /// The text. It starts at the beginning of a line; the last line may be incomplete.
     pub text: &'a str,
-    /// How many of its bytes were read: whole lines.
+    /// The number of bytes consumed, always a whole number of lines.
     pub at: usize,
-    /// How many lines of the entry were read.
+    /// The number of lines of the entry consumed so far.
     pub number: u64,
-    /// Longer lines are read up to here.
+    /// Maximum line length in bytes; longer lines are truncated.
     pub longest: usize,
 }
 
 impl<'a> Block<'a> {
-    /// Its whole lines that were not read, up to one that is too long.
+    /// Returns the complete unread lines, stopping before a line that is too long.
     pub fn whole_lines(self) -> impl Iterator<Item = &'a str> {
         let mut rest = self.text.get(self.at..).unwrap_or_default();
         std::iter::from_fn(move || {
@@ -45,31 +45,31 @@ impl<'a> Block<'a> {
         })
     }
 
-    /// Reads the next whole line, as [`Lines::next_line`] would: a zero alone is what is left of a line end in UTF-16.
+    /// Reads the next complete line, like [`Lines::next_line`]. A lone NUL is the remainder of a UTF-16 newline and is dropped.
     pub fn next_line(&mut self) -> Option<Line<'a>> {
         let text = self.whole_lines().next()?;
         self.pass(text.len() + 1, 1);
         Some(self.source.line(self.number, if text == "\0" { "" } else { text }))
     }
 
-    /// Passes over so many bytes, which are so many whole lines.
+    /// Skips `bytes` bytes, which must be exactly `lines` complete lines.
     pub fn pass(&mut self, bytes: usize, lines: u64) {
         (self.at, self.number) = (self.at + bytes, self.number + lines);
     }
 }
 
-/// Reads an entry line by line. Memory is bounded by the longest line that is looked at.
+/// Reads an entry line by line. Memory use is bounded by the maximum line length.
 pub struct Lines<'r> {
     source: Source,
     from: &'r mut dyn Read,
     longest: usize,
-    /// What was read of the entry.
+    /// The read buffer.
     block: Vec<u8>,
     at: usize,
     filled: usize,
-    /// Up to where the block was found to be plain: UTF-8, without a carriage return; 0 where it was not looked at.
+    /// The end of the part of the buffer known to be UTF-8 without carriage returns; 0 if not checked yet.
     plain: usize,
-    /// Whether lines end with a carriage return alone, as old Macs and some spreadsheets have it; none where nothing was read yet.
+    /// Whether lines end with a bare carriage return, as on classic Macs and in some spreadsheets; `None` before the first read.
     has_returns_alone: Option<bool>,
     ended: bool,
     number: u64,
@@ -81,14 +81,14 @@ pub struct Lines<'r> {
 }
 
 thread_local! {
-    /// A block that was used, for the next entry: an archive has hundreds, and most are small.
+    /// A buffer kept for the next entry: an archive has hundreds of entries, and most are small.
     static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
 impl Drop for Lines<'_> {
     fn drop(&mut self) {
         let block = std::mem::take(&mut self.block);
-        // Who ends the thread wants none.
+        // This fails only if the thread is exiting, when no spare is needed.
         let _ = SPARE.try_with(|spare| spare.set(block));
     }
 }
@@ -119,17 +119,17 @@ impl<'r> Lines<'r> {
         &self.source
     }
 
-    /// Lines that were longer than the limit, and were read up to it.
+    /// The number of lines that were truncated at the length limit.
     pub fn cut_lines(&self) -> u64 {
         self.cut_lines
     }
 
-    /// How many lines were read so far.
+    /// The number of lines read so far.
     pub fn number(&self) -> u64 {
         self.number
     }
 
-    /// The next bytes of the entry, some 256 KiB at most, which are not yet read by this.
+    /// Returns up to 256 KiB of upcoming bytes without consuming them.
     pub fn ahead(&mut self) -> &[u8] {
         if self.at == self.filled {
             self.fill();
@@ -137,13 +137,12 @@ impl<'r> Lines<'r> {
         self.rest()
     }
 
-    /// What is held and was not read.
+    /// Returns the unread part of the buffer.
     fn rest(&self) -> &[u8] {
         self.block.get(self.at..self.filled).unwrap_or_default()
     }
 
-    /// Whole lines that lie ahead, for who can take many at once; nothing where the next line is not plain. The first line is never
-    /// among them: a byte order mark may stand before it.
+    /// Returns the upcoming lines as one block, or `None` if the next line is not plain UTF-8 without carriage returns. Never includes the first line, which may have a byte order mark.
     pub fn block(&mut self) -> Option<Block<'_>> {
         if self.number == 0 {
             return None;
@@ -164,13 +163,13 @@ impl<'r> Lines<'r> {
         (!text.is_empty()).then_some(Block { source: &self.source, text, at: 0, number: self.number, longest: self.longest })
     }
 
-    /// Takes the carriage returns before line ends out of the block, if the next line ends so: a log that went by way of Windows has them on each line.
+    /// Converts CRLF to LF in the buffer if the next line ends with CRLF. A log that passed through Windows has it on every line.
     fn take_off_carriage_returns(&mut self) {
         let rest = self.rest();
         let Some(end) = memchr(b'\n', rest).filter(|end| end.checked_sub(1).and_then(|at| rest.get(at)) == Some(&b'\r')) else {
             return;
         };
-        // What stands before `to` is done; all before `from` was looked at.
+        // The bytes before `to` are final; the bytes before `from` have been examined.
         let mut from = self.at + end - 1;
         let mut to = from;
         while let Some(rest) = self.block.get(from..self.filled) {
@@ -190,14 +189,13 @@ impl<'r> Lines<'r> {
         self.filled = to;
     }
 
-    /// Passes over so many bytes of the block that lies ahead, which are so many whole lines.
+    /// Skips `bytes` bytes of the upcoming block, which must be exactly `lines` complete lines.
     pub fn pass(&mut self, bytes: usize, lines: u64) {
         self.at = (self.at + bytes).min(self.filled);
         self.number += lines;
     }
 
-    /// The first lines of the entry, up to so many bytes, for who can take them at once and all; nothing where they are not plain, or where the last of
-    /// them is cut.
+    /// Returns the entry's first lines, up to `bytes` bytes, as one block. Returns `None` if they are not plain UTF-8 without carriage returns, or the last line is incomplete.
     pub fn opening(&mut self, bytes: usize) -> Option<Block<'_>> {
         let end = self.first_part(bytes);
         let first = self.block.get(self.at..end)?;
@@ -207,8 +205,7 @@ impl<'r> Lines<'r> {
         Some(Block { source: &self.source, text: text_of(first)?, at: 0, number: self.number, longest: self.longest })
     }
 
-    /// Where the first bytes of what lies ahead end, up to so many. What is left of a line that is cut there is left out where it is short: half a date
-    /// is none, and would make a paste of a log.
+    /// Returns the buffer offset at which a preview of up to `bytes` bytes ends. A short partial last line is excluded: half a timestamp would not parse, and a log would be mistaken for a paste.
     fn first_part(&mut self, bytes: usize) -> usize {
         const SHORT: usize = 1024;
         let ahead = self.ahead();
@@ -219,7 +216,7 @@ impl<'r> Lines<'r> {
         self.at + length
     }
 
-    /// The words of the next bytes of the entry, up to so many, as the lines of them will be read.
+    /// Returns up to `bytes` upcoming bytes, decoded as their lines will be, without consuming them.
     pub fn words_ahead(&mut self, bytes: usize) -> Cow<'_, str> {
         let end = self.first_part(bytes);
         let ahead = self.block.get(self.at..end).unwrap_or_default();
@@ -235,7 +232,7 @@ impl<'r> Lines<'r> {
         text.into()
     }
 
-    /// What stopped the reading before the entry's end, if anything did.
+    /// Takes the error that stopped the reading early, if any.
     pub(in crate::bundle) fn take_error(&mut self) -> Option<io::Error> {
         self.error.take()
     }
@@ -250,7 +247,7 @@ impl<'r> Lines<'r> {
         if self.number == 1 {
             bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
         }
-        // Behind a terminal that was recorded there may be two.
+        // A recorded terminal session may have two carriage returns.
         while let Some(rest) = bytes.strip_suffix(b"\r") {
             bytes = rest;
         }
@@ -273,7 +270,7 @@ impl<'r> Lines<'r> {
             let end = memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
             let room = self.longest.saturating_sub(self.raw.len());
-            // The carriage return before a line end is no part of the line.
+            // A carriage return before the newline is not part of the line.
             cut |= piece.len() > room && piece.get(room..) != Some(b"\r");
             self.raw.extend_from_slice(piece.get(..room).unwrap_or(piece));
             self.at += end.map_or(rest.len(), |end| end + 1);
@@ -285,13 +282,13 @@ impl<'r> Lines<'r> {
         found
     }
 
-    /// Fills the block; in full, so that what lies ahead does not hang on how a source hands out its bytes.
+    /// Refills the buffer completely, so that previews do not depend on how many bytes each read returns.
     fn fill(&mut self) -> bool {
         self.at = self.filled;
         self.fill_behind()
     }
 
-    /// The same, behind what is left of it.
+    /// Refills the buffer, keeping its unread bytes.
     fn fill_behind(&mut self) -> bool {
         if self.ended {
             return false;
@@ -320,7 +317,7 @@ impl<'r> Lines<'r> {
         self.filled > 0
     }
 
-    /// Gives what was read behind a place the usual line ends, if the first block has none, and returns that stand for them.
+    /// Converts carriage returns to newlines from offset `old` on, if the first block had carriage returns but no newline.
     fn end_lines_behind(&mut self, old: usize) {
         let Some(new) = self.block.get_mut(old..self.filled) else { return };
         let stand_for_them = || memchr(b'\n', new).is_none() && memchr(b'\r', new).is_some_and(|at| at + 1 < new.len());
@@ -330,7 +327,7 @@ impl<'r> Lines<'r> {
     }
 }
 
-/// Bytes that are UTF-8, as text. The standard library takes four times as long to see that.
+/// Validates bytes as UTF-8, four times as fast as the standard library.
 fn text_of(bytes: &[u8]) -> Option<&str> {
     match UTF_8.decode_without_bom_handling_and_without_replacement(bytes)? {
         Cow::Borrowed(text) => Some(text),

@@ -1,45 +1,45 @@
-//! Mails as mail programs save them: what was written and attached, as it was before it was encoded for the way.
+//! Decodes saved mails and mailboxes into their bodies and attachments.
 
 use std::collections::BTreeSet;
 
 use mail_parser::{Encoding, Message, MessageParser, MessagePart, MimeHeaders, PartType, mailbox::mbox::MessageIterator};
 
-/// Largest mail that is held in memory to be decoded. Servers of the large providers take up to 35 MB, encoded.
+/// Maximum size of a mail that is decoded in memory. The large providers accept up to 35 MB, encoded.
 pub(in crate::bundle) const MOST_BYTES: u64 = 40 << 20;
 
-/// Fields that only mails have together. A settings file can have one of them, a `date` or a `subject`.
+/// Header fields that occur together only in mails. A settings file may have a single one, such as `date` or `subject`.
 const FIELDS: &[&str] =
     &["from", "to", "subject", "date", "message-id", "received", "return-path", "delivered-to", "mime-version", "content-type"];
 
-/// So many forwarded mails within each other are opened as one. What is deeper is an archive of its own, of which few are opened.
+/// Maximum depth of forwarded mails that are unpacked together. A deeper mail counts as a nested archive, under the depth limit for archives.
 const MOST_FORWARDS: usize = 8;
 
-/// Most fields of a mail and its parts. Each takes many times the room of its line: of a text with more nothing is opened, and it is read as it stands.
+/// Maximum number of header fields in a mail and its parts. A parsed field takes many times the memory of its line, so a text with more is read as plain text.
 const MOST_FIELDS: usize = 10_000;
 
-/// The name of a field: what stands before the first colon.
+/// Returns the name of a header field: the text before the first colon.
 fn field(line: &[u8]) -> Option<&[u8]> {
     let name = line.split(|b| *b == b':').next().filter(|name| name.len() < line.len())?;
     name.iter().all(|b| b.is_ascii_alphanumeric() || *b == b'-').then_some(name)
 }
 
-/// How lines end: with a carriage return alone, where there is nothing else.
+/// Returns the line terminator: a carriage return if the text has no newline.
 fn line_end(text: &[u8]) -> u8 {
     if memchr::memchr(b'\n', text).is_none() { b'\r' } else { b'\n' }
 }
 
-/// Gives a mail the line ends that all but old Macs have.
+/// Converts classic Mac line endings to newlines.
 pub(in crate::bundle) fn end_lines(text: &mut [u8]) {
     if line_end(text) == b'\r' {
         text.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
     }
 }
 
-/// Whether a text begins with the fields of a mail. They may be longer than what is looked at.
+/// Whether a text begins with mail headers. The headers may extend beyond `head`.
 pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
     let end = line_end(head);
     let mut lines = head.split(|b| *b == end).map(|line| line.strip_suffix(b"\r").unwrap_or(line)).peekable();
-    // A mailbox has one more line before each mail.
+    // An mbox file has an extra line before each mail.
     lines.next_if(|line| line.starts_with(b"From "));
     let mut found: BTreeSet<&str> = BTreeSet::new();
     while let Some(line) = lines.next() {
@@ -56,11 +56,11 @@ pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
     found.len() >= 3
 }
 
-/// A mail, or all of a mailbox.
+/// One mail, or all mails of a mailbox.
 pub(in crate::bundle) struct Mails<'m>(Vec<Message<'m>>);
 
 impl<'m> Mails<'m> {
-    /// Nothing where all of it stands in the text as it was written, or too much is in it.
+    /// Parses a mail or mailbox. Returns `None` if it is all unencoded plain text, or has too many header fields.
     pub(in crate::bundle) fn read(text: &'m [u8]) -> Option<Self> {
         if text.split(|b| *b == b'\n').filter_map(field).nth(MOST_FIELDS).is_some() {
             return None;
@@ -76,7 +76,7 @@ impl<'m> Mails<'m> {
         (!is_as_written).then_some(Self(mails))
     }
 
-    /// Hands over what they hold, by name.
+    /// Calls `take` with the name and content of each body and attachment.
     pub(in crate::bundle) fn each(&self, take: &mut dyn FnMut(&str, &[u8])) {
         for (number, mail) in (1..).zip(&self.0) {
             let folder = if self.0.len() > 1 { format!("{number}/") } else { String::new() };

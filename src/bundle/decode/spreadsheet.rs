@@ -1,4 +1,4 @@
-//! Logs that somebody exported as a table, or saved in a spreadsheet: the column that has the records, as the text that it was.
+//! Extracts the log records from logs that were exported as a table or saved from a spreadsheet.
 
 use std::{
     borrow::Cow,
@@ -7,16 +7,15 @@ use std::{
 
 use memchr::{memchr, memchr2, memrchr};
 
-/// Bytes of a table that tell what its columns are, and most of one row.
+/// The number of bytes used to detect the columns, and the maximum length of a row.
 const BLOCK: usize = 64 * 1024;
 
-/// What stands between the fields of a row.
 const DELIMITERS: [u8; 3] = [b'\t', b';', b','];
 
-/// Longest name of a column.
+/// Maximum length of a column name or a timestamp, in bytes.
 const LONGEST_NAME: usize = 40;
 
-/// What the column is called that has the records.
+/// Common names of the column that contains the log records.
 const RECORDS: &[&str] = &[
     "message",
     "@message",
@@ -36,22 +35,22 @@ const RECORDS: &[&str] = &[
     "内容",
 ];
 
-/// What a table's columns are.
+/// The column layout of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Form {
     delimiter: u8,
     columns: usize,
-    /// The place of the column that has the records.
+    /// The index of the column that contains the log records.
     records: usize,
 }
 
-/// Whether a text can be such a table, by its first bytes: they begin with the names of columns.
+/// Whether a text may be a table, because it begins with a header row.
 pub(in crate::bundle) fn may_be_sheet(head: &[u8]) -> bool {
     let head = head.get(title(head)..).unwrap_or_default();
     DELIMITERS.iter().any(|delimiter| names(head, *delimiter).is_some())
 }
 
-/// Bytes of the line above the names of columns, if there is one: Excel's `sep=,`, or a title with nothing but delimiters behind it.
+/// Returns the length of the line above the header row, or 0: Excel's `sep=,`, or a title followed only by delimiters.
 fn title(head: &[u8]) -> usize {
     let Some(end) = memchr2(b'\n', b'\r', head) else { return 0 };
     let line = head.get(..end).unwrap_or_default();
@@ -65,7 +64,7 @@ fn title(head: &[u8]) -> usize {
     end + if head.get(end..).is_some_and(|rest| rest.starts_with(b"\r\n")) { 2 } else { 1 }
 }
 
-/// The names of columns, if the first line has nothing else. The last ones may have none.
+/// Returns the column names if the first line is a header row. Trailing columns may be unnamed.
 fn names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
     let head = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head);
     let line = head.get(..memchr2(b'\n', b'\r', head)?)?.trim_ascii_end();
@@ -84,21 +83,21 @@ fn names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
     (named > 1 || fields.len() == 1).then_some(names)
 }
 
-/// The first columns of the list of commands in our own bundles, which is read as it stands.
+/// The first columns of the command list in etcd-triage's own bundles, which is read unchanged.
 const OWN: [&str; 2] = ["file", "command"];
 
-/// Follows the marks around fields: a delimiter or a line end between two of them is the field's own.
+/// Tracks the quotes around fields. A delimiter or newline inside quotes is part of the field.
 #[derive(Clone, Copy, Debug)]
 struct Marks {
     is_quoted: bool,
-    /// Whether a mark here is one around a field. Behind the second one there may be another: a doubled one stands for itself.
+    /// Whether a quote here opens a quoted field. Also true after a closing quote, because a doubled quote is a literal one.
     may_quote: bool,
 }
 
 impl Marks {
     const AT_A_FIELD: Self = Self { is_quoted: false, may_quote: true };
 
-    /// Whether a byte ends a field or a row, if it is one that does.
+    /// Consumes a byte and returns whether it is outside quotes, where it can end a field or a row.
     fn read(&mut self, byte: u8, delimiter: u8) -> bool {
         if byte == b'"' && (self.is_quoted || self.may_quote) {
             self.is_quoted = !self.is_quoted;
@@ -110,13 +109,13 @@ impl Marks {
     }
 }
 
-/// The fields of a row, as they stand in it.
+/// Splits a row into fields, keeping their quotes.
 fn fields(row: &[u8], delimiter: u8) -> Vec<&[u8]> {
     let mut marks = Marks::AT_A_FIELD;
     row.split(|byte| marks.read(*byte, delimiter) && *byte == delimiter).collect()
 }
 
-/// A field without the marks around it.
+/// Removes the quotes around a field and unescapes doubled quotes.
 fn bare(field: &[u8]) -> Cow<'_, [u8]> {
     let Some(inner) = field.strip_prefix(b"\"").and_then(|field| field.strip_suffix(b"\"")) else { return field.into() };
     let mut is_second = false;
@@ -127,13 +126,13 @@ fn bare(field: &[u8]) -> Cow<'_, [u8]> {
     inner.iter().copied().filter(|byte| is_kept(byte)).collect::<Vec<u8>>().into()
 }
 
-/// Where the row ends that begins a text, its line end with it; none where the text ends before.
+/// Returns the length of the first row including its newline, or `None` if the row is incomplete.
 fn end_of_row(text: &[u8], delimiter: u8) -> Option<usize> {
     let mut marks = Marks::AT_A_FIELD;
     text.iter().position(|byte| marks.read(*byte, delimiter) && *byte == b'\n').map(|at| at + 1)
 }
 
-/// Whether a field begins with a time, or is a number of one.
+/// Whether a field looks like a timestamp: short, with at least four digits and a separator.
 fn is_time(field: &[u8]) -> bool {
     field.len() <= LONGEST_NAME
         && field.iter().filter(|byte| byte.is_ascii_digit()).count() >= 4
@@ -141,7 +140,7 @@ fn is_time(field: &[u8]) -> bool {
 }
 
 impl Form {
-    /// The columns of a table by its first rows: one is named as the records are; or there is a time, and one has sentences.
+    /// Detects the layout from the first rows. The record column is found by its name or, if there is a time column, by containing sentences.
     fn of(text: &[u8]) -> Option<Self> {
         DELIMITERS.iter().find_map(|delimiter| Self::with(text, *delimiter))
     }
@@ -162,7 +161,7 @@ impl Form {
         let is_sentence = |field: &[u8]| field.split(|byte| *byte == b' ').filter(|word| !word.is_empty()).count() > 2;
         let sentences = |at: usize| rows.iter().filter(|row| row.get(at).is_some_and(|field| is_sentence(field))).count();
         let named = names.iter().position(|name| RECORDS.contains(&name.to_lowercase().as_str()));
-        // What a panel of Grafana shows has a value in each row, and no records.
+        // An export of a Grafana panel has a value in each row and no log records.
         let has_values = names.iter().any(|name| name == "Value");
         let by_content = || {
             let has_time = (0..columns).any(|at| rows.iter().all(|row| row.get(at).is_some_and(|field| is_time(field))));
@@ -174,19 +173,19 @@ impl Form {
         (sentences(records) * 3 >= rows.len() && fitting + 1 + rows.len() / 10 >= rows.len() && fitting > 0).then_some(form)
     }
 
-    /// Whether a row may have so many fields. Who puts no marks around them may have delimiters in the last one.
+    /// Whether a row may have this many fields. Without quoting, the last field may contain delimiters.
     fn fits(self, fields: usize) -> bool {
         fields == self.columns || (fields > self.columns && self.records + 1 == self.columns)
     }
 
-    /// Writes the record of a row, or the row as it stands where it is none of the table.
+    /// Writes the log record of a row, or the unchanged row if it does not fit the layout.
     fn write(self, row: &[u8], out: &mut Vec<u8>) {
         let whole = row.trim_ascii_end();
         let fields = fields(whole, self.delimiter);
         let Some(record) = fields.get(self.records).filter(|_| self.fits(fields.len())) else {
             return out.extend_from_slice(row);
         };
-        // The journal's columns are one line: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
+        // Reassemble a journal line from its columns: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
         let before = fields.get(..self.records).unwrap_or_default();
         if let Some((unit, before)) = before.split_last().filter(|(unit, _)| is_unit(unit)) {
             before.iter().for_each(|field| out.extend(bare(field).iter().chain(b" ")));
@@ -202,22 +201,22 @@ impl Form {
     }
 }
 
-/// `etcd[18129]`.
+/// Whether a field is a process name with a PID, such as `etcd[18129]`.
 fn is_unit(field: &[u8]) -> bool {
     let id = field.strip_suffix(b"]").and_then(|field| field.rsplit(|byte| *byte == b'[').next());
     id.is_some_and(|id| !id.is_empty() && id.len() + 2 < field.len() && id.iter().all(u8::is_ascii_digit))
 }
 
-/// The records of such a table, in bounded memory. They are on the lines on which they stand in it.
+/// A reader that extracts the log records from a table in bounded memory. Line numbers are preserved.
 pub(in crate::bundle) struct Sheet<R> {
     from: R,
     form: Option<Form>,
     is_begun: bool,
-    /// Whether lines end with a return alone, as those of Excel for the Mac.
+    /// Whether lines end with a bare carriage return, as in Excel for Mac.
     has_returns: bool,
-    /// Whether what comes next is the end of a line that was too long.
+    /// Whether the next bytes continue a line that was too long.
     is_cut: bool,
-    /// What was read, and not yet written.
+    /// The bytes that were read but not yet converted.
     raw: Vec<u8>,
     text: Vec<u8>,
     at: usize,
@@ -239,7 +238,7 @@ impl<R: Read> Sheet<R> {
         }
     }
 
-    /// Reads the next rows, and writes those that are whole.
+    /// Reads more rows and converts the complete ones.
     fn fill(&mut self) -> io::Result<()> {
         let more = BLOCK.saturating_sub(self.raw.len()).max(1);
         let old = self.raw.len();
@@ -255,7 +254,7 @@ impl<R: Read> Sheet<R> {
             let title = title(&self.raw);
             let table = self.raw.get(title..).unwrap_or_default();
             self.form = Form::of(table);
-            // The names of the columns leave an empty line, and so does what stands above them.
+            // The header row and the title each become an empty line.
             if let Some(end) = self.form.and_then(|_| memchr(b'\n', table)) {
                 written = title + end;
                 self.text.extend((title > 0).then_some(b'\n'));
@@ -270,7 +269,7 @@ impl<R: Read> Sheet<R> {
             if end.is_none() && rest.len() < BLOCK && !self.is_over {
                 break;
             }
-            // Where marks do not close each line is a row. One that is too long is read as it stands from there on.
+            // After an unclosed quote, each line counts as a row. The rest of an overlong line is copied unchanged.
             let lines = || memrchr(b'\n', rest).filter(|_| !self.is_over).map_or(rest.len(), |end| end + 1);
             let rows = rest.get(..end.unwrap_or_else(lines)).unwrap_or_default();
             if self.is_cut {

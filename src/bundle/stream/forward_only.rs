@@ -1,23 +1,23 @@
-//! A stream that is read forward, as if it were a file, where nothing far behind is asked for again.
+//! Implements `Seek` for a stream, for readers that only seek forward or a short way back.
 
 use std::io::{self, Read, Seek, SeekFrom};
 
-/// How far back it can be read again, in bytes: what readers of compressed entries take too much of.
+/// The maximum distance of a backward seek, in bytes. Covers the read-ahead of the decompressors.
 const BACK: usize = 64 << 10;
-/// Bytes that are passed over at once.
+/// The number of bytes read at a time.
 const STEP: usize = 16 << 10;
 
-/// The stream, and the last that came of it.
+/// A stream with a buffer of its most recent bytes.
 pub(in crate::bundle) struct Forward<R> {
     from: R,
     last: Vec<u8>,
-    /// Where the last bytes begin.
+    /// The stream offset at which `recent` begins.
     begin: u64,
     at: u64,
 }
 
 impl<R: Read> Forward<R> {
-    /// From its beginning.
+    /// Wraps a stream that is positioned at its start.
     pub(in crate::bundle) fn new(from: R) -> Self {
         Self { from, last: Vec::new(), begin: 0, at: 0 }
     }
@@ -26,7 +26,7 @@ impl<R: Read> Forward<R> {
         self.begin + self.last.len() as u64
     }
 
-    /// Reads more of the stream; false at its end.
+    /// Reads more of the stream into the buffer. Returns false at EOF.
     fn more(&mut self, most: usize) -> io::Result<bool> {
         if self.last.len() > 2 * BACK {
             let spent = self.last.len() - BACK;

@@ -1,4 +1,4 @@
-//! Counts what is read of an input's files while it is read, for whoever watches.
+//! Counts the bytes read from an input's files, for progress reporting.
 
 use std::{
     io::{self, Read, Seek, SeekFrom},
@@ -8,22 +8,22 @@ use std::{
     },
 };
 
-/// Bytes read of all files of the inputs so far, as they lie on the disk. Clones count together.
+/// The number of on-disk bytes read from all inputs so far. Clones share the counter.
 #[derive(Clone, Debug, Default)]
 pub struct Meter(Arc<AtomicU64>);
 
 impl Meter {
-    /// Bytes so far.
+    /// Returns the current count.
     pub fn bytes(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 
-    /// Says how many there are.
+    /// Sets the count.
     pub(in crate::bundle) fn set(&self, bytes: u64) {
         self.0.store(bytes, Ordering::Relaxed);
     }
 
-    /// A reader whose bytes are counted.
+    /// Wraps a reader so that its bytes are counted.
     pub(in crate::bundle) fn over<R>(&self, inner: R) -> Metered<R> {
         Metered { inner, meter: self.clone() }
     }

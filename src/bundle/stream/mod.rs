@@ -1,4 +1,4 @@
-//! Adapters between the ways in which bytes can be read.
+//! Adapters for `Read` and `Seek`.
 
 pub(super) mod forward_only;
 pub(super) mod metered;

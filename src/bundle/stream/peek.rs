@@ -1,17 +1,17 @@
-//! Streams whose first bytes are looked at before they are read.
+//! Peeks at the first bytes of a stream without consuming them.
 
 use std::io::{self, Cursor, Read};
 
-/// Bytes that are looked at to tell text from other things. A tar header is 512 bytes.
+/// The number of bytes inspected to detect the file type. A tar header is 512 bytes.
 const PEEK: usize = 1024;
 
-/// Fewest NULs at the beginning that are a hole. A database of bbolt begins with eight.
+/// Minimum number of leading NULs that count as a hole. A bbolt database begins with eight.
 pub(in crate::bundle) const HOLE: usize = 64;
 
-/// A stream whose first bytes were looked at; what stopped the look is met again where it stood.
+/// A stream that replays its peeked bytes, followed by any error that occurred while peeking.
 pub(in crate::bundle) type Peeked<R> = io::Chain<Cursor<Vec<u8>>, Interrupted<R>>;
 
-/// A stream that first says what went wrong before.
+/// A stream that returns a saved error before it continues.
 pub(in crate::bundle) struct Interrupted<R> {
     error: Option<io::Error>,
     rest: R,
@@ -26,22 +26,21 @@ impl<R: Read> Read for Interrupted<R> {
     }
 }
 
-/// The first bytes of a stream, and what stopped the look.
+/// The first bytes of a stream, and any error that occurred while reading them.
 pub(in crate::bundle) struct Head {
     pub(in crate::bundle) bytes: Vec<u8>,
     error: Option<io::Error>,
 }
 
 impl Head {
-    /// Takes them from a stream. One that breaks off after a few bytes still gives those.
+    /// Reads the first bytes. If the stream fails early, the bytes before the error are kept.
     pub(in crate::bundle) fn of(from: &mut impl Read) -> Self {
         let mut bytes = Vec::with_capacity(PEEK);
         let error = from.take(PEEK as u64).read_to_end(&mut bytes).err();
         Self { bytes, error }
     }
 
-    /// The same behind a run of NULs with which the stream begins, and whether there was one. logrotate's `copytruncate` leaves such a hole where the
-    /// writer does not append: it goes on at its old place.
+    /// Reads the first bytes after a leading hole of NULs, and returns whether there was a hole. logrotate's `copytruncate` leaves one if the writer is not in append mode and continues at its old offset.
     pub(in crate::bundle) fn behind_hole(from: &mut impl Read) -> (Self, bool) {
         let hole = |head: &Self| head.bytes.iter().take_while(|byte| **byte == 0).count();
         let mut head = Self::of(from);
@@ -57,13 +56,13 @@ impl Head {
         (head, true)
     }
 
-    /// The whole stream, of which they were taken.
+    /// Reassembles the stream from these bytes and the rest.
     pub(in crate::bundle) fn before<R: Read>(self, rest: R) -> Peeked<R> {
         Cursor::new(self.bytes).chain(Interrupted { error: self.error, rest })
     }
 }
 
-/// Looks at the first bytes without taking them away.
+/// Returns the first bytes, and a stream that still yields them.
 pub(in crate::bundle) fn peek<R: Read>(mut from: R) -> (Vec<u8>, Peeked<R>) {
     let head = Head::of(&mut from);
     (head.bytes.clone(), head.before(from))

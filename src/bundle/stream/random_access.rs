@@ -1,4 +1,4 @@
-//! Bytes that can be read from any place, and by several at the same time: a file, a stretch of one, or what is held in memory.
+//! Concurrent random access to a file, a range of a file or a memory buffer.
 
 use std::{
     fs::File,
@@ -7,11 +7,11 @@ use std::{
     sync::Arc,
 };
 
-/// Clones share what they read from.
+/// A range of bytes in a file or in memory. Clones share the underlying storage.
 #[derive(Clone, Debug)]
 pub(in crate::bundle) struct Bytes {
     from: From,
-    /// Where they begin there.
+    /// The offset of the range in the storage.
     at: u64,
     length: u64,
 }
@@ -23,44 +23,44 @@ enum From {
 }
 
 impl Bytes {
-    /// All of a file.
+    /// Covers a whole file.
     ///
     /// # Errors
-    /// When the system does not tell how long it is.
+    /// Fails if the file's length cannot be determined.
     pub(in crate::bundle) fn of_file(file: File) -> io::Result<Self> {
         let length = file.metadata()?.len();
         Ok(Self { from: From::File(Arc::new(file)), at: 0, length })
     }
 
-    /// What is in memory.
+    /// Covers a memory buffer.
     pub(in crate::bundle) fn of_memory(bytes: Vec<u8>) -> Self {
         let length = bytes.len() as u64;
         Self { from: From::Memory(Arc::new(bytes)), at: 0, length }
     }
 
-    /// So many bytes from there, as far as they are there.
+    /// Returns `length` bytes starting at offset `at`, clamped to this range.
     pub(in crate::bundle) fn stretch(&self, at: u64, length: u64) -> Self {
         let at = at.min(self.length);
         Self { from: self.from.clone(), at: self.at + at, length: length.min(self.length - at) }
     }
 
-    /// How many there are.
+    /// The length in bytes.
     pub(in crate::bundle) fn length(&self) -> u64 {
         self.length
     }
 
-    /// A reader from the beginning, with a place of its own.
+    /// Returns a reader with its own position, starting at the beginning.
     pub(in crate::bundle) fn reader(&self) -> Reader {
         Reader { bytes: self.clone(), at: 0 }
     }
 
-    /// The same, which reads on where the file is longer than the system told: a file that is written, or none of a disk.
+    /// Returns a reader that continues past the reported length, for files that are still growing or are not on a disk.
     pub(in crate::bundle) fn reader_to_the_end(&self) -> Reader {
         Reader { bytes: Self { length: u64::MAX - self.at, ..self.clone() }, at: 0 }
     }
 }
 
-/// Reads them, each at its own place.
+/// A reader over [`Bytes`] with its own position.
 pub(in crate::bundle) struct Reader {
     bytes: Bytes,
     at: u64,

@@ -1,5 +1,4 @@
-//! A stream that is unpacked piece by piece: on a thread of its own, so that unpacking and reading go on at the same time, where there is a
-//! processor for it.
+//! Decompresses a stream in chunks. If a CPU is available, a separate thread does this while the consumer reads.
 
 use std::{
     cell::Cell,
@@ -13,24 +12,24 @@ use super::{
     relay::{Emptier, Filler, relay},
 };
 
-/// Bytes that are handed over at once.
+/// The size of a chunk, in bytes.
 const BLOCK: usize = 256 * 1024;
-/// Most blocks that are under way. With 4 both threads sleep three times as often; 16 take no less time.
+/// Maximum number of chunks in flight. With 4, both threads sleep three times as often; 16 is no faster.
 const BLOCKS: usize = 8;
 
 /// A stream that can be handed to another thread.
 type Stream = Box<dyn Read + Send>;
 
-/// What was read at once.
+/// One chunk of decompressed bytes.
 struct Piece {
     bytes: Vec<u8>,
-    /// Bytes that had been read of the packed stream when the piece was full.
+    /// The number of compressed bytes consumed when the chunk was complete.
     packed: u64,
-    /// What stopped the reading behind it.
+    /// The error that occurred after these bytes, if any.
     error: Option<io::Error>,
 }
 
-/// Reads pieces of a stream, which are the same on whatever thread.
+/// Splits a stream into chunks, which are the same regardless of the thread that reads them.
 struct Pieces {
     stream: Stream,
     read: Meter,
@@ -38,7 +37,7 @@ struct Pieces {
 
 impl Pieces {
     fn next(&mut self, mut bytes: Vec<u8>) -> Piece {
-        // A piece that comes back is full, and its old bytes are written over.
+        // A recycled buffer is already full size; its old bytes are overwritten.
         bytes.resize(BLOCK, 0);
         let (mut filled, mut error) = (0, None);
         while error.is_none()
@@ -48,7 +47,7 @@ impl Pieces {
                 Ok(0) => break,
                 Ok(n) => filled += n,
                 Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
-                // What came before an error is kept.
+                // Keep the bytes read before the error.
                 Err(e) => error = Some(e),
             }
         }
@@ -57,13 +56,12 @@ impl Pieces {
     }
 }
 
-/// From where pieces come.
 enum From {
     Thread(Emptier<Piece, Vec<u8>>),
     Here(Pieces),
 }
 
-/// Gives the bytes of a stream, and where an error stands among them, as the stream itself does.
+/// A reader that yields the same bytes as the underlying stream, with any error at the same position.
 pub(in crate::bundle) struct Ahead {
     from: From,
     piece: Piece,
@@ -72,15 +70,14 @@ pub(in crate::bundle) struct Ahead {
     used: Meter,
 }
 
-/// The stream, read when it is asked for: for who has a thread for each processor already.
+/// Reads the stream on demand on the calling thread, for callers that already run one thread per CPU.
 pub(in crate::bundle) fn here(stream: Stream, read: Meter, used: Meter) -> Ahead {
     Ahead::of(From::Here(Pieces { stream, read }), used)
 }
 
-/// The stream, read ahead where a thread is to be had. `read` counts what is read of the packed bytes; `used` is told how many of them had been
-/// read for what is handed out, which does not hang on how far ahead the thread is.
+/// Reads the stream ahead on a new thread, if one can be spawned. `read` counts the compressed bytes read. `used` is set to the compressed bytes behind the output consumed so far, which does not depend on how far ahead the thread is.
 pub(in crate::bundle) fn ahead(stream: Stream, read: Meter, used: Meter) -> Ahead {
-    // The thread takes the pieces out of here, so that they are still at hand where there is no thread.
+    // The thread takes the reader out of this slot, so it is still available if spawning fails.
     let held = Arc::new(Mutex::new(Some(Pieces { stream, read })));
     let (filler, emptier) = relay(BLOCKS);
     let to_thread = Arc::clone(&held);
@@ -100,7 +97,7 @@ pub(in crate::bundle) fn ahead(stream: Stream, read: Meter, used: Meter) -> Ahea
     Ahead::of(from, used)
 }
 
-/// Hands on piece after piece, until the stream ends or nobody reads any more.
+/// Sends chunks until the stream ends or the consumer is dropped.
 fn hand_on(mut pieces: Pieces, to: &Filler<Piece, Vec<u8>>) {
     while let Some(room) = to.empty() {
         let piece = pieces.next(room);
@@ -117,7 +114,7 @@ impl Ahead {
         Self { from, piece: Piece { bytes: Vec::new(), packed: 0, error: None }, at: 0, is_over: false, used }
     }
 
-    /// Takes the next piece; an error that stood behind the last one comes first.
+    /// Advances to the next chunk, or returns the error that followed the current one.
     fn turn(&mut self) -> io::Result<()> {
         if let Some(error) = self.piece.error.take() {
             self.is_over = true;
@@ -150,7 +147,7 @@ impl Ahead {
 }
 
 thread_local! {
-    /// Room for a piece that is read here, for the next stream: whoever reads many inputs makes it once.
+    /// A chunk buffer kept for the next inline stream, so that reading many inputs allocates it only once.
     static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
@@ -158,7 +155,7 @@ impl Drop for Ahead {
     fn drop(&mut self) {
         if let From::Here(_) = self.from {
             let room = std::mem::take(&mut self.piece.bytes);
-            // Who ends the thread wants none.
+            // This fails only if the thread is exiting, when no spare is needed.
             let _ = SPARE.try_with(|spare| spare.set(room));
         }
     }
@@ -180,7 +177,7 @@ impl Read for Ahead {
 mod tests {
     use super::*;
 
-    /// A stream of counted bytes that breaks off with an error.
+    /// A stream that fails after a given number of bytes.
     struct Breaks {
         left: usize,
     }

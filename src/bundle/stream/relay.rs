@@ -1,31 +1,29 @@
-//! Hands things from a thread that fills them to one that empties them, and back.
+//! Passes full buffers from a producer thread to a consumer thread, and empty buffers back.
 //!
-//! Who finds nothing to do sleeps until there is work for a while. Two threads that are about as fast as each other would else sleep at every turn, and
-//! a processor that was asleep has lost what it held at hand: both took a quarter longer for the same work.
+//! An idle thread sleeps until a batch of work is ready. Otherwise two threads of similar speed would sleep after every buffer, and a CPU that slept has cold caches: in measurements, both threads took 25% longer.
 
 use std::{
     collections::VecDeque,
     sync::{Arc, Condvar, Mutex},
 };
 
-/// What is on neither side.
+/// The buffers that neither thread currently owns.
 #[derive(Debug)]
 struct Between<F, E> {
     full: VecDeque<F>,
     empty: Vec<E>,
-    /// How many more there may be: one is made each time that a full one is waited for. Memory that is touched for the first time costs
-    /// more than to fill it.
+    /// The number of buffers not yet allocated. One is allocated each time the consumer has to wait, because touching new memory costs more than filling it.
     unmade: usize,
-    /// One side is gone.
+    /// Whether the producer or the consumer was dropped.
     is_over: bool,
 }
 
 #[derive(Debug)]
 struct Relay<F, E> {
     between: Mutex<Between<F, E>>,
-    /// Something was done that the other side may sleep for. Both never sleep at once: one of them has half of all things.
+    /// Wakes the other thread. Both never sleep at once, because one of them has at least half of the buffers.
     is_time: Condvar,
-    /// How many there must be to wake who had none.
+    /// The number of ready buffers at which a sleeping thread is woken.
     half: usize,
 }
 
@@ -38,15 +36,15 @@ impl<F, E> Relay<F, E> {
     }
 }
 
-/// The side that fills.
+/// The end that fills buffers.
 #[derive(Debug)]
 pub(in crate::bundle) struct Filler<F, E>(Arc<Relay<F, E>>);
 
-/// The side that empties.
+/// The end that empties buffers.
 #[derive(Debug)]
 pub(in crate::bundle) struct Emptier<F, E>(Arc<Relay<F, E>>);
 
-/// Both sides of up to so many things, an even number, all of which are empty.
+/// Creates both ends of a relay with up to `capacity` buffers, which must be an even number.
 pub(in crate::bundle) fn relay<F, E: Default>(things: usize) -> (Filler<F, E>, Emptier<F, E>) {
     let empty = std::iter::repeat_with(E::default).take(things / 2).collect();
     let between = Mutex::new(Between { full: VecDeque::with_capacity(things), empty, unmade: things / 2, is_over: false });
@@ -55,7 +53,7 @@ pub(in crate::bundle) fn relay<F, E: Default>(things: usize) -> (Filler<F, E>, E
 }
 
 impl<F, E> Filler<F, E> {
-    /// An empty one; none once nobody wants full ones.
+    /// Waits for an empty buffer. Returns `None` once the consumer is dropped.
     pub(in crate::bundle) fn empty(&self) -> Option<E> {
         let Relay { between, is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
@@ -65,7 +63,7 @@ impl<F, E> Filler<F, E> {
         if between.is_over { None } else { between.empty.pop() }
     }
 
-    /// Hands on a full one.
+    /// Sends a full buffer to the consumer.
     pub(in crate::bundle) fn hand_on(&self, full: F) {
         let Relay { between, is_time, half } = &*self.0;
         let Ok(mut between) = between.lock() else { return };
@@ -77,7 +75,7 @@ impl<F, E> Filler<F, E> {
 }
 
 impl<F, E: Default> Emptier<F, E> {
-    /// The next full one, in the order in which they were filled; none once there will be no more.
+    /// Waits for the next full buffer, in order. Returns `None` once the producer is dropped and none is left.
     pub(in crate::bundle) fn full(&self) -> Option<F> {
         let Relay { between, is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
@@ -92,7 +90,7 @@ impl<F, E: Default> Emptier<F, E> {
         between.full.pop_front()
     }
 
-    /// Gives back what was emptied.
+    /// Returns an emptied buffer to the producer.
     pub(in crate::bundle) fn hand_back(&self, empty: E) {
         let Relay { between, is_time, half } = &*self.0;
         let Ok(mut between) = between.lock() else { return };
