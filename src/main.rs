@@ -1,4 +1,4 @@
-//! The program: hands its arguments to the command line and its result to the system.
+//! The `etcd-triage` binary: runs the command line interface and returns its exit code.
 
 use std::process::ExitCode;
 

@@ -1,7 +1,6 @@
-//! Words that came out of a bundle: they can be compared and escaped, but not printed raw.
+//! Untrusted text from a bundle, which can be compared and escaped but not printed raw.
 //!
-//! A log line can hold terminal escape sequences, C1 controls and bidirectional overrides, put there by whoever could make etcd log
-//! a string. [`Untrusted`] has no `Display`, so that such words reach an output only through [`Untrusted::escaped`].
+//! A log line can contain terminal escape sequences, C1 controls and bidirectional overrides, injected by anyone who can make etcd log a string. [`Untrusted`] does not implement `Display`, so such text reaches an output only through [`Untrusted::escaped`].
 
 use std::{fmt, io, path::Path};
 
@@ -10,22 +9,22 @@ use std::{fmt, io, path::Path};
 pub struct Untrusted(Box<str>);
 
 impl Untrusted {
-    /// Takes text from a bundle.
+    /// Wraps text from a bundle.
     pub fn new(text: impl Into<Box<str>>) -> Self {
         Self(text.into())
     }
 
-    /// The words as they were read, for comparing and parsing. Never write them to an output.
+    /// Returns the unescaped text, for comparing and parsing. Never write it to an output.
     pub fn raw(&self) -> &str {
         &self.0
     }
 
-    /// The words with everything that could steer a terminal, a table or a reader's eye made visible.
+    /// Returns the text with escapes for all characters that could control a terminal, break a table or mislead a reader.
     pub fn escaped(&self) -> Escaped<'_> {
         Escaped(&self.0)
     }
 
-    /// Whether there are no words at all.
+    /// Whether the text is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -67,23 +66,23 @@ impl serde::Serialize for Untrusted {
     }
 }
 
-/// Escapes words that are not in an [`Untrusted`] yet: a slice of a line, a path.
+/// Escapes text that is not wrapped in [`Untrusted`], such as a slice of a line or a path.
 pub fn escape(words: &str) -> Escaped<'_> {
     Escaped(words)
 }
 
-/// A path as messages show it.
+/// Returns a path escaped for use in messages.
 pub fn shown(path: &Path) -> String {
     escape(&path.to_string_lossy()).to_string()
 }
 
-/// What the system says, without Rust's `(os error 2)`.
+/// Returns the operating system's error message without Rust's `(os error 2)` suffix.
 pub fn without_errno(error: &io::Error) -> String {
     let words = error.to_string();
     escape(words.split(" (os error").next().unwrap_or(&words)).to_string()
 }
 
-/// Bytes as lower-case hex.
+/// Formats bytes as lower-case hex.
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
@@ -93,7 +92,7 @@ pub fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|b| b.is_ascii_digit())
 }
 
-/// Words with hostile characters replaced by visible ones: `\t`, `\n`, `\r`, else `\u{1b}`.
+/// Displays text with hostile characters escaped: `\t`, `\n`, `\r`, or in the form `\u{1b}`.
 #[derive(Clone, Copy)]
 pub struct Escaped<'a>(&'a str);
 
@@ -122,7 +121,7 @@ impl fmt::Debug for Escaped<'_> {
     }
 }
 
-/// Whether somebody made a name or an address unreadable before it was sent: `x.x.x.x`, `10.x.45.251`, `<redacted>`, `***`.
+/// Whether a name or address was masked before it was sent: `x.x.x.x`, `10.x.45.251`, `<redacted>`, `***`.
 pub fn is_masked(word: &str) -> bool {
     let is_hidden = |part: &str| !part.is_empty() && part.bytes().all(|b| matches!(b, b'x' | b'X' | b'*'));
     let host = word.rsplit("//").next().unwrap_or(word).split(['/', ':']).next().unwrap_or_default();
@@ -134,13 +133,12 @@ pub fn is_masked(word: &str) -> bool {
         || ["redacted", "masked", "<hidden", "xxxx"].iter().any(|mark| small.contains(mark))
 }
 
-/// Whether no character of a text is hostile. Most texts have nothing but ASCII.
+/// Whether a text contains no hostile character. Has a fast path for ASCII.
 pub fn is_harmless(text: &str) -> bool {
     text.bytes().all(|b| matches!(b, b' '..=b'~')) || !text.chars().any(is_hostile)
 }
 
-/// Whether a character can steer a terminal or hide what a reader sees: C0 and C1 controls, DEL, line and paragraph separators,
-/// bidirectional controls (Unicode Annex 9), zero-width characters, the byte order mark and tag characters.
+/// Whether a character can control a terminal or hide text from a reader: C0 and C1 controls, DEL, line and paragraph separators, bidirectional controls (Unicode Annex 9), zero-width characters, the byte order mark and tag characters.
 pub fn is_hostile(c: char) -> bool {
     c.is_control()
         || matches!(

@@ -1,8 +1,8 @@
-//! The headers that chats put between messages: who wrote, and when.
+//! Recognizes the headers, with author and time, that chat programs put between messages.
 
 use crate::text::is_number;
 
-/// Most characters of a header.
+/// Maximum length of a header, in bytes.
 const LONGEST: usize = 80;
 
 const PARTS_OF_DAY: &[&str] = &["上午", "下午", "晚上", "凌晨", "中午", "早上"];
@@ -29,10 +29,10 @@ const DAYS: &[&str] = &[
     "saturday",
     "sunday",
 ];
-/// What mail programs put before the mail that is answered: `On 23 Dec 2026, Ann wrote:`.
+/// The start and end of the line that mail programs put above a quoted mail: `On 23 Dec 2026, Ann wrote:`.
 const WROTE: &[(&str, &str)] = &[("On ", " wrote:"), ("Am ", " schrieb:"), ("Le ", " a écrit :"), ("在", "写道:")];
 
-/// Whether a line is such: it has the mail's date.
+/// Whether a line introduces a quoted mail. It must contain a digit, from the mail's date.
 fn is_of_mail(text: &str) -> bool {
     let is_framed = WROTE.iter().any(|(begin, end)| text.starts_with(begin) && text.ends_with(end));
     is_framed && text.len() <= 3 * LONGEST && text.contains(|c: char| c.is_ascii_digit())
@@ -40,13 +40,13 @@ fn is_of_mail(text: &str) -> bool {
 
 const MONTHS: &[&str] = &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
-/// Reads a chat's header; gives what was written behind it on the same line.
+/// Parses a chat header and returns the message that follows it on the same line.
 pub(super) fn header(text: &str) -> Option<&str> {
     let text = text.trim();
     if let Some((time, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         let (name, said) = rest.split_once([':', '：'])?;
         let is_header = time.len() <= LONGEST && before_the_time(time)?.is_empty() && is_name(name);
-        // Some tools put a clock in brackets before their own name: what they print is no message.
+        // Some tools print a bracketed time before their lower-case name; that is not a chat message.
         let is_person = !name.trim().starts_with(|c: char| c.is_ascii_lowercase());
         return (is_header && (said.trim().is_empty() || is_person)).then(|| said.trim());
     }
@@ -61,12 +61,12 @@ pub(super) fn header(text: &str) -> Option<&str> {
     is_name(name.trim_end_matches(['(', '[', ',', ' '])).then_some("")
 }
 
-/// Whether a line that begins with no bracket ends as a header does: with a time, in brackets or with a colon behind it.
+/// Whether a line ends like an unbracketed header: with a time, optionally followed by a closing bracket or a colon.
 pub(super) fn may_be_header(text: &str) -> bool {
     text.ends_with(|c: char| c.is_ascii_digit() || "Mm:)]".contains(c))
 }
 
-/// What stands before a time with an optional date, both at the end.
+/// Returns the text before a trailing time and its optional date.
 fn before_the_time(text: &str) -> Option<&str> {
     let (mut rest, mut word) = last_word(text)?;
     if ["am", "pm"].contains(&word.to_ascii_lowercase().as_str()) {
@@ -95,7 +95,7 @@ fn is_clock(word: &str) -> bool {
     (2..=3).contains(&parts.len()) && parts.iter().all(|part| (1..=2).contains(&part.len()) && is_number(part))
 }
 
-/// Part of a date; a bare number is one only beside a month's name.
+/// Whether a word is part of a date. A bare number counts only after a month's name.
 fn is_day(before: &str, word: &str) -> bool {
     let lower = word.trim_end_matches('.').to_lowercase();
     let is_month = |word: &str| MONTHS.iter().any(|month| word.to_lowercase().starts_with(month) && word.len() <= 9);
@@ -110,7 +110,7 @@ fn is_day(before: &str, word: &str) -> bool {
         || (is_number(word) && word.len() <= 4 && beside_month())
 }
 
-/// A person's name: a few words of letters, the first of them not in lower case.
+/// Whether a text looks like a person's name: a few words of letters, not starting in lower case.
 fn is_name(name: &str) -> bool {
     let name = name.trim();
     let is_word = |word: &str| {

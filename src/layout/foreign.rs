@@ -1,29 +1,28 @@
-//! Forms of other people's bundles, as a table: by which paths each is known, where its writer says its version, what it never holds.
-//! Whose file is whose is in `pods.rs`. The files themselves are known by their content.
+//! A table of third-party bundle formats: the paths that identify each, where it records its version, and the evidence that it never contains. `pods.rs` assigns files to nodes. The files themselves are recognized by their content.
 
 use super::{Layout, shape::fit};
 
-/// A kind of evidence that a form never holds.
+/// A kind of evidence that a bundle format never contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lack {
     /// Metrics of etcd.
     Metrics,
-    /// Logs of etcd, whole: excerpts are no logs.
+    /// Complete etcd logs; excerpts do not count.
     Logs,
     /// A listing of the data directory.
     Listing,
-    /// Of the hosts: file systems, memory, the kernel's log.
+    /// Host data: file systems, memory, the kernel log.
     Host,
     /// The alarm list.
     Alarms,
-    /// Who belongs to the cluster, and how the members answer.
+    /// The member list and the members' status.
     Members,
-    /// The logs of the other nodes: the form is of one node alone.
+    /// The logs of the other nodes, because the format covers only one node.
     OtherNodes,
 }
 
 impl Lack {
-    /// Its name, by which its words are found.
+    /// Returns the key under which its text is looked up.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Metrics => "metrics",
@@ -37,24 +36,22 @@ impl Lack {
     }
 }
 
-/// A form of bundles, and the project that writes it.
+/// A third-party bundle format.
 #[derive(Debug)]
 pub struct Form {
-    /// Its name.
+    /// The layout that identifies the format.
     pub layout: Layout,
-    /// Shapes of paths that only this form has.
+    /// Path patterns that only this format has.
     marks: &'static [&'static str],
-    /// The file in which the writer tells its version, and the words before it; a line without words before it is one that has none.
+    /// The file that records the collector's version, and the text before the version on its line, which may be empty.
     version: Option<(&'static str, &'static str)>,
-    /// What it never holds.
+    /// The evidence that the format never contains.
     pub lacks: &'static [Lack],
 }
 
-/// The forms. The first that fits is taken: a must-gather may hold a sosreport, and is one all the same.
+/// The known formats. The first match wins: a must-gather that contains a sosreport is still a must-gather.
 ///
-/// Shapes are those of openshift/must-gather, openshift/insights-operator, replicatedhq/troubleshoot, rancher/support-bundle-kit,
-/// rancherlabs/support-tools (the v2.x collector), kubernetes-sigs/kubespray (`scripts/collect-info.yaml`), `kubectl cluster-info dump`
-/// ahrtr/etcd-diagnosis and sosreport/sos.
+/// The patterns come from openshift/must-gather, openshift/insights-operator, replicatedhq/troubleshoot, rancher/support-bundle-kit, rancherlabs/support-tools (the v2.x collector), kubernetes-sigs/kubespray (`scripts/collect-info.yaml`), `kubectl cluster-info dump`, ahrtr/etcd-diagnosis and sosreport/sos.
 pub const FORMS: &[Form] = &[
     Form {
         layout: Layout::MustGather,
@@ -80,12 +77,12 @@ pub const FORMS: &[Form] = &[
         version: Some(("metadata.yaml", "projectVersion:")),
         lacks: &[Lack::Metrics, Lack::Listing, Lack::Alarms, Lack::Members],
     },
-    // rancher2_logs_collector.sh of 2026-08; on k3s etcd is a part of k3s, whose journal has its log.
+    // rancher2_logs_collector.sh of 2026-08. k3s embeds etcd, so etcd's log is in the k3s journal.
     Form {
         layout: Layout::RancherLogs,
         marks: &["systeminfo/hostname", "systeminfo/systemd-units", "journald/rke2-server", "journald/k3s", "k3s/check-config"],
         version: None,
-        // Metrics are there since 2023-09, where etcd runs.
+        // Since 2023-09, metrics are included on nodes that run etcd.
         lacks: &[Lack::OtherNodes],
     },
     Form {
@@ -96,7 +93,7 @@ pub const FORMS: &[Form] = &[
     },
     Form {
         layout: Layout::EtcdDiagnosis,
-        // A report of another name is known by its content.
+        // A report with another name is recognized by its content.
         marks: &["etcd_diagnosis_report.json"],
         version: None,
         lacks: &[Lack::Logs, Lack::Listing, Lack::Host, Lack::Alarms],
@@ -115,68 +112,67 @@ pub const FORMS: &[Form] = &[
     },
 ];
 
-/// The form of a bundle, by its paths. None where people put files together as they liked.
+/// Detects a bundle's format from its paths. Returns `None` for files that were assembled by hand.
 pub fn form_of<'p>(paths: impl Iterator<Item = &'p str>) -> Option<&'static Form> {
     let found = paths.flat_map(|path| FORMS.iter().position(|form| form.marks.iter().any(|mark| fit(mark, path).is_some())));
     found.min().and_then(|at| FORMS.get(at))
 }
 
 impl Form {
-    /// The form that has this name.
+    /// Returns the format of a layout.
     pub fn of(layout: Layout) -> Option<&'static Self> {
         FORMS.iter().find(|form| form.layout == layout)
     }
 
-    /// The version of its writer, if this line of this file tells it.
+    /// Returns the collector's version if this line of this file contains it.
     pub fn version_in<'t>(&self, path: &str, line: &'t str) -> Option<&'t str> {
         let (file, before) = self.version?;
         if path.rsplit('/').next() != Some(file) {
             return None;
         }
         let told = line.trim().strip_prefix(before)?.trim();
-        // `version` of a must-gather: the image's name, then its version.
+        // A must-gather's `version` file has the image's name, then its version.
         (!told.is_empty() && told.starts_with(|c: char| c.is_ascii_digit() || c == 'v')).then_some(told)
     }
 }
 
-/// Whether a file is a short one in which a form's writer tells of itself.
+/// Whether a file is the one in which some format records its collector's version.
 pub fn tells_of_writer(path: &str) -> bool {
     let name = path.rsplit('/').next();
     FORMS.iter().filter_map(|form| form.version).any(|(file, _)| name == Some(file))
 }
 
-/// The host on which kubespray's playbook asked what this file answers.
+/// Returns the host on which kubespray's playbook ran the command that produced this file.
 pub fn kubespray_asked(path: &str) -> Option<&str> {
     fit("commands/{node}/*", path)?.node
 }
 
-/// Archives within a form's own that are named after the node whose files they hold. rancher/support-bundle-kit (v0.0.84,
-/// `pkg/manager/httpserver.go`) writes what a node sends to `nodes/NODE.zip`, NODE as Kubernetes calls it.
+/// Patterns of nested archives that are named after their node. rancher/support-bundle-kit (v0.0.84, `pkg/manager/httpserver.go`) writes each node's files to `nodes/NODE.zip`, where NODE is the Kubernetes node name.
 const NODES_OWN: &[(Layout, &str)] =
     &[(Layout::RancherBundle, "nodes/{node}.zip"), (Layout::RancherBundle, "nodes/{node}.zip/…")];
 
-/// The node whose files an archive within a bundle of this form holds, by its way from the top of the bundle.
+/// Returns the node of a nested archive, given the bundle's layout and the archive's path from the top of the bundle.
 pub fn node_of_archive(layout: Layout, way: &str) -> Option<&str> {
     let own = NODES_OWN.iter().filter(|(form, _)| *form == layout);
     own.filter_map(|(_, shape)| fit(shape, way)).find(|fit| fit.at == 0)?.node
 }
 
-/// Folders that only the report of one host has.
+/// Folders that occur only in a single-host report.
 const REPORTS: &[&str] = &["sos_commands/…", "systeminfo/…"];
 
-/// The folder of the report of one host in which a file lies, with a slash at its end or empty, as the file itself shows it.
+/// Returns the root folder of the single-host report that contains a file, if the path shows it: empty, or with a trailing slash.
 pub fn report_of(path: &str) -> Option<&str> {
     REPORTS.iter().find_map(|shape| path.get(..fit(shape, path)?.at))
 }
 
-/// Whether a file of such a report holds nothing but the host's name.
+/// Whether a file of a single-host report contains only the hostname.
 pub fn is_hostname(path: &str) -> bool {
     ["sos_commands/host/hostname", "sos_commands/general/hostname", "systeminfo/hostname", "hostname"]
         .iter()
         .any(|shape| fit(shape, path).is_some())
 }
 
-/// The host in the name of a sosreport's folder: `sosreport-HOST-2026-11-26-abcdefg/`, `sosreport-HOST-CASE-2026-…`.
+/// Extracts the host from a sosreport's folder name: `sosreport-HOST-2026-11-26-abcdefg/`, `sosreport-HOST-CASE-2026-…`.
 pub fn host_of_report(folder: &str) -> Option<&str> {
     let name = folder.trim_end_matches('/').rsplit('/').next()?.strip_prefix("sosreport-")?;
     let is_year = |part: &str| part.len() == 4 && part.starts_with("20") && part.bytes().all(|b| b.is_ascii_digit());

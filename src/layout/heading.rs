@@ -1,18 +1,18 @@
-//! Lines that people and tools print between the output of one host and that of the next.
+//! Recognizes the headings that people and tools print between the outputs of different hosts.
 
 use std::net::Ipv4Addr;
 
 use super::{loose::node_of, pods::node_by_pod, prompt::is_host};
 
-/// The host whose output follows, if the line is such a heading and names one.
+/// Returns the host that a heading names, or `None` if the line is not such a heading.
 pub(super) fn heading(text: &str) -> Option<&str> {
     let text = text.trim();
-    // Most lines do not even begin like one, or are longer.
+    // Most lines are too long or begin with the wrong character.
     const LONGEST: usize = 200;
     if text.len() > LONGEST {
         return None;
     }
-    // A look at their first and last signs is enough for most.
+    // The first and last characters rule out most lines.
     match text.as_bytes().first()? {
         b'[' => of_pssh(text),
         b'=' | b'-' | b'*' | b'#' | b'>' | b'+' | b'~' => of_tail(text).or_else(|| ruled(text)),
@@ -22,31 +22,31 @@ pub(super) fn heading(text: &str) -> Option<&str> {
     .or_else(|| if text.ends_with([':', '：', '】']) { labelled(text) } else { None })
 }
 
-/// Whether a line is one of the two between which dshbak prints a host's name.
+/// Whether a line is one of the two separators that dshbak prints around a host's name.
 pub(super) fn is_rule(text: &str) -> bool {
     text.len() == 16 && text.bytes().all(|b| b == b'-')
 }
 
-/// The name alone that stands behind such a line.
+/// Returns the host if the line after a dshbak separator consists of a host name.
 pub(super) fn behind_rule(text: &str) -> Option<&str> {
     Some(text).filter(|name| is_somebody(name))
 }
 
-/// `==> etcd-1.log <==`, which tail and head print before each of several files.
+/// Parses `==> etcd-1.log <==`, which `tail` and `head` print before each of several files.
 fn of_tail(text: &str) -> Option<&str> {
     let path = text.strip_prefix("==> ")?.strip_suffix(" <==")?;
     let name = path.rsplit('/').next().unwrap_or(path);
     let stem = name.split_once('.').map_or(name, |(stem, _)| stem);
     let is_dated = stem.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > 3);
     let by_name = || Some(stem).filter(|stem| is_somebody(stem) && !is_dated);
-    // `db-1/etcd.log`, of `tail */etcd.log`. Folders of a host have other names, and numbers too.
+    // `db-1/etcd.log`, from `tail */etcd.log`. Deeper paths are ignored, because ordinary folders on a host also have numbers in their names.
     let by_folder =
         || path.trim_start_matches("./").split_once('/').filter(|(folder, rest)| *rest == name && is_somebody(folder));
     let by_folder = || by_folder().map(|(folder, _)| folder);
     node_by_pod(path.trim_start_matches('/')).or_else(|| node_of(path)).or_else(by_name).or_else(by_folder)
 }
 
-/// `db-1 | CHANGED | rc=0 >>` and `db-1 | SUCCESS => {` of ansible.
+/// Parses Ansible's `db-1 | CHANGED | rc=0 >>` and `db-1 | SUCCESS => {`.
 fn of_ansible(text: &str) -> Option<&str> {
     let (host, rest) = text.split_once(" | ")?;
     let is_status = ["CHANGED", "SUCCESS", "FAILED", "UNREACHABLE!"].iter().any(|status| rest.starts_with(status));
@@ -54,7 +54,7 @@ fn of_ansible(text: &str) -> Option<&str> {
     (is_status && is_open && is_host(host)).then_some(host)
 }
 
-/// `[1] 10:20:30 [SUCCESS] 10.0.0.1` of pssh.
+/// Parses pssh's `[1] 10:20:30 [SUCCESS] 10.0.0.1`.
 fn of_pssh(text: &str) -> Option<&str> {
     let (_, rest) = text.strip_prefix('[')?.split_once("] ")?;
     let (_, rest) = rest.split_once(' ')?;
@@ -63,7 +63,7 @@ fn of_pssh(text: &str) -> Option<&str> {
     is_host(host).then_some(host)
 }
 
-/// `节点 10.0.0.1 日志如下：`, `【master1】`, `node-2 logs:`, as people write it: a name and a colon, and nothing else but what says that it is a heading.
+/// Parses handwritten headings such as `节点 10.0.0.1 日志如下：`, `【master1】` and `node-2 logs:`. Only one name and known label words are allowed.
 fn labelled(text: &str) -> Option<&str> {
     const LONGEST: usize = 80;
     if text.len() > LONGEST {
@@ -82,14 +82,14 @@ fn labelled(text: &str) -> Option<&str> {
     name.filter(|name| !inner.contains(is_chinese) && (name.parse::<Ipv4Addr>().is_ok() || is_called_as_node(name)))
 }
 
-/// What may stand beside a name in the heading of a log.
+/// Words that may accompany the name in a handwritten heading.
 const LABELS: &[&str] = &["log", "logs", "output", "node", "host", "server", "machine", "member", "on", "of", "from", "etcd"];
 
-/// The signs of `节点`, `主机`, `服务器`, `机器`, `成员`, `日志`, `输出`, `结果`, `如下`, `的`, `上`, `在`.
+/// The characters of the Chinese label words `节点`, `主机`, `服务器`, `机器`, `成员`, `日志`, `输出`, `结果`, `如下`, `的`, `上`, `在`.
 const CHINESE: &[char] =
     &['节', '点', '主', '机', '服', '务', '器', '成', '员', '日', '志', '输', '出', '结', '果', '如', '下', '的', '上', '在'];
 
-/// Whether a name with a number begins as nodes are called: keys of YAML, disks and protocols have numbers too.
+/// Whether a host-like name has a prefix that is typical of nodes. YAML keys, disks and protocols also have numbers in their names.
 fn is_called_as_node(word: &str) -> bool {
     const BEGINNINGS: &[&str] = &[
         "control",
@@ -116,7 +116,7 @@ fn is_called_as_node(word: &str) -> bool {
     is_somebody(word) && BEGINNINGS.contains(&letters.as_str())
 }
 
-/// `=== db-1 ===`, `--- node 10.0.0.1 ---`, `#### db-1`, as loops over hosts print them.
+/// Parses `=== db-1 ===`, `--- node 10.0.0.1 ---` and `#### db-1`, as printed by shell loops over hosts.
 fn ruled(text: &str) -> Option<&str> {
     const FEWEST: usize = 2;
     let rule = text.chars().next().filter(|c| "=-*#>+~".contains(*c))?;
@@ -134,10 +134,10 @@ fn ruled(text: &str) -> Option<&str> {
     (is_ruled && third.is_none() && is_somebody(name)).then_some(name)
 }
 
-/// What stands before a name.
+/// Words that may precede the name in a banner.
 const CALLED: &[&str] = &["host", "node", "server", "member", "on", "pod", "machine"];
 
-/// What is counted, and is no host: `=== step-2 ===`.
+/// Words that are often numbered but are not hosts, as in `=== step-2 ===`.
 const COUNTED: &[&str] = &[
     "appendix",
     "attempt",
@@ -168,7 +168,7 @@ const COUNTED: &[&str] = &[
     "v",
 ];
 
-/// Whether a word can be one of several hosts: an address, or a name with a number in it or a single letter at its end.
+/// Whether a word looks like one of several hosts: an address, or a name that contains a digit or ends in a single letter.
 fn is_somebody(word: &str) -> bool {
     let letters = word.split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default().to_ascii_lowercase();
     let is_lettered = word.rsplit_once('-').is_some_and(|(_, last)| last.len() == 1);

@@ -1,11 +1,11 @@
-//! Loose folders: files as somebody put them together. A folder that is named after a node says whose they are.
+//! Assigns hand-assembled files to nodes, based on node names in their paths.
 
 use std::ops::Range;
 
-/// Folders below which each folder is a node: `nodes/NODE/…` is written by most collecting scripts.
+/// Folders that contain one subfolder per node. Most collection scripts write `nodes/NODE/…`.
 const NODE_FOLDERS: &[&str] = &["nodes", "hosts", "members"];
 
-/// The node whose file this is, by its path.
+/// Returns the node that a file belongs to, based on its path.
 pub fn node_of(path: &str) -> Option<&str> {
     let mut parts = path.split('/');
     parts.by_ref().find(|part| NODE_FOLDERS.contains(part))?;
@@ -14,10 +14,10 @@ pub fn node_of(path: &str) -> Option<&str> {
     parts.next().map(|_| node)
 }
 
-/// The member or host whose file this is, if just one of the known names stands in its path: `etcd-b.log`, `日志/10.0.0.2 (1).txt`.
+/// Returns the member or host that a file belongs to, if its path contains exactly one of the known names: `etcd-b.log`, `日志/10.0.0.2 (1).txt`.
 pub fn named_in<'n>(path: &str, names: impl IntoIterator<Item = &'n str>) -> Option<&'n str> {
     let found: Vec<(&str, Vec<Range<usize>>)> = names.into_iter().map(|name| (name, places(path, name))).collect();
-    // `etcd` stands in `etcd-b.log` too: a place within a longer name's place says nothing of its own.
+    // Ignore a match inside the match of a longer name, such as `etcd` in `etcd-b.log`.
     let within = |place: &Range<usize>| {
         let longer = found.iter().flat_map(|(_, places)| places).filter(|other| other.len() > place.len());
         longer.clone().any(|other| other.start <= place.start && place.end <= other.end)
@@ -26,7 +26,7 @@ pub fn named_in<'n>(path: &str, names: impl IntoIterator<Item = &'n str>) -> Opt
     named.next().filter(|_| named.next().is_none()).map(|(name, _)| *name)
 }
 
-/// Where a name stands in a path as a word of its own: `etcd-1` is not in `etcd-10.log`.
+/// Returns the ranges in which a name occurs in a path as a whole word: `etcd-1` does not match `etcd-10.log`.
 fn places(path: &str, name: &str) -> Vec<Range<usize>> {
     let is_edge = |c: Option<char>| !c.is_some_and(|c| c.is_ascii_alphanumeric());
     let stands = |at: usize| {

@@ -1,4 +1,4 @@
-//! Records that ran together: a page or a mail program lost the line ends, and put others where it liked.
+//! Splits records that ran together because a web page or mail program dropped their newlines and inserted its own.
 
 use std::sync::LazyLock;
 
@@ -6,22 +6,22 @@ use memchr::memmem::{self, Finder};
 
 use crate::bundle::Held;
 
-/// Records without a line end between them, from which on a passage is taken for such.
+/// Minimum number of run-together records needed to split a passage.
 const FEWEST: usize = 2;
 
-/// Most lines and bytes of one passage.
+/// Maximum number of lines and of bytes in one passage.
 const MOST_LINES: usize = 2_000;
 const MOST_BYTES: usize = 512 * 1024;
 
-/// What `etcdctl endpoint health` says of an endpoint, behind its name.
+/// The results that `etcdctl endpoint health` prints after an endpoint.
 const VERDICTS: &[&str] = &[" is healthy: ", " is unhealthy: "];
 
-/// The answers of a health check that ran together, each from its endpoint on.
+/// Splits health check results that ran together, before each endpoint.
 pub(super) fn answers(text: &str) -> Option<Vec<&str>> {
     let mut ends: Vec<usize> = VERDICTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
     ends.sort_unstable();
     let start = |end: &usize| text.get(..*end).and_then(|before| before.rfind(' ')).map(|blank| blank + 1);
-    // What stands before the first one belongs to it.
+    // Any text before the first result stays with it.
     let starts: Vec<usize> = ends.iter().skip(1).filter_map(start).collect();
     let is_endpoint =
         |at: &usize| text.get(*at..).is_some_and(|rest| rest.split(' ').next().is_some_and(|word| word.contains(':')));
@@ -32,12 +32,12 @@ pub(super) fn answers(text: &str) -> Option<Vec<&str>> {
     Some(edges().zip(edges().skip(1)).filter_map(|(from, to)| text.get(from..to)).map(str::trim).collect())
 }
 
-/// Whether a record begins in the middle of a line, right behind the one before.
+/// Whether a record begins in the middle of a line, directly after the previous one.
 pub(super) fn is_found_in(text: &str) -> bool {
     unsorted_beginnings(text).any(|at| is_behind_another(text, at))
 }
 
-/// Cuts passages in which records ran together where each begins; other passages stay as they are.
+/// Splits passages of run-together records at the start of each record. Other passages are unchanged.
 pub(super) fn cut(lines: Vec<Held>) -> Vec<Held> {
     let mut out = Vec::with_capacity(lines.len());
     let mut passage: Vec<Held> = Vec::new();
@@ -57,7 +57,7 @@ pub(super) fn cut(lines: Vec<Held>) -> Vec<Held> {
     out
 }
 
-/// The records of a passage, each from the line on which it begins to the one on which it ends.
+/// Returns the records of a passage, each citing the lines from its start to its end.
 fn records(passage: Vec<Held>) -> Vec<Held> {
     let mut text = String::new();
     let mut starts: Vec<usize> = Vec::with_capacity(passage.len());
@@ -87,7 +87,7 @@ fn records(passage: Vec<Held>) -> Vec<Held> {
     out
 }
 
-/// Where records begin: `2018-12-08 06:57:11.726065 W | `, `{"level":"`.
+/// Returns the sorted offsets at which records begin: `2018-12-08 06:57:11.726065 W | `, `{"level":"`.
 fn beginnings(text: &str) -> impl Iterator<Item = usize> {
     let mut all: Vec<usize> = unsorted_beginnings(text).collect();
     all.sort_unstable();
@@ -101,7 +101,7 @@ fn unsorted_beginnings(text: &str) -> impl Iterator<Item = usize> {
     bars.chain(RECORD.find_iter(text.as_bytes()))
 }
 
-/// Where the date begins that stands before `W | `. What stands before it can be a number too: `at term 102018-12-08 …`.
+/// Returns the offset of the timestamp before `W | `. Digits may directly precede it: `at term 102018-12-08 …`.
 fn stamp_before(text: &str, bar: usize) -> Option<usize> {
     let (date, level) = text.get(..bar)?.rsplit_once(' ')?;
     let is_level = level.len() == 1 && level.bytes().all(|b| b.is_ascii_uppercase());
@@ -111,14 +111,13 @@ fn stamp_before(text: &str, bar: usize) -> Option<usize> {
     (is_date && (3..=9).contains(&fraction.len()) && fraction.bytes().all(|b| b.is_ascii_digit())).then_some(at)
 }
 
-/// A date of capnslog without its fraction.
+/// The pattern of a capnslog timestamp without its fraction.
 const DATE: &str = "0000-00-00 00:00:00";
 
-/// Most bytes of a colour's code.
+/// Maximum length of an ANSI colour sequence, in bytes.
 const LONGEST_COLOUR: usize = 12;
 
-/// Whether what stands right before a beginning is the end of another record, and neither a space, nor a bar, nor a mark of quotation, as
-/// in docker's JSON.
+/// Whether a record's start directly follows the end of another record, rather than a space, a bar or a quote as in Docker's JSON.
 fn is_behind_another(text: &str, at: usize) -> bool {
     let before = text.get(..at).unwrap_or_default();
     // The end of a terminal's colour: `ESC [ 0 m`.

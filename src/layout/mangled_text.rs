@@ -1,4 +1,4 @@
-//! What chats, mail and web pages do to the characters of a line, undone where it is surely a disguise.
+//! Undoes the character substitutions of chats, mail and web pages, where they are unambiguous.
 
 use std::borrow::Cow;
 
@@ -6,14 +6,14 @@ use memchr::{memchr, memchr3};
 
 use crate::line::date_prefix::is_dated;
 
-/// Quotation marks, full-width signs and the like, each by a function that gives the line without them, or nothing where there are none.
+/// The repairs, in order. Each returns the repaired line, or `None` if it does not apply.
 const LAYERS: &[fn(&str) -> Option<String>] =
     &[colours, unseen, entities, full_width, quotation_marks, apostrophes, escapes, dashes, columns];
 
-/// The line with plain characters. Untouched where nothing is surely a disguise.
+/// Returns the line with its original characters restored. Ambiguous cases are left unchanged.
 pub(super) fn plain(text: &str) -> Cow<'_, str> {
     let mut plain = Cow::Borrowed(text);
-    // Most lines of most texts; the layers need not look.
+    // Fast path for most lines, to which no repair applies.
     if text.is_ascii() && memchr3(b'&', b'\x1b', b'\\', text.as_bytes()).is_none() && end_of_unit(text).is_none() {
         return plain;
     }
@@ -25,11 +25,10 @@ pub(super) fn plain(text: &str) -> Cow<'_, str> {
     plain
 }
 
-/// The record in a row of a table that was exported (CSV), where quotation marks are doubled: `"a","{""level"":""warn""}"`; where there are none
-/// in it, the field that holds a sentence.
+/// Extracts the log record from a quoted CSV row, such as `"a","{""level"":""warn""}"`. Without doubled quotes, takes the longest field if it is a sentence.
 pub(super) fn out_of_table(text: &str) -> Option<String> {
     let row = text.trim().strip_prefix('"')?.strip_suffix('"')?;
-    // The heads of columns, one for each series of metrics: all of them tell something.
+    // A header row with one column per metric series: all of its fields matter.
     if row.starts_with("Time\",\"") {
         return None;
     }
@@ -38,16 +37,16 @@ pub(super) fn out_of_table(text: &str) -> Option<String> {
         let is_sentence = longest.len() < row.len() && longest.split(' ').count() > 3 && !row.replace("\",\"", "").contains('"');
         return is_sentence.then(|| longest.to_owned());
     }
-    // Doubled marks put aside, those that are left end a field.
+    // Hide the doubled quotes; the remaining ones delimit fields.
     let fields: Vec<String> = row.replace("\"\"", "\u{0}").split("\",\"").map(|field| field.replace('\u{0}', "\"")).collect();
     let is_whole = row.replace("\"\"", "").replace("\",\"", "").bytes().all(|b| b != b'"');
     fields.into_iter().max_by_key(String::len).filter(|_| is_whole)
 }
 
-/// Tags that a web page or a chat's export puts where a line ends.
+/// HTML tags that mark a line break in a web page or chat export.
 const TAGS: &[&str] = &["<br>", "<br/>", "<br />", "<p>", "</p>", "<pre>", "</pre>", "<code>", "</code>", "<div>", "</div>"];
 
-/// The lines that tags make of one; nothing where there is no tag.
+/// Splits a line at line-breaking tags. Returns `None` if it has none.
 pub(super) fn cut_at_tags(text: &str) -> Option<Vec<&str>> {
     let mut pieces = Vec::new();
     let (mut rest, mut from) = (text, 0);
@@ -69,7 +68,7 @@ pub(super) fn cut_at_tags(text: &str) -> Option<Vec<&str>> {
     Some(pieces)
 }
 
-/// What a terminal takes for colours and the like (`ESC [ … m`, `K`), of which a recorded session is full.
+/// Removes ANSI colour and erase sequences (`ESC [ … m`, `K`), which are common in recorded sessions.
 fn colours(text: &str) -> Option<String> {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
@@ -88,14 +87,14 @@ fn colours(text: &str) -> Option<String> {
     (out != text).then_some(out)
 }
 
-/// JSON, or a line of text, that was taken out of a string with its escapes, where no mark stands without one: `{\"level\":\"warn\"}`.
+/// Unescapes JSON or a log line that was copied out of a string, if every quote is escaped: `{\"level\":\"warn\"}`.
 fn escapes(text: &str) -> Option<String> {
     let is_escaped =
         (text.contains("{\\\"") || (text.contains("\\\"") && is_log(text))) && !text.replace("\\\"", "").contains('"');
     is_escaped.then(|| text.replace("\\\\", "\u{0}").replace("\\\"", "\"").replace('\u{0}', "\\"))
 }
 
-/// Spaces that do not break, and characters without width.
+/// Replaces non-breaking spaces and removes zero-width characters.
 fn unseen(text: &str) -> Option<String> {
     let swap = |c: char| match c {
         '\u{a0}' | '\u{202f}' | '\u{2007}' | '\u{3000}' => Some(" "),
@@ -115,7 +114,7 @@ fn unseen(text: &str) -> Option<String> {
     Some(out)
 }
 
-/// The entities that writers of HTML make of signs.
+/// The HTML entities that escaping commonly produces.
 const ENTITIES: &[(&str, char)] = &[
     ("&quot;", '"'),
     ("&#34;", '"'),
@@ -130,14 +129,14 @@ const ENTITIES: &[(&str, char)] = &[
     ("&amp;", '&'),
 ];
 
-/// Entities, where the signs themselves do not stand in the line: who writes `&quot;` for one quotation mark writes it for all.
+/// Decodes HTML entities, unless the line also has raw `<`, `>` or `"`: an escaper would have replaced all of them.
 fn entities(text: &str) -> Option<String> {
     let has_signs = text.trim_start_matches(['>', ' ']).contains(['<', '>', '"']);
     if has_signs || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name)) {
         return None;
     }
     let once = decode(text);
-    // What was escaped twice has `&amp;quot;`.
+    // Text that was escaped twice has `&amp;quot;`.
     Some(if ENTITIES.iter().any(|(name, _)| *name != "&amp;" && once.contains(name)) { decode(&once) } else { once })
 }
 
@@ -162,7 +161,7 @@ fn decode(text: &str) -> String {
     out
 }
 
-/// Signs of East Asian width beside Latin text. Between ideographs they are the prose's own.
+/// Converts full-width characters next to Latin text to ASCII. Between ideographs, they are ordinary punctuation and are kept.
 fn full_width(text: &str) -> Option<String> {
     let is_wide = |c: char| ('\u{ff01}'..='\u{ff5e}').contains(&c);
     if text.is_ascii() || !text.contains(is_wide) {
@@ -180,7 +179,7 @@ fn full_width(text: &str) -> Option<String> {
             Some(narrow) => {
                 changed = true;
                 out.push(narrow);
-                // An input method's colon and comma have their space in them.
+                // An input method's full-width colon and comma include the following space.
                 if matches!(narrow, ':' | ',')
                     && (before.is_alphabetic() || matches!(before, ']' | ')'))
                     && after.is_ascii_alphabetic()
@@ -195,17 +194,17 @@ fn full_width(text: &str) -> Option<String> {
     changed.then_some(out)
 }
 
-/// Where a typographic quotation mark can only stand for a plain one: in JSON, in a metric's labels, in a flag.
+/// Contexts in which a typographic quote must have been a plain one: JSON, metric labels and flags.
 const QUOTED: &[&str] = &["{“", "{”", "=“", "=”", "”:", "“:", "”}", "”,", "[“", "[”"];
 
-/// What etcd's lines of text have in them: a level and a package, or the journal's tag.
+/// Substrings of etcd's plain-text log lines: a level, or the journal's tag.
 const OF_LOG: &[&str] = &[" I | ", " N | ", " W | ", " E | ", " C | ", " etcd["];
 
 fn is_log(text: &str) -> bool {
     OF_LOG.iter().any(|sign| text.contains(sign))
 }
 
-/// Typographic quotation marks, where no plain one stands in the line. coreutils' `‘file’` is no disguise.
+/// Replaces typographic double quotes if the line has no plain ones. coreutils really prints `‘file’`, so that is kept.
 fn quotation_marks(text: &str) -> Option<String> {
     let is_curly = |c| matches!(c, '“' | '”' | '„' | '‟');
     let is_sure = !text.is_ascii()
@@ -214,20 +213,20 @@ fn quotation_marks(text: &str) -> Option<String> {
     is_sure.then(|| text.replace(is_curly, "\""))
 }
 
-/// Typographic apostrophes in a log: `the pipeline’s buffer is full`.
+/// Replaces typographic apostrophes in a log line: `the pipeline’s buffer is full`.
 fn apostrophes(text: &str) -> Option<String> {
     let is_curly = |c| matches!(c, '‘' | '’');
     (!text.is_ascii() && text.contains(is_curly) && (is_log(text) || text.starts_with("{\"")))
         .then(|| text.replace(is_curly, "'"))
 }
 
-/// Columns of the journal that were copied out of a table: `Jul 23 11:26:15⇥db-1⇥etcd[181]⇥…`, or with blanks for the tabs.
+/// Restores a journal line that was copied from a table: `Jul 23 11:26:15⇥db-1⇥etcd[181]⇥…`, or with spaces instead of tabs.
 fn columns(text: &str) -> Option<String> {
     let (before, message) = text.split_at_checked(end_of_unit(text)?)?;
     Some(format!("{}: {}", before.split_whitespace().collect::<Vec<_>>().join(" "), message.trim_start()))
 }
 
-/// Where `etcd[181]` ends, if it is the fifth word of a dated line, and there is a column behind it instead of a colon.
+/// Returns the end of `etcd[181]` if it is the fifth word of a timestamped line and is followed by a column gap instead of a colon.
 fn end_of_unit(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     let end = memchr(b']', bytes)? + 1;
@@ -237,7 +236,7 @@ fn end_of_unit(text: &str) -> Option<usize> {
     before.split_whitespace().nth(4).filter(|word| before.ends_with(word) && is_unit(word)).map(|_| end)
 }
 
-/// Dashes that a word processor made of the hyphens before a flag.
+/// Restores the hyphens before a flag that a word processor turned into dashes.
 fn dashes(text: &str) -> Option<String> {
     let is_dash = |c: char| matches!(c, '–' | '—' | '−');
     if text.is_ascii() || !text.contains(is_dash) || !["ctl ", "curl ", "etcd "].iter().any(|program| text.contains(program)) {

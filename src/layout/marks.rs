@@ -1,4 +1,4 @@
-//! Marks that mail, chats, documents and pagers put before lines: quotation, line numbers, points of a list.
+//! Removes the prefixes that mail, chats, documents and pagers add to lines: quote marks, line numbers and list bullets.
 
 use super::{
     opening::is_opening,
@@ -15,8 +15,7 @@ fn unquoted(text: &str) -> Option<&str> {
     (rest.is_empty() || rest.starts_with([' ', '>', '\t'])).then(|| rest.strip_prefix(' ').unwrap_or(rest))
 }
 
-/// The line at a place without its quotation marks, also nested ones. `>` is also a shell's prompt, its second prompt behind a
-/// backslash, and what curl puts before a request; these stay.
+/// Returns the line at `at` without its quote marks, including nested ones. Keeps a `>` that is a shell prompt, a continuation prompt after a backslash, or curl's request marker.
 pub(super) fn without_quote_mark<'a>(texts: &[&'a str], at: usize) -> Option<&'a str> {
     let is_quoted_at = |at: usize| texts.get(at).is_some_and(|text| is_quoted(text));
     let mut text = unquoted(texts.get(at)?)?;
@@ -24,12 +23,12 @@ pub(super) fn without_quote_mark<'a>(texts: &[&'a str], at: usize) -> Option<&'a
     if before.trim_end().ends_with('\\') && !is_quoted(before) {
         return None;
     }
-    // A block of commands that print nothing would look the same as one that is quoted, and is as rare.
+    // A block of commands without output would look like a quotation, but is rare. Only an isolated `>` counts as a prompt.
     let is_alone = !is_quoted_at(at + 1) && !is_quoted(before);
     if is_alone && is_known(text) || is_request(text, before) {
         return None;
     }
-    // Behind a backslash the mark that is left is the shell's.
+    // After a backslash, the remaining `>` is the shell's continuation prompt.
     let is_continued = unquoted(before).is_some_and(|before| before.trim_end().ends_with('\\'));
     while let Some(inner) = unquoted(text).filter(|_| !is_continued && prompt(text).is_none()) {
         text = inner;
@@ -37,7 +36,7 @@ pub(super) fn without_quote_mark<'a>(texts: &[&'a str], at: usize) -> Option<&'a
     Some(text)
 }
 
-/// `> GET /health HTTP/1.1` of `curl -v`, and the headers behind it.
+/// Whether a line is a request line from `curl -v`, such as `> GET /health HTTP/1.1`, or one of its headers.
 fn is_request(text: &str, before: &str) -> bool {
     let is_header = |text: &str| text.split_once(": ").is_some_and(|(name, _)| ["Host", "User-Agent", "Accept"].contains(&name));
     text.ends_with(" HTTP/1.1")
@@ -46,13 +45,13 @@ fn is_request(text: &str, before: &str) -> bool {
         || (text.is_empty() && unquoted(before).is_some_and(is_header))
 }
 
-/// Fewest lines that show that all have the name of their file before them.
+/// Minimum number of lines needed to recognize file name prefixes.
 const FEWEST_NAMED: usize = 4;
 
-/// How files are called that people search: other words before a colon are no names of files.
+/// Extensions of files that people commonly grep. Other words before a colon are not taken as file names.
 const FILES: [&str; 9] = [".txt", ".log", ".json", ".out", ".err", ".yaml", ".yml", ".md", ".tsv"];
 
-/// The lines of several files as `grep -r "" .` prints them, `df.txt:Filesystem …`: the file of each, and the line.
+/// Splits the output of `grep -r "" .`, such as `df.txt:Filesystem …`, into pairs of file and line.
 pub(super) fn of_files<'a>(texts: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>> {
     let named = |text: &&'a str| {
         let (path, line) = text.split_once(':')?;
@@ -67,13 +66,13 @@ pub(super) fn of_files<'a>(texts: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>>
     (lines.len() >= FEWEST_NAMED && is_of_several).then(|| lines.into_iter().map(bare).collect())
 }
 
-/// Fewest lines in a row whose numbers count up.
+/// Minimum number of consecutively numbered lines needed to recognize line numbers.
 const FEWEST_NUMBERED: usize = 3;
 
-/// What stands between a line's number and the line.
+/// The separators between a line number and the line.
 const BEHIND_NUMBERS: &[&str] = &[": ", "\t", " | ", "| ", " │ ", "│ ", ":\t", "  "];
 
-/// The lines that are numbered, without their numbers: only where the numbers count up over several lines.
+/// Returns the index and unnumbered text of each line in a run of consecutively numbered lines.
 pub(super) fn numbered<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
     let mut out = Vec::new();
     let mut run: Vec<(usize, &'a str)> = Vec::new();
@@ -107,7 +106,7 @@ pub(super) fn numbered<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
     out
 }
 
-/// Whether a sign stands behind a number as one of [`BEHIND_NUMBERS`] begins: behind a date's year there is none.
+/// Whether the leading digits are followed by the start of one of the [`NUMBER_SEPARATORS`]. The year of a date is not.
 fn may_be_numbered(text: &str) -> bool {
     let text = text.trim_start();
     text.trim_start_matches(|c: char| c.is_ascii_digit()).starts_with([':', '\t', ' ', '|', '│'])
@@ -120,13 +119,12 @@ fn number_of<'a>(text: &'a str, sign: &str) -> Option<(u64, &'a str)> {
     if digits.is_empty() || digits.len() > 6 {
         return None;
     }
-    // Nothing but the number is left of an empty line whose end was trimmed.
+    // An empty line with trimmed trailing whitespace has only its number left.
     let rest = behind.strip_prefix(sign).or_else(|| (behind == sign.trim_end() && !behind.is_empty()).then_some(""))?;
     Some((digits.parse().ok()?, rest))
 }
 
-/// What a list's point, inline code or bold type holds, where that is evidence: `- [root@h ~]# df`, `1. {"level":…`, `` `member 1 is …` ``,
-/// `**panic: …**`.
+/// Returns the content of a list item, inline code or bold text if it is evidence: `- [root@h ~]# df`, `1. {"level":…`, `` `member 1 is …` ``, `**panic: …**`.
 pub(super) fn without_list_mark(text: &str) -> Option<&str> {
     let text = text.trim();
     if !text.starts_with(|c: char| c.is_ascii_digit() || "-*•+`".contains(c)) {
@@ -142,7 +140,7 @@ pub(super) fn without_list_mark(text: &str) -> Option<&str> {
     (!inner.is_empty() && is_opening(inner)).then_some(inner)
 }
 
-/// What stands behind a sign of markup, up to the same sign at the line's end; or in a later line, where the first one of several is marked so.
+/// Returns the text between a pair of markup delimiters. The closing one may be missing, because the markup can span several lines.
 fn between<'a>(text: &'a str, sign: &str) -> Option<&'a str> {
     let rest = text.strip_prefix(sign)?;
     let inner = rest.strip_suffix(sign).unwrap_or(rest);
@@ -189,7 +187,7 @@ mod tests {
         assert_eq!(without_list_mark("- [root@h ~]# df"), Some("[root@h ~]# df"));
         assert_eq!(without_list_mark("2. `{\"level\":\"warn\"}`"), Some("{\"level\":\"warn\"}"));
         assert_eq!(without_list_mark("**panic: page 7 already freed**"), Some("panic: page 7 already freed"));
-        // The code goes on: its end stands in a later line.
+        // The inline code continues on a later line.
         assert_eq!(without_list_mark("`panic: page 7 already freed"), Some("panic: page 7 already freed"));
         for text in ["- name: etcd", "* Connected to a", "1. Look at the log", "`etcd`", "-- No entries --", "etcd_a 1"] {
             assert_eq!(without_list_mark(text), None, "{text}");

@@ -1,7 +1,6 @@
-//! Whose bundle is it, and what does its form tell: which file belongs to which node, what was typed before which output.
+//! Detects the layout of an input: which tool wrote it, which node each file belongs to, and which command produced each output.
 //!
-//! A layout is a table (path pattern to node), not code in a parser. Evidence is recognised by its content; a layout only adds what
-//! the content does not say.
+//! A layout is a table from path patterns to nodes, not code in a parser. Evidence is recognized by its content; a layout only adds information that the content lacks.
 
 mod chat;
 mod foreign;
@@ -34,45 +33,44 @@ pub use prompt::Prompt;
 pub use transcript::{Part, Transcript};
 pub use unrelated::{is_of_others, is_of_packages};
 
-/// The names of the layouts, as `input.layout` gives them.
+/// The layout of an input, as reported in `input.layout`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Layout {
     /// A bundle that `collect` wrote, or several.
     Bundle,
-    /// What `oc adm must-gather` collects from OpenShift.
+    /// The output of OpenShift's `oc adm must-gather`.
     MustGather,
-    /// What the insights-operator of OpenShift archives.
+    /// An archive of OpenShift's insights-operator.
     Insights,
     /// A support bundle of Replicated's troubleshoot.
     Troubleshoot,
-    /// What Rancher's support-bundle-kit packs, for Harvester and Longhorn.
+    /// A bundle of Rancher's support-bundle-kit, used by Harvester and Longhorn.
     RancherBundle,
-    /// What Rancher's log collector for RKE, RKE2, k3s and kubeadm packs on one node.
+    /// The output of Rancher's log collector for RKE, RKE2, k3s and kubeadm, from one node.
     RancherLogs,
-    /// What kubespray's `collect-info.yaml` fetches.
+    /// The output of kubespray's `collect-info.yaml`.
     Kubespray,
-    /// What `kubectl cluster-info dump` writes.
+    /// The output of `kubectl cluster-info dump`.
     ClusterInfo,
     /// The report of etcd-diagnosis.
     EtcdDiagnosis,
-    /// What `sos report` collects from a host.
+    /// The output of `sos report`, from one host.
     Sosreport,
-    /// Files as somebody put them together, in a folder or an archive.
+    /// Files assembled by hand, in a folder or an archive.
     Loose,
-    /// One text with prompts and commands in it: a pasted terminal.
+    /// A pasted terminal session: one text with prompts and commands.
     Terminal,
-    /// One text.
+    /// A single text without prompts.
     Text,
 }
 
 impl Layout {
-    /// The layout of what was given: whether it holds a manifest of ours, the form that its paths have, whether it is a single file or
-    /// standard input, and how many commands were seen in it behind prompts.
+    /// Determines the layout from whether the input has an etcd-triage manifest, the format detected from its paths, whether it is a single file or standard input, and its number of prompts.
     pub fn of(is_bundle: bool, form: Option<Self>, lone: bool, prompts: usize) -> Self {
         match (lone, prompts) {
             _ if is_bundle => Self::Bundle,
             (false, _) if form.is_some() => form.unwrap_or(Self::Loose),
-            // The one form that is a single file.
+            // The only third-party format that is a single file.
             (true, _) if form == Some(Self::EtcdDiagnosis) => Self::EtcdDiagnosis,
             (false, _) => Self::Loose,
             (true, 0) => Self::Text,
@@ -80,12 +78,12 @@ impl Layout {
         }
     }
 
-    /// Whether somebody chose the texts, or one of them, by hand: of what a collector wrote it is known what is missing.
+    /// Whether a person selected the evidence by hand. For a collector's output, it is known which evidence is missing.
     pub fn is_chosen(self) -> bool {
         matches!(self, Self::Loose | Self::Terminal | Self::Text)
     }
 
-    /// As it is printed.
+    /// Returns the name used in reports.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Bundle => "bundle",

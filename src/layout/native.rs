@@ -1,18 +1,18 @@
-//! Our own bundles: a folder with the manifest at its top, and `nodes/NODE/…` below it. Several of them may lie side by side.
+//! The layout of etcd-triage's own bundles: a folder with the manifest at its top and `nodes/NODE/…` below. An input may contain several.
 
 use crate::bundle::MANIFEST;
 
-/// Whether the file at this path is called like the manifest of a bundle.
+/// Whether a file has the name of a bundle manifest.
 pub fn is_manifest(path: &str) -> bool {
     path.rsplit('/').next() == Some(MANIFEST)
 }
 
-/// The folder in which the bundle of this manifest lies: empty, or with `/` at its end.
+/// Returns the folder of a manifest's bundle: empty, or with a trailing `/`.
 pub fn folder_of(manifest: &str) -> &str {
     manifest.strip_suffix(MANIFEST).unwrap_or_default()
 }
 
-/// Whether a file lies where only a collection puts one: `nodes/NODE/KIND/FILE`.
+/// Whether a path has the form that only `collect` writes: `nodes/NODE/KIND/FILE`.
 pub fn is_collected(path: &str) -> bool {
     let below = path.rsplit_once("nodes/").filter(|(top, _)| top.is_empty() || top.ends_with('/')).map(|(_, below)| below);
     below.is_some_and(|below| below.matches('/').count() >= 2)

@@ -1,4 +1,4 @@
-//! A pasted text: disguises are taken off its lines, broken records joined, and chat headers made edges, before anything is read.
+//! Repairs pasted text before parsing: removes markup from its lines, joins broken records and turns chat headers into boundaries.
 
 use std::sync::LazyLock;
 
@@ -17,19 +17,19 @@ use crate::{
     line::{date_prefix::is_dated, metric::starts_like_metric},
 };
 
-/// What a pasted text is made of.
+/// An element of a repaired paste.
 #[derive(Clone, Debug)]
 pub enum Piece {
-    /// A chat header: what was printed before it is over.
+    /// A chat header, which ends the preceding output.
     Edge,
-    /// A line, as it is to be read.
+    /// A repaired line.
     Line(Held),
 }
 
-/// How many bytes of a text tell whether it is a paste.
+/// The number of leading bytes used to decide whether a text is a paste.
 pub const FIRST_PART: usize = 64 * 1024;
 
-/// Whether a text looks like a paste by its first part. An ordinary log is not, and is read straight through.
+/// Whether the beginning of a text looks like a paste. An ordinary log does not, and is parsed without repairs.
 pub fn looks_pasted(text: &str) -> bool {
     if is_exposition(text) {
         return false;
@@ -47,7 +47,7 @@ pub fn looks_pasted(text: &str) -> bool {
         || tables::is_any_broken(&lines)
 }
 
-/// Whether a line has none of the signs of which each disguise needs one: a prompt's, a quotation's, a tag's, a bar, an entity's, a clock's colon.
+/// Whether a line lacks every character that paste markup needs: those of prompts, quoting, tags, bars, entities and clock times.
 fn has_no_sign(text: &str) -> bool {
     let bytes = text.as_bytes();
     text.starts_with(|c: char| c.is_ascii_lowercase())
@@ -58,11 +58,10 @@ fn has_no_sign(text: &str) -> bool {
         && RECORD.find(bytes).is_none()
 }
 
-/// How a record of JSON begins.
+/// Finds the start of a JSON record.
 static RECORD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("{\""));
 
-/// Whether a text is etcd's metrics and nothing else, as most of a bundle is: then no line wears a disguise or goes on in the next. The same signs
-/// are looked for, in all lines together.
+/// Whether a text consists only of Prometheus metrics, as most of a bundle does. Such a text has no markup and no wrapped lines. Checks for markup characters in the whole text at once.
 fn is_exposition(text: &str) -> bool {
     let bytes = text.as_bytes();
     let begins = text.starts_with("# HELP ") || text.starts_with("# TYPE ");
@@ -73,7 +72,7 @@ fn is_exposition(text: &str) -> bool {
             && RECORD.find(bytes).is_none()
     };
     let is_lower = |text: &str| text.starts_with(|c: char| c.is_ascii_lowercase());
-    // Behind the sign of root's prompt stands no program's name; a chat's header ends with a clock.
+    // A metric's comment must not be a root prompt with a command, or a chat header, which ends with a time.
     let is_comment = |rest: &str| {
         let may_have_clock = chat::may_be_header(rest) && memchr(b':', rest.as_bytes()).is_some();
         is_lower(rest) && memchr(b'#', rest.as_bytes()).is_none() && !may_have_clock
@@ -81,7 +80,7 @@ fn is_exposition(text: &str) -> bool {
     if !begins || !has_no_sign() {
         return false;
     }
-    // Samples of one name stand in a row.
+    // Samples of one metric are consecutive, so the name is checked only once.
     let mut last = "";
     text.lines().all(|line| {
         if let Some(rest) = line.strip_prefix("# HELP ").or_else(|| line.strip_prefix("# TYPE ")) {
@@ -98,7 +97,7 @@ fn is_exposition(text: &str) -> bool {
     })
 }
 
-/// Whether no line of metrics, or of the kernel's files, could be a chat's header, which ends with a clock. Nothing else makes a paste of these.
+/// Whether no line could be a chat header, which ends with a time. For metrics and kernel files, only such a header indicates a paste.
 pub fn has_no_header(text: &str) -> bool {
     let bytes = text.as_bytes();
     memchr::memchr_iter(b':', bytes).all(|colon| {
@@ -128,7 +127,7 @@ fn wears_a_disguise(text: &str) -> bool {
         || matches!(mangled_text::plain(text), std::borrow::Cow::Owned(_))
 }
 
-/// Reads lines of a paste as what was printed.
+/// Restores the lines of a paste to the output that was originally printed.
 pub fn mend(held: Vec<Held>) -> Vec<Piece> {
     let mut lines = in_plain_characters(below_names(held));
     let quoted = take_off(&mut lines, |texts| {
@@ -149,7 +148,7 @@ pub fn mend(held: Vec<Held>) -> Vec<Piece> {
     cut_at_headers(lines).into_iter().flat_map(pieces).collect()
 }
 
-/// Lines of which each has the name of its file before it, below one heading for each file, as `tail` prints them.
+/// Converts lines prefixed with file names, as `grep` prints them, to one heading per file, as `tail` prints them.
 fn below_names(held: Vec<Held>) -> Vec<Held> {
     let texts: Vec<&str> = held.iter().map(Held::text).collect();
     let Some(named) = of_files(&texts) else { return held };
@@ -205,7 +204,7 @@ fn in_plain_characters(held: Vec<Held>) -> Vec<Held> {
     lines
 }
 
-/// Lets a layer of disguise look at all lines at once, and reads those that it names as it says; gives how many they are.
+/// Calls `layer` with all lines and applies the replacements that it returns. Returns their number.
 fn take_off(lines: &mut [Held], layer: impl Fn(&[&str]) -> Vec<(usize, String)>) -> usize {
     let changes = {
         let texts: Vec<&str> = lines.iter().map(Held::text).collect();
@@ -220,7 +219,7 @@ fn take_off(lines: &mut [Held], layer: impl Fn(&[&str]) -> Vec<(usize, String)>)
     count
 }
 
-/// The fragments between chat headers; nothing stands for a header.
+/// Splits the lines at chat headers. Each header becomes a `None`.
 fn cut_at_headers(lines: Vec<Held>) -> Vec<Option<Vec<Held>>> {
     let (mut fragments, mut fragment) = (Vec::new(), Vec::new());
     for mut line in lines {
@@ -239,7 +238,7 @@ fn cut_at_headers(lines: Vec<Held>) -> Vec<Option<Vec<Held>>> {
     fragments
 }
 
-/// Joins commands that go on behind a backslash, then records that were broken.
+/// Joins commands continued with a backslash, then wrapped tables and records.
 fn joined(lines: Vec<Held>, is_quoted: bool) -> Vec<Piece> {
     let lines = with_whole_tables(with_whole_commands(lines));
     let texts: Vec<&str> = lines.iter().map(Held::text).collect();
@@ -260,7 +259,7 @@ fn joined(lines: Vec<Held>, is_quoted: bool) -> Vec<Piece> {
 
 fn with_whole_tables(mut lines: Vec<Held>) -> Vec<Held> {
     let texts: Vec<&str> = lines.iter().map(Held::text).collect();
-    // From the end, so that places before stay what they are.
+    // Work backwards, so that earlier indices stay valid.
     for whole in tables::broken(&texts).into_iter().rev() {
         let rest: Vec<Held> = lines.drain(whole.at + 1..whole.at + whole.count).collect();
         if let (Some(first), Some(last)) = (lines.get_mut(whole.at), rest.last()) {
@@ -270,7 +269,7 @@ fn with_whole_tables(mut lines: Vec<Held>) -> Vec<Held> {
     lines
 }
 
-/// Most lines of one command.
+/// Maximum number of continuation lines of one command.
 const MOST_LINES_OF_A_COMMAND: usize = 40;
 
 fn with_whole_commands(lines: Vec<Held>) -> Vec<Held> {
@@ -281,7 +280,7 @@ fn with_whole_commands(lines: Vec<Held>) -> Vec<Held> {
         match out.last_mut().filter(|last| room > 0 && is_open(last)) {
             Some(command) => {
                 let text = line.text().trim();
-                // The shell's second prompt.
+                // Strip the shell's continuation prompt.
                 let text = text.strip_prefix("> ").unwrap_or(text);
                 let whole = format!("{} {text}", command.text().trim_end().trim_end_matches('\\').trim_end());
                 command.join(&line, whole);

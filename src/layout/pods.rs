@@ -1,10 +1,9 @@
-//! Whose file it is by the folders that Kubernetes, and those who collect from it, give nodes and pods; and which logs are of a
-//! container's run before the present one.
+//! Finds a file's node from the paths that Kubernetes and its collectors use for nodes and pods, and recognizes logs of a container's previous run.
 
 use super::shape::fit;
 use crate::address::is_loopback;
 
-/// Shapes of the paths of etcd's pods and of nodes' files, each with who writes it.
+/// Path patterns of etcd's pods and of per-node files, grouped by the tool that writes them.
 const WHOSE: &[&str] = &[
     // must-gather: `namespaces/NS/pods/POD/CONTAINER/CONTAINER/logs/current.log`
     "namespaces/{space}/pods/{pod}/etcd/…",
@@ -13,14 +12,14 @@ const WHOSE: &[&str] = &[
     // kubelet
     "pods/{space}_{pod}_*/etcd/…",
     "containers/{pod}_{space}_etcd-*",
-    // Rancher's v2.x collector (rancherlabs/support-tools, rancher2_logs_collector.sh of 2026-08): copies of kubelet's, and kubectl's answers
+    // Rancher's v2.x collector (rancherlabs/support-tools, rancher2_logs_collector.sh of 2026-08): copies of the kubelet's logs, and kubectl output
     "podlogs/{space}_{pod}_*/etcd/…",
     "containers-varlogs/{pod}_{space}_etcd-*",
     "podlogs/kube-system-etcd-{node}-previous",
     "podlogs/kube-system-etcd-{node}",
-    // The same since 2023-09: the metrics of all members, asked from each node
+    // Rancher's collector since 2023-09: the metrics of all members, fetched from each node
     "etcd/etcd-metrics-{node}:*.txt",
-    // Replicated's troubleshoot (v0.133.0, pkg/collect/logs.go: namespace, pod, container); elsewhere it puts links to these
+    // Replicated's troubleshoot (v0.133.0, pkg/collect/logs.go: namespace, pod, container); its other log paths are links to these
     "cluster-resources/pods/logs/{space}/{pod}/etcd.log",
     "cluster-resources/pods/logs/{space}/{pod}/etcd-previous.log",
     // Rancher's support-bundle-kit (v0.0.84, pkg/manager/cluster.go)
@@ -40,20 +39,20 @@ const WHOSE: &[&str] = &[
     "logs/{node}/var/log/…",
 ];
 
-/// The run of a container before the present one, in bundles of support-bundle-kit since v0.0.26; before that it was not taken.
+/// The log of a container's previous run in support-bundle-kit, which collects it since v0.0.26.
 const BUNDLE_KIT_PREVIOUS: &str = "logs/{space}/{pod}/etcd.log.1";
 
-/// The node whose file this is, by its path.
+/// Returns the node that a file belongs to, based on its path.
 pub fn node_by_pod(path: &str) -> Option<&str> {
     let node = WHOSE.iter().find_map(|shape| {
         let fit = fit(shape, path)?;
         fit.node.or_else(|| node_of_pod(fit.space?, fit.pod?))
     });
-    // What was asked at 127.0.0.1 is of the node that asked.
+    // A loopback address does not name a node: the file belongs to the node that made the request.
     node.filter(|node| !is_loopback(node))
 }
 
-/// The node of a static pod of etcd, which kubelet calls `etcd-NODE`; any other pod by its own name.
+/// Returns the node of etcd's static pod, which the kubelet names `etcd-NODE`. An etcd pod in another namespace is identified by its own name.
 pub(super) fn node_of_pod<'a>(space: &str, pod: &'a str) -> Option<&'a str> {
     let node = pod.strip_prefix("etcd-");
     match space {
@@ -62,11 +61,10 @@ pub(super) fn node_of_pod<'a>(space: &str, pod: &'a str) -> Option<&'a str> {
     }
 }
 
-/// Endings of packed files, which say nothing of what is in them.
+/// Extensions of compressed files, which are ignored when classifying a file.
 const PACKED: &[&str] = &[".gz", ".xz", ".zst", ".bz2"];
 
-/// Whether a log is of the run of a container before the present one: `previous.log`, `etcd-previous.log`, `etcd_previous.log`,
-/// `etcd-0.previous.log`, `logs-previous/…`, plain, packed or rotated; in bundles of support-bundle-kit `etcd.log.1`.
+/// Whether a log is from a container's previous run: `previous.log`, `etcd-previous.log`, `etcd_previous.log`, `etcd-0.previous.log` or `logs-previous/…`, possibly compressed or rotated, or `etcd.log.1` in support-bundle-kit.
 pub fn is_previous(path: &str) -> bool {
     if fit(BUNDLE_KIT_PREVIOUS, path).is_some() {
         return true;
@@ -80,8 +78,7 @@ pub fn is_previous(path: &str) -> bool {
     parts.next() == Some("logs-previous") || name.split(['.', '-', '_']).any(is_word)
 }
 
-/// What the logs of all runs of one container share of their paths: `…/previous.log.gz` and `…/current.log`, `etcd-0.previous.log` and
-/// `etcd-0.log`.
+/// Returns a key that is equal for the logs of all runs of one container, such as `…/previous.log.gz` and `…/current.log`, or `etcd-0.previous.log` and `etcd-0.log`.
 pub fn container_of(path: &str) -> String {
     let mut path = path;
     while let Some(shorter) = PACKED.iter().find_map(|ending| path.strip_suffix(ending)) {

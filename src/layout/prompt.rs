@@ -1,15 +1,15 @@
-//! What shells print before a command, in the styles of distributions, containers and other systems.
+//! Recognizes shell prompts in the styles of Linux distributions, containers and other systems.
 
-/// A prompt with the command behind it.
+/// A shell prompt and the command typed after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Prompt<'a> {
-    /// The host that the prompt names, or the command for what it runs elsewhere.
+    /// The host in the prompt, or the remote host if the command runs elsewhere.
     pub host: Option<&'a str>,
-    /// What was typed; empty behind a prompt that waits.
+    /// The command; empty if nothing was typed.
     pub command: &'a str,
 }
 
-/// Programs whose output is evidence. Behind a bare `$` or `#` only these are taken for a command: `# heading` and `$ 5` are prose.
+/// Programs that print evidence. After a bare `$` or `#`, only these count as a command: `# heading` and `$ 5` are prose.
 const PROGRAMS: &[&str] = &[
     "cat",
     "chronyc",
@@ -51,21 +51,21 @@ const PROGRAMS: &[&str] = &[
     "zgrep",
 ];
 
-/// Words that start another program.
+/// Commands that run another program.
 const STARTERS: &[&str] = &["sudo", "env", "time", "nohup", "exec", "command"];
 
 /// Styles of prompts, tried in this order.
 const STYLES: &[for<'a> fn(&'a str) -> Option<Prompt<'a>>] =
     &[bracketed, user_at_host, nameless, host_and_path, path_alone, shell_and_version, windows, arrow, bare, host_and_folder];
 
-/// Reads a line as a prompt with its command.
+/// Parses a line as a prompt with its command.
 pub(super) fn prompt(text: &str) -> Option<Prompt<'_>> {
     let text = without_environment(text.trim());
-    // Each style has one of these signs somewhere, or begins with a sign of its own.
+    // Every style contains one of these characters, or begins with `%` or a non-ASCII symbol.
     if memchr::memchr3(b'#', b'$', b'>', text.as_bytes()).is_none() && text.starts_with(|c: char| c.is_ascii() && c != '%') {
         return None;
     }
-    // A log line can be long and is never a prompt; only the beginning matters.
+    // Check the first character, to reject long log lines cheaply.
     match text.chars().next()? {
         '[' | '$' | '#' | '%' | '>' | '~' | '/' | '_' | '➜' | '❯' | 'λ' => {}
         c if c.is_ascii_alphabetic() => {}
@@ -75,7 +75,7 @@ pub(super) fn prompt(text: &str) -> Option<Prompt<'_>> {
     STYLES.iter().find_map(|style| style(text))
 }
 
-/// Without what some put before the prompt: `(venv) ` of Python's environments, `[prod] ` of a site.
+/// Strips a tag before the prompt, such as Python's `(venv) ` or a site's `[prod] `.
 fn without_environment(text: &str) -> &str {
     let inner = text.strip_prefix('(').and_then(|rest| rest.split_once(')'));
     let site = || text.strip_prefix('[')?.split_once(']').filter(|(_, rest)| user_at_host(rest.trim_start()).is_some());
@@ -85,7 +85,7 @@ fn without_environment(text: &str) -> &str {
     }
 }
 
-/// `[root@host ~]# command`, as Red Hat's distributions have it.
+/// Parses `[root@host ~]# command`, the style of Red Hat's distributions.
 fn bracketed(text: &str) -> Option<Prompt<'_>> {
     let (inside, behind) = text.strip_prefix('[')?.split_once(']')?;
     let host = inside.split_whitespace().next()?.split_once('@')?.1;
@@ -93,7 +93,7 @@ fn bracketed(text: &str) -> Option<Prompt<'_>> {
     is_host(host).then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
-/// `user@host:~$ command`, as Debian's distributions have it; also `user@host ~ $ command`, and `user@host:~>` of SUSE.
+/// Parses Debian's `user@host:~$ command`, as well as `user@host ~ $ command` and SUSE's `user@host:~>`.
 fn user_at_host(text: &str) -> Option<Prompt<'_>> {
     let (user, rest) = text.split_once('@')?;
     let is_user = user.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b)) || user == NAMELESS;
@@ -110,7 +110,7 @@ fn user_at_host(text: &str) -> Option<Prompt<'_>> {
     (is_user && is_host(host) && is_place && is_typed).then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
-/// What bash calls a user without an entry in `/etc/passwd`, as in many containers.
+/// The name that bash shows for a user without an entry in `/etc/passwd`, as in many containers.
 const NAMELESS: &str = "I have no name!";
 
 /// `I have no name!@etcd-0:/$ command`.
@@ -118,7 +118,7 @@ fn nameless(text: &str) -> Option<Prompt<'_>> {
     text.starts_with(NAMELESS).then(|| user_at_host(text)).flatten()
 }
 
-/// `host:~ # command` of SUSE, `host:/# command`.
+/// Parses SUSE's `host:~ # command`, and `host:/# command`.
 fn host_and_path(text: &str) -> Option<Prompt<'_>> {
     let (host, rest) = text.split_once(':')?;
     let end = rest.find([' ', '#', '$', '>'])?;
@@ -130,7 +130,7 @@ fn host_and_path(text: &str) -> Option<Prompt<'_>> {
     (host.len() > 1 && is_host(host) && is_path && is_typed).then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
-/// `/ # command` of busybox.
+/// Parses busybox's `/ # command`.
 fn path_alone(text: &str) -> Option<Prompt<'_>> {
     let end = text.find(' ')?;
     let (path, rest) = text.split_at_checked(end)?;
@@ -159,7 +159,7 @@ fn windows(text: &str) -> Option<Prompt<'_>> {
     (path.len() < 200 && !path.contains('"')).then(|| Prompt { host: None, command: command.trim() })
 }
 
-/// `➜  ~ command` and `➜  folder git:(main) ✗ command` of oh-my-zsh; `❯ command`.
+/// Parses oh-my-zsh's `➜  ~ command` and `➜  folder git:(main) ✗ command`, and `❯ command`.
 fn arrow(text: &str) -> Option<Prompt<'_>> {
     if let Some(rest) = text.strip_prefix(['❯', 'λ']) {
         return Some(Prompt { host: None, command: rest.trim() });
@@ -173,13 +173,13 @@ fn arrow(text: &str) -> Option<Prompt<'_>> {
     Some(Prompt { host: None, command: rest.trim() })
 }
 
-/// `$ command`, `# command`, `> command`: only where a known program follows.
+/// Parses `$ command`, `# command` and `> command`, but only with a known program.
 fn bare(text: &str) -> Option<Prompt<'_>> {
     let command = text.strip_prefix(['$', '#', '%', '>'])?.strip_prefix(' ')?.trim();
     is_known(command).then_some(Prompt { host: None, command })
 }
 
-/// `host folder # command`, as Gentoo and Container Linux have it: only where a known program follows.
+/// Parses `host folder # command`, the style of Gentoo and Container Linux, but only with a known program.
 fn host_and_folder(text: &str) -> Option<Prompt<'_>> {
     let (host, rest) = text.split_once(' ')?;
     let (folder, rest) = rest.split_once(' ')?;
@@ -191,12 +191,12 @@ fn host_and_folder(text: &str) -> Option<Prompt<'_>> {
     (is_host(host) && is_machine && is_folder && is_known(command)).then_some(Prompt { host: Some(host), command })
 }
 
-/// Whether a command line starts a program whose output is evidence.
+/// Whether a command line runs one of the programs that print evidence.
 pub(super) fn is_known(command: &str) -> bool {
     program(command).is_some_and(|program| PROGRAMS.contains(&program))
 }
 
-/// The program that a command line starts, past `sudo` with its flags and past variables, without its folder.
+/// Returns the base name of the program that a command line runs, skipping `sudo`, its flags and variable assignments.
 fn program(command: &str) -> Option<&str> {
     let mut is_started = false;
     for word in command.split_whitespace() {

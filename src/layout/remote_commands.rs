@@ -1,6 +1,6 @@
-//! Commands whose output comes from another place than the host at whose prompt they were typed.
+//! Recognizes commands that run on a different host than the one in the prompt.
 
-/// Flags of kubectl and ssh whose value is the next word.
+/// Flags of kubectl and ssh that take the next word as their value.
 const WITH_VALUE: &[&str] = &[
     "-n",
     "--namespace",
@@ -22,14 +22,14 @@ const WITH_VALUE: &[&str] = &[
     "--selector",
 ];
 
-/// Where the command runs, if it says so: a pod, or the host behind ssh. The prompt's host otherwise.
+/// Returns the pod or ssh host on which a command runs, or else the prompt's host.
 pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&'a str> {
     let mut words = command.split('|').next().unwrap_or_default().split_whitespace();
     match words.by_ref().find(|word| *word != "sudo" && !word.contains('=')) {
         Some("kubectl" | "oc") => {
             let mut words = bare(words);
             match words.next() {
-                // A selector names pods without saying which.
+                // With a label selector, the pod is unknown.
                 Some("exec" | "logs") => words.next().map(|pod| pod.rsplit('/').next().unwrap_or(pod)),
                 _ => prompt,
             }
@@ -37,14 +37,14 @@ pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&
         Some("ssh") => {
             let mut words = bare(words);
             let host = words.next().map(|host| host.rsplit('@').next().unwrap_or(host));
-            // Without a command it opens a shell there, whose prompt says where it is.
+            // Without a command, ssh opens a remote shell, and the next prompt names the host.
             if words.next().is_some() { host } else { prompt }
         }
         _ => prompt,
     }
 }
 
-/// The words that are neither flags nor their values.
+/// Returns the words that are neither flags nor their values.
 fn bare<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = &'a str> {
     let mut is_value = false;
     words.filter(move |word| {

@@ -1,12 +1,11 @@
-//! Shapes of paths, as the tables of layouts are written: `namespaces/{space}/pods/{pod}/etcd/…`.
+//! Matches the path patterns used in the layout tables, such as `namespaces/{space}/pods/{pod}/etcd/…`.
 //!
-//! A shape fits where it begins at the start of a path or behind a `/`. `{name}` stands for a part of one folder's or file's name, and
-//! `*` for one that nobody asks for; `…` at the end for all that lies below.
+//! A pattern matches from the start of a path or after a `/`. `{name}` captures a part of one path component, `*` matches one without capturing it, and a final `…` matches everything below.
 
-/// What the holes of a shape stood for.
+/// A successful match, with the captured placeholders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Fit<'p> {
-    /// Where in the path the shape begins.
+    /// The offset in the path at which the match begins.
     pub(super) at: usize,
     /// `{node}`: a host.
     pub(super) node: Option<&'p str>,
@@ -16,14 +15,14 @@ pub(super) struct Fit<'p> {
     pub(super) pod: Option<&'p str>,
 }
 
-/// Where a path has this shape, and what its holes stood for; the first place of several.
+/// Returns the first match of a pattern in a path.
 pub(super) fn fit<'p>(shape: &str, path: &'p str) -> Option<Fit<'p>> {
     let end = shape.rsplit(['}', '*', '…']).next().unwrap_or_default();
     if !path.ends_with(end) {
         return None;
     }
     let starts = path.match_indices('/').map(|(at, _)| at + 1);
-    // Most places of most paths do not even begin like the shape.
+    // Check the literal prefix first, which rules out most positions.
     let begin = shape.split(['{', '*', '…']).next().unwrap_or_default();
     std::iter::once(0).chain(starts).find_map(|at| {
         let mut fit = Fit { at, ..Fit::default() };
@@ -41,13 +40,13 @@ pub(super) fn fit<'p>(shape: &str, path: &'p str) -> Option<Fit<'p>> {
     })
 }
 
-/// One folder's or file's name.
+/// Matches one path component.
 fn part_fits<'p>(wanted: &str, part: &'p str, fit: &mut Fit<'p>) -> bool {
     let hole = wanted.find(['{', '*']);
     let (fixed, wanted) = wanted.split_at(hole.unwrap_or(wanted.len()));
     let Some(part) = part.strip_prefix(fixed) else { return false };
     let Some((name, behind)) = hole_of(wanted) else { return part.is_empty() };
-    // The shortest part that lets the rest fit: in `{space}_{pod}_*` neither a namespace nor a pod has a `_`.
+    // Take the shortest capture that lets the rest match: in `{space}_{pod}_*`, neither a namespace nor a pod contains `_`.
     let ends = part.char_indices().skip(1).map(|(at, _)| at).chain([part.len()]);
     for end in ends {
         let (taken, rest) = part.split_at(end);
@@ -64,7 +63,7 @@ fn part_fits<'p>(wanted: &str, part: &'p str, fit: &mut Fit<'p>) -> bool {
     false
 }
 
-/// The name of the hole with which a shape begins, and what stands behind it.
+/// Splits a leading placeholder off a pattern, returning its name and the rest.
 fn hole_of(wanted: &str) -> Option<(&str, &str)> {
     match wanted.strip_prefix('*') {
         Some(behind) => Some(("", behind)),

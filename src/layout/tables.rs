@@ -1,15 +1,15 @@
-//! Tables of etcdctl whose lines a terminal or a chat broke: a row is whole when it has as many bars as its frame has corners.
+//! Rejoins etcdctl tables that a terminal or chat wrapped. A row is complete when it has as many bars as the border has corners.
 
 use unicode_width::UnicodeWidthStr;
 
-/// Most lines that one line of a table is broken into: `endpoint status` of 3.6 has some 270 columns.
+/// Maximum number of lines that one table line is wrapped into: `endpoint status` in 3.6 is about 270 columns wide.
 const MOST_PIECES: usize = 12;
 
-/// Least corners and columns of a frame: below that anything looks like one.
+/// Minimum number of corners and of columns in a border. Anything smaller matches too much other text.
 const FEWEST_CORNERS: usize = 3;
 const NARROWEST: usize = 40;
 
-/// Lines of a table that are one: the first, how many, and the words.
+/// A rejoined table line: the index of its first piece, the number of pieces, and the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Whole {
     pub(super) at: usize,
@@ -17,21 +17,21 @@ pub(super) struct Whole {
     pub(super) text: String,
 }
 
-/// A frame: the line above, below and between the rows.
+/// A border line above, below or between the rows.
 #[derive(Clone, Copy, Debug)]
 struct Frame {
     pieces: usize,
-    /// The width at which its pieces were broken; none where it is whole and only rows are broken.
+    /// The width at which the border was wrapped; `None` if only rows are wrapped.
     width: Option<usize>,
     bars: usize,
 }
 
-/// Whether a table among the lines is broken.
+/// Whether the lines contain a wrapped table.
 pub(super) fn is_any_broken(lines: &[&str]) -> bool {
     !broken(lines).is_empty()
 }
 
-/// The broken lines of tables, each joined.
+/// Returns the wrapped table lines, rejoined.
 pub(super) fn broken(lines: &[&str]) -> Vec<Whole> {
     let (mut at, mut out) = (0, Vec::new());
     let mut frame: Option<Frame> = None;
@@ -71,13 +71,13 @@ fn is_frame_piece(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| is_corner(c) || matches!(c, '-' | '=' | '─'))
 }
 
-/// The frame that begins with the first of these lines.
+/// Parses the border that starts at the first line.
 fn frame_at(lines: &[&str], before: Option<Frame>) -> Option<Frame> {
     let first = lines.first()?.trim_end();
     if !first.starts_with(is_corner) || !is_frame_piece(first) {
         return None;
     }
-    // Two frames one under the other, as of two tables, are not one that is broken: a corner never follows a corner.
+    // A corner never follows a corner, so such lines are the borders of two tables, not one wrapped border.
     let mut pieces = 1;
     let most = before.map_or(MOST_PIECES, |frame| frame.pieces);
     while pieces < most {
@@ -93,7 +93,7 @@ fn frame_at(lines: &[&str], before: Option<Frame>) -> Option<Frame> {
     is_frame.then(|| Frame { pieces, width: (pieces > 1).then(|| first.width()), bars })
 }
 
-/// How many lines make the row that begins with the first of these.
+/// Returns the number of lines in the row that starts at the first line.
 fn row(lines: &[&str], frame: Frame) -> Option<usize> {
     if !lines.first()?.trim_start().starts_with(is_bar) {
         return None;
@@ -114,8 +114,7 @@ fn row(lines: &[&str], frame: Frame) -> Option<usize> {
     None
 }
 
-/// Puts pieces together: at the width of a hard wrap, with the blanks at the end that a copy lost; else with one blank. Pieces of a frame
-/// have no blanks between them.
+/// Concatenates pieces. After a hard wrap, restores the trailing spaces that copying lost; otherwise inserts one space, except within a border.
 fn glue(lines: &[&str], count: usize, width: Option<usize>) -> String {
     let mut out = String::new();
     for (at, line) in lines.iter().take(count).enumerate() {

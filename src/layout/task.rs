@@ -1,14 +1,13 @@
-//! The result of a task, as Ansible prints it in one line: what ran on which host, and what it said; or as its callbacks and other runners log it, in an
-//! object of JSON.
+//! Converts an Ansible task result to a terminal transcript. Handles Ansible's one-line format and the JSON objects that its callbacks and other runners log.
 
 use serde_json::Value;
 
 use super::prompt::is_host;
 
-/// What stands between the host and the result.
+/// The separator between the host and the result.
 const ARROW: &str = " => {";
 
-/// How a result begins; a program that runs the playbook may put its own words before it.
+/// The prefixes of a result. A program that runs the playbook may add its own text before them.
 const STATES: &[&str] = &["fatal: [", "failed: [", "ok: [", "changed: ["];
 
 /// Whether a line is the result of a task.
@@ -16,15 +15,15 @@ pub(super) fn is_result(text: &str) -> bool {
     text.ends_with('}') && (text.contains(ARROW) && STATES.iter().any(|state| text.contains(state)) || is_object(text))
 }
 
-/// Whether it is an object that holds what a command printed.
+/// Whether a line is a JSON object with a command's output.
 fn is_object(text: &str) -> bool {
     text.starts_with('{') && text.contains("\"stdout\":")
 }
 
-/// Under which names such an object has the host.
+/// The keys under which such a JSON object may name the host.
 const HOSTS: &[&str] = &["host", "hostname", "inventory_hostname", "node", "minion"];
 
-/// The command of a result behind a prompt, and each line that it printed.
+/// Converts a task result to a prompt with its command, followed by the lines of its output.
 pub(super) fn said(text: &str) -> Option<Vec<String>> {
     let text = text.trim();
     if is_object(text) {
@@ -37,7 +36,7 @@ pub(super) fn said(text: &str) -> Option<Vec<String>> {
     let command = command_of(&result)?;
     let state = STATES.iter().find_map(|state| before.split_once(state))?;
     let host = state.1.split(']').next()?;
-    // `[db-1 -> 10.0.0.2]`: it ran on the second, for the first.
+    // `[db-1 -> 10.0.0.2]`: the task was delegated, and ran on the second host.
     Some(lines_of(&result, host.rsplit(" -> ").next(), &command))
 }
 

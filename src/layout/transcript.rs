@@ -1,4 +1,4 @@
-//! Pasted terminals: prompts with the commands typed behind them, headings between hosts, and the code fences in which people put them.
+//! Classifies the lines of a pasted terminal session: prompts with commands, host headings and code fences.
 
 use super::{
     heading::{behind_rule, heading, is_rule},
@@ -7,31 +7,31 @@ use super::{
     remote_commands::host_of,
 };
 
-/// What a line of a pasted text is to its layout.
+/// The role of a line in a pasted text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part<'a> {
-    /// A prompt, with what was typed behind it.
+    /// A prompt with its command.
     Prompt(Prompt<'a>),
-    /// A heading: what follows is of this host.
+    /// A heading: the following output belongs to this host.
     Host(&'a str),
-    /// A code fence: what was printed before it is over.
+    /// A code fence or similar separator, which ends the preceding output.
     Edge,
-    /// The same, and what follows was written by this container, or by the program of that name.
+    /// A boundary after which the output belongs to this container or program.
     Container(&'a str),
     /// Anything else.
     Text,
 }
 
-/// Reads a text as a terminal's, line by line.
+/// Classifies the lines of a terminal session, one at a time.
 #[derive(Clone, Debug, Default)]
 pub struct Transcript {
     prompts: usize,
-    /// Whether the last line was one of those around dshbak's headings.
+    /// Whether the previous line was a dshbak separator.
     is_behind_rule: bool,
 }
 
 impl Transcript {
-    /// What the next line is.
+    /// Classifies the next line.
     pub fn part<'a>(&mut self, text: &'a str) -> Part<'a> {
         let text = text.trim();
         if text.starts_with("```") || text.starts_with("~~~") {
@@ -56,13 +56,13 @@ impl Transcript {
         }
     }
 
-    /// How many prompts there were.
+    /// The number of prompts seen so far.
     pub fn prompts(&self) -> usize {
         self.prompts
     }
 }
 
-/// The lines that `kubectl cluster-info dump` puts around each container's log. The first one names the node, where the container is etcd's.
+/// Parses the lines that `kubectl cluster-info dump` puts around each container's log. For the start of etcd's log, also returns the node.
 fn dump_edge(text: &str) -> Option<Option<&str>> {
     let (edge, container) = text.strip_prefix("==== ")?.strip_suffix(" ====")?.split_once(" logs for container ")?;
     let node = || {
@@ -72,8 +72,7 @@ fn dump_edge(text: &str) -> Option<Option<&str>> {
     ["START", "END"].contains(&edge).then(|| if edge == "START" { node() } else { None })
 }
 
-/// The sections of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a star before it in older releases. A container's run before the present one has its
-/// own, and they stand in the order of their ids.
+/// Parses a section heading of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a leading star in older releases. Each run of a container has its own section, ordered by container id.
 fn section(text: &str) -> Option<&str> {
     const OTHERS: &[&str] = &[
         "Audit",

@@ -1,12 +1,12 @@
-//! Files that are there as a matter of course and tell nothing of etcd, though words in them sound like its trouble.
+//! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd problems.
 
 use super::shape::fit;
 
-/// Logs of what is installed on a host. `/var/log` as a whole has them too, and their words sound like trouble: `half-configured`, `existing cache`.
+/// Logs of package managers. They come with any copy of `/var/log`, and have alarming words such as `half-configured` and `existing cache`.
 const OF_PACKAGES: &[&str] =
     &["dpkg.log", "alternatives.log", "fontconfig.log", "apt/history.log", "apt/term.log", "yum.log", "dnf.log", "dnf.rpm.log"];
 
-/// Whether a file is such a log, also an older one: `dpkg.log.1`.
+/// Whether a file is a package manager's log, possibly rotated: `dpkg.log.1`.
 pub fn is_of_packages(path: &str) -> bool {
     OF_PACKAGES.iter().any(|name| {
         let behind =
@@ -17,14 +17,13 @@ pub fn is_of_packages(path: &str) -> bool {
     })
 }
 
-/// Parts of OpenShift that run etcd, use it, or show what etcd depends on. `oc adm inspect` writes a folder for each of some sixty.
+/// OpenShift components that run etcd, use it or show its dependencies. `oc adm inspect` writes a folder for each of about sixty components.
 const NEAR: &[&str] = &["etcd", "apiserver", "machine-config"];
 
-/// Objects of a whole OpenShift cluster that tell of etcd or of its nodes.
+/// Cluster-scoped OpenShift resources that describe etcd or its nodes.
 const OF_CLUSTER: &[&str] = &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
 
-/// Whether a file of a must-gather is of a part of OpenShift that has nothing to do with etcd: nine tenths of it, with settings and alerts that name all
-/// kinds of trouble.
+/// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
 pub fn is_of_others(path: &str) -> bool {
     if let Some(found) = fit("namespaces/{space}/…", path) {
         let part = found.space.and_then(|space| space.strip_prefix("openshift-"));

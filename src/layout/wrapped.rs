@@ -1,4 +1,4 @@
-//! Records that a copy broke over several lines, at a terminal's width or by hand, joined again.
+//! Rejoins records that were split over several lines, by a terminal's wrapping or by hand.
 
 pub(super) mod spread;
 mod whole;
@@ -15,50 +15,50 @@ use super::{
 };
 use crate::line::date_prefix::is_dated;
 
-/// Most lines that one record can be broken into, and most bytes of it.
+/// Maximum number of lines and of bytes of one joined record.
 const MOST_LINES: usize = 200;
 const MOST_BYTES: usize = 256 * 1024;
 
-/// Most lines of a record that somebody broke by hand.
+/// Maximum number of lines of a record that was split by hand.
 const MOST_BY_HAND: usize = 12;
 
-/// Widths below this are no terminal's.
+/// The range of plausible terminal widths, in columns.
 const NARROWEST: usize = 40;
 const WIDEST: usize = 400;
 
-/// Nobody breaks lines so late by hand, and two of one length are a window's.
+/// Lines are not split by hand beyond this column, so two wider lines of equal length indicate a window's width.
 const WIDE: usize = 180;
 
-/// Lines from which on a break is taken for a terminal's.
+/// The width from which a line break is attributed to a terminal.
 const WRAPPED: usize = 80;
 
-/// What only the inside of a JSON record has.
+/// Substrings that occur only inside a JSON record.
 const JSON: &[&str] = &["\\\"", "\",\"", "\":\"", "\\n\\t"];
 
 /// The widths at which a text is wrapped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wraps {
     widths: Vec<usize>,
-    /// The width at which mail and the like broke lines between words.
+    /// The width at which log lines were wrapped between words, as mail programs do.
     of_words: Option<usize>,
-    /// The width at which all of the text was broken, also what people wrote.
+    /// The wrapping that was applied to the whole text, including prose.
     of_all: Option<Break>,
 }
 
-/// A record that goes on over lines.
+/// A record joined from several lines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Joined {
-    /// How many lines it takes.
+    /// The number of lines that were joined.
     pub(super) lines: usize,
-    /// Its words.
+    /// The joined text.
     pub(super) text: String,
 }
 
 impl Wraps {
-    /// Looks for widths that several full lines have in common, none around them is wider, and behind which nothing new begins.
+    /// Detects wrap widths: widths shared by several lines that are the widest in their paragraph and are not followed by a new record.
     pub(super) fn of(lines: &[&str]) -> Self {
         let mut votes: BTreeMap<usize, usize> = BTreeMap::new();
-        // The same command for one member after the other is as long each time, and what it answers is no rest of it.
+        // A command repeated for each member has the same length every time; its output is not a continuation of it.
         let mut commands: BTreeSet<String> = BTreeSet::new();
         for block in lines.split(|line| line.trim().is_empty()) {
             let widths: Vec<usize> = block.iter().map(|line| width(line)).collect();
@@ -67,7 +67,7 @@ impl Wraps {
             };
             let mut begun = false;
             for ((line, width), next) in block.iter().zip(&widths).zip(block.iter().skip(1)) {
-                // What is not full ends the chance that anything goes on.
+                // A shorter line ends any wrapped record.
                 if *width != widest {
                     begun = false;
                     continue;
@@ -83,7 +83,7 @@ impl Wraps {
         Self { widths: votes.into_keys().collect(), of_words: width_of_words(lines), of_all: Break::of(lines) }
     }
 
-    /// The same for what a mail quotes: a mail program breaks lines between words, and none with a blank is longer than 80 columns then.
+    /// Detects the wrapping of a quoted mail. Mail programs wrap between words, so that no line with a space exceeds 80 columns.
     pub(super) fn of_mail(lines: &[&str]) -> Self {
         let widest =
             lines.iter().filter(|line| line.trim().contains(' ')).map(|line| width(line.trim_end())).max().unwrap_or_default();
@@ -93,7 +93,7 @@ impl Wraps {
         Self { of_all: Some(Break::of_mail(widest)), ..Self::default() }
     }
 
-    /// Whether a terminal broke the lines: at one of the usual widths.
+    /// Whether a terminal wrapped the lines, at one of the usual widths.
     pub(super) fn are_of_terminal(&self) -> bool {
         self.widths.iter().any(|width| is_usual(*width)) || matches!(self.of_all, Some(Break::Hard(_)))
     }
@@ -103,7 +103,7 @@ impl Wraps {
         !self.widths.is_empty() || self.of_words.is_some() || self.of_all.is_some()
     }
 
-    /// The record that begins with the first of these lines, where it goes on in the next ones.
+    /// Joins the record that starts at the first line. Returns `None` if it does not continue on the next line.
     pub(super) fn join(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
         if spread::is_spread(first, next) {
@@ -121,7 +121,7 @@ impl Wraps {
         self.structured(lines).or_else(|| self.full_lines(lines)).or_else(|| self.by_hand(lines))
     }
 
-    /// A dated line of text that was broken between words.
+    /// Joins a timestamped line that was wrapped between words.
     fn words(&self, lines: &[&str]) -> Option<Joined> {
         let wide = self.of_words.filter(|_| lines.first().is_some_and(|first| is_dated(first)))?;
         let pairs = lines.iter().zip(lines.iter().skip(1)).take(MOST_BY_HAND);
@@ -129,7 +129,7 @@ impl Wraps {
         (count > 1).then(|| glue(lines, count, None))
     }
 
-    /// A JSON record, joined until it closes.
+    /// Joins a JSON record until its brackets close.
     fn structured(&self, lines: &[&str]) -> Option<Joined> {
         let first = lines.first()?;
         let at = if first.starts_with("{\"") || first.starts_with("[{\"") {
@@ -149,8 +149,7 @@ impl Wraps {
         Some(glue(lines, count, self.hard_width(lines, count)))
     }
 
-    /// A JSON record that was wrapped within a word, and whose end was not copied: what follows has the signs of JSON. A terminal's lines are
-    /// long; who breaks a record by hand does so at a space.
+    /// Joins a JSON record that was wrapped mid-word and has lost its end, while the next lines look like JSON. Applies only to long lines, as from a terminal; people split records at spaces.
     fn cut(lines: &[&str], open: Open) -> Option<Joined> {
         let first = lines.first().filter(|line| open.in_quotes && (WRAPPED..=WIDEST).contains(&width(line)))?;
         let is_inside = |line: &str| width(line) == width(first) || JSON.iter().any(|sign| line.contains(sign));
@@ -159,8 +158,7 @@ impl Wraps {
         (count > 1).then(|| glue(lines, count, Some(width(first))))
     }
 
-    /// A record of etcd's that somebody broke where there was a space: its brackets and quotation marks close later, or the next line
-    /// begins with the bracket of its reason.
+    /// Joins an etcd record that was split by hand at a space: its brackets and quotes close on a later line, or the next line begins with a parenthesized reason.
     fn by_hand(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
         if !is_dated(first) {
@@ -175,10 +173,10 @@ impl Wraps {
         Some(glue(lines, count, self.hard_width(lines, count)))
     }
 
-    /// The width at which these lines were wrapped hard, if they were: all but the last have it.
+    /// Returns the width at which these lines were hard-wrapped, if all but the last fill it.
     fn hard_width(&self, lines: &[&str], count: usize) -> Option<usize> {
         let widest = lines.iter().take(count.saturating_sub(1)).map(|line| width(line)).max()?;
-        // The one line that is full may have lost its last space.
+        // The only full line may have lost its trailing space.
         let wide = if self.widths.contains(&(widest + 1)) { widest + 1 } else { widest };
         let is_even = (0..count.saturating_sub(1)).all(|at| is_full(lines, at, wide));
         let is_last_short = lines.get(count - 1).is_some_and(|last| width(last) <= wide);
@@ -195,24 +193,23 @@ impl Wraps {
     }
 }
 
-/// Whether the next line may be one that a line goes on in. What a certificate's time is compared with begins as a record does.
+/// Whether `next` may continue `line`. A certificate error contains timestamps, so its continuation can look like a new record.
 fn may_follow(line: &str, next: &str) -> bool {
     !is_opening(next) || ["current time", "is before", "is after", "tls:"].iter().any(|words| line.trim_end().ends_with(words))
 }
 
-/// Whether the first word of the next line would not have had room in this one.
+/// Whether the first word of the next line would not have fitted on this one.
 fn overflows(line: &str, next: &str, wide: usize) -> bool {
     next.split_whitespace().next().is_some_and(|word| width(line.trim_end()) + 1 + width(word) > wide)
 }
 
-/// The width at which dated lines were broken between words: they are as long as that at most, and the first word of the next had no room. A
-/// terminal breaks at one column; this way lines end at several.
+/// Detects the width at which timestamped lines were wrapped between words: no line is longer, and the first word of each continuation did not fit. Unlike with a terminal, the lines end in different columns.
 fn width_of_words(lines: &[&str]) -> Option<usize> {
     let (mut breaks, mut wide, mut begun) = (Vec::new(), 0, false);
     for (line, next) in lines.iter().zip(lines.iter().skip(1).chain([&""])) {
         begun = is_dated(line) || (begun && !is_opening(line) && !line.trim().is_empty());
         if begun {
-            // One long word is longer than any width.
+            // Ignore a line with a single word, which may exceed the width.
             wide = if line.trim().contains(' ') { wide.max(width(line.trim_end())) } else { wide };
             if !next.trim().is_empty() && may_follow(line, next) {
                 breaks.push((line, next));
@@ -225,7 +222,7 @@ fn width_of_words(lines: &[&str]) -> Option<usize> {
     (is_sure && (NARROWEST..=WRAPPED * 2).contains(&wide)).then_some(wide)
 }
 
-/// A line that fills the width: to the last column, or to the one before where a space was cut off or a wide character had no room.
+/// Whether a line fills the width. It may be one column short if a space was trimmed or a wide character did not fit.
 fn is_full(lines: &[&str], at: usize, wide: usize) -> bool {
     let Some(line) = lines.get(at) else { return false };
     let next = lines.get(at + 1).copied().unwrap_or_default();
@@ -241,7 +238,7 @@ fn width(text: &str) -> usize {
     if text.is_ascii() { text.len() } else { text.width() }
 }
 
-/// Puts lines together: at a hard wrap as they are, elsewhere with a space.
+/// Concatenates lines: directly if they were hard-wrapped, otherwise with a space.
 fn glue(lines: &[&str], count: usize, wide: Option<usize>) -> Joined {
     let mut text = String::new();
     for (at, line) in lines.iter().take(count).enumerate() {
@@ -261,7 +258,7 @@ fn glue(lines: &[&str], count: usize, wide: Option<usize>) -> Joined {
     Joined { lines: count, text }
 }
 
-/// How many lines it takes until all is closed.
+/// Returns the number of lines until all brackets and quotes are closed.
 fn closing(lines: &[&str], mut open: Open, most: usize) -> Option<usize> {
     let mut bytes = lines.first()?.len();
     for ((before, line), at) in lines.iter().zip(lines.iter().skip(1)).zip(2..=most) {
@@ -277,7 +274,7 @@ fn closing(lines: &[&str], mut open: Open, most: usize) -> Option<usize> {
     None
 }
 
-/// Brackets and quotation marks that are open.
+/// Tracks open brackets and quotes.
 #[derive(Clone, Copy, Debug, Default)]
 struct Open {
     depth: i32,

@@ -1,17 +1,17 @@
-//! What starts and stops etcd.
+//! The kinds of supervisor that start and stop etcd.
 
 use super::{CONTAINER, Command, PODS, SERVICE, STATIC_POD, TALOS};
 
-/// What starts and stops etcd.
+/// The kind of supervisor that starts and stops etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A service of systemd, by its unit.
+    /// A systemd service, with its unit name.
     Service(&'static str),
-    /// A pod that the kubelet starts by itself, by the file that describes it.
+    /// A static pod, with the path of its manifest.
     StaticPod(&'static str),
-    /// Pods of Kubernetes; `{kubectl}`, `{select}` and `{pod}` are the platform's own.
+    /// Kubernetes pods. Each platform defines its own `{kubectl}`, `{select}` and `{pod}`.
     Pods,
-    /// A container, by the program that runs it.
+    /// A container, with the command of its runtime.
     Container(&'static str),
     /// Talos Linux, whose hosts have no shell.
     Talos,
@@ -29,7 +29,7 @@ impl Kind {
         }
     }
 
-    /// What a placeholder in these commands stands for.
+    /// Returns the value of a placeholder in this kind's commands.
     pub fn word(self, name: &str) -> Option<&'static str> {
         match (self, name) {
             (Self::Service(word), "unit") | (Self::StaticPod(word), "manifest") | (Self::Container(word), "docker") => Some(word),

@@ -1,4 +1,4 @@
-//! What any line of a text shows of the platform, whoever wrote it: etcd's own pod, a part that only one platform has, a name.
+//! Detects hints of the platform in any line of text: etcd's static pod, a platform-specific component or a platform's name.
 
 use std::sync::LazyLock;
 
@@ -7,8 +7,7 @@ use aho_corasick::{AhoCorasick, MatchKind};
 use super::{Kind, Platform, platforms};
 use crate::text::is_number;
 
-/// Names by which people call a platform, in small letters. Without a platform stand programs that bring an etcd of their own wherever they run: who
-/// names one of them beside a platform does not speak of that one's etcd.
+/// Lower-case names of platforms, each with its platform id. An empty id marks a program that brings its own etcd: a text that names it next to a platform is not about that platform's etcd.
 const NAMES: &[(&str, &str)] = &[
     ("k3s", "k3s"),
     ("rke2", "rke2"),
@@ -49,22 +48,22 @@ const NAMES: &[(&str, &str)] = &[
     ("sensu", ""),
 ];
 
-/// The longest counts: `OKD 1.5` is another platform than `OKD`.
+/// The longest match wins: `OKD 1.5` is a different platform than `OKD`.
 static FINDER: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
     let names = NAMES.iter().map(|(name, _)| name);
     AhoCorasick::builder().ascii_case_insensitive(true).match_kind(MatchKind::LeftmostLongest).build(names).ok()
 });
 
-/// Beginnings of pods that belong to etcd and are none of its members, or whose names a controller makes.
+/// Name prefixes (after `etcd-`) of pods that are not members, or that are named by a controller.
 const OTHER_PODS: &[&str] = &[
     "operator", "manager", "druid", "quorum", "snapshot", "backup", "defrag", "main-", "events-", "headless", "client", "metrics",
 ];
 
-/// Parts of the names that people give to nodes of a control plane.
+/// Substrings that are common in the names of control plane nodes.
 const NODES: &[&str] = &["master", "control", "cp", "node", "server", "k8s", "kube"];
 
 impl Platform {
-    /// The ids of platforms that a line calls by their names; an empty one is of a program with an etcd of its own.
+    /// Returns the ids of the platforms that a line names. An empty id means a program that brings its own etcd.
     pub fn named_in(text: &str) -> Vec<&'static str> {
         let is_word = |from: usize, to: usize| {
             let before = text.get(..from).is_none_or(|before| !before.ends_with(|c: char| c.is_ascii_alphanumeric()));
@@ -74,7 +73,7 @@ impl Platform {
         found.filter_map(|found| NAMES.get(found.pattern().as_usize())).map(|(_, id)| *id).collect()
     }
 
-    /// Docker Compose, by the container's name that it puts before each line: `milvus-etcd   | 2021-08-15 00:00:37.196013 W | etcdserver: …`.
+    /// Detects Docker Compose from the container name that it prefixes to each line: `milvus-etcd   | 2021-08-15 00:00:37.196013 W | etcdserver: …`.
     pub fn prefixed_in(text: &str) -> Option<&'static Platform> {
         let (name, line) = text.split_once(" | ")?;
         let name = name.trim_end();
@@ -83,39 +82,39 @@ impl Platform {
         Self::of_id("docker-compose").filter(|_| is_name && is_log)
     }
 
-    /// Whether systemd, or somebody who asks it, speaks of etcd's own unit.
+    /// Whether a journal line or a `systemctl` command refers to etcd's own systemd unit.
     pub fn is_unit_in(text: &str) -> bool {
         const SAID: &[&str] =
             &[" etcd[", "]: Started etcd", "]: Starting etcd", "systemctl start etcd", "systemctl restart etcd"];
         !text.contains("not found") && SAID.iter().any(|said| text.contains(said))
     }
 
-    /// The platform of this id.
+    /// Returns the platform with this id.
     pub fn of_id(id: &str) -> Option<&'static Platform> {
         platforms().find(|platform| platform.id == id)
     }
 
-    /// Whether its etcd is a pod that the kubelet starts by itself.
+    /// Whether etcd runs as a static pod on this platform.
     pub fn has_static_pod(&self) -> bool {
         matches!(self.kind, Kind::StaticPod(_)) || self.id == "rke2"
     }
 
-    /// Whether a package of a distribution is all that it is known by: its folders outlive it, and others take them over.
+    /// Whether the platform is identified only by a distribution's package. This is weak evidence: its folders outlive the package and get reused.
     pub fn is_package(&self) -> bool {
         self.id.starts_with("systemd-")
     }
 
-    /// Whether its host has no systemd, and nobody knows what starts etcd there.
+    /// Whether the host has no systemd and it is unknown how etcd is started.
     pub fn is_unmanaged(&self) -> bool {
         self.id == "unmanaged"
     }
 
-    /// Whether etcd runs in pods of Kubernetes, and nobody knows who made them.
+    /// Whether etcd runs in Kubernetes pods of unknown origin.
     pub fn is_any_pod(&self) -> bool {
         self.id == "kubernetes-pods"
     }
 
-    /// Whether a line names the pod that the kubelet runs etcd in: `etcd-NODE` in `kube-system`, or in a list of pods.
+    /// Whether a line names etcd's static pod: `etcd-NODE` in `kube-system`, or in a list of pods.
     pub fn names_member_pod(text: &str) -> bool {
         let is_of_system = text.contains("kube-system");
         let is_boundary =

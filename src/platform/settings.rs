@@ -1,15 +1,15 @@
-//! How a platform writes etcd's flags where it keeps its own settings.
+//! Formats etcd's flags in the syntax of a platform's own configuration.
 
 use super::Platform;
 
-/// A flag with its value, where that is said.
+/// A flag's name and its value, if given.
 pub type Flag<'t> = (&'t str, Option<&'t str>);
 
-/// The form in which a platform wants flags.
+/// The syntax in which a platform configures etcd's flags.
 enum Form {
-    /// `ETCD_NAME=value`, as in a file of variables.
+    /// `ETCD_NAME=value`, as in an environment file.
     Variables,
-    /// A list of `name=value` under a key; with what stands before each name.
+    /// A list of `name=value` under a key, with a prefix for each name.
     List(&'static str, &'static str),
     /// A map of names and values under a key.
     Map(&'static str),
@@ -17,7 +17,7 @@ enum Form {
     Environment(&'static str),
 }
 
-/// By the ids of platforms. The others take flags as etcd does.
+/// The syntax by platform id. Other platforms take etcd's ordinary flags.
 const FORMS: &[(&str, Form)] = &[
     ("k3s", Form::List("etcd-arg", "")),
     ("rke2", Form::List("etcd-arg", "")),
@@ -36,10 +36,10 @@ const FORMS: &[(&str, Form)] = &[
 ];
 
 impl Platform {
-    /// How flags are written in its settings. None where they are written as etcd takes them, or where the platform sets them itself.
+    /// Formats flags for this platform's configuration. Returns `None` if it takes ordinary flags, or sets all of these flags itself.
     pub fn written(&self, flags: &[Flag<'_>]) -> Option<String> {
         let (_, form) = FORMS.iter().find(|(id, _)| *id == self.id)?;
-        // Platforms with settings of their own also set the flags for a member's first start.
+        // Platforms with their own configuration also manage the bootstrap flags.
         let is_open =
             |name: &str| matches!(form, Form::Variables) || !name.starts_with("initial-") && !name.starts_with("discovery");
         let flags = flags.iter().filter(|(name, _)| is_open(name)).map(|(name, value)| (*name, value.unwrap_or("…")));
@@ -61,7 +61,7 @@ impl Platform {
     }
 }
 
-/// The flags of which a sentence speaks: `set --quota-backend-bytes=8589934592.`
+/// Extracts the flags mentioned in a sentence, such as `set --quota-backend-bytes=8589934592.`
 pub fn flags_in(sentence: &str) -> Vec<Flag<'_>> {
     let words =
         sentence.split_whitespace().map(|word| word.trim_matches(['`', '(', ')', ',', '.', ':', ';', '，', '。', '：', '；']));

@@ -1,7 +1,6 @@
-//! Words of the evidence in a command: a shell takes them as text, whatever they are.
+//! Quotes text from the evidence so that a shell treats it as a literal argument.
 
-/// A word as a shell takes it, in quotation marks where it needs them. None where it cannot be pasted safely: an option in place of a name,
-/// a character that a terminal acts upon.
+/// Quotes a word for the shell if necessary. Returns `None` if it is unsafe to paste: it is empty, looks like an option or contains a control character.
 pub fn word(text: &str) -> Option<String> {
     if text.is_empty() || text.starts_with('-') || text.chars().any(crate::text::is_hostile) {
         return None;

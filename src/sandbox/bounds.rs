@@ -1,17 +1,16 @@
-//! Limits of the process as a whole: the last hold where the limits of reading fail.
+//! Resource limits for the whole process, as a last defence if the read limits fail.
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// Most bytes of addresses. The largest that are asked for are a window of zstd (128 MiB), an xz dictionary (80 MiB) and the stacks and heaps
-/// of threads, of which much is never touched.
+/// Maximum address space, in bytes. The largest allocations are a zstd window (128 MiB), an xz dictionary (80 MiB) and the threads' stacks and heaps, much of which is never touched.
 const ADDRESSES: u64 = 4 << 30;
 
-/// Most bytes of one file that is written: a report has some megabytes.
+/// Maximum size of a written file, in bytes. A report has a few megabytes.
 const WRITTEN: u64 = 4 << 30;
 
-/// Sets the limits; they only ever get tighter.
+/// Sets the resource limits, never raising an existing one.
 pub(super) fn set() -> Result<(), String> {
-    // A core dump would hold the evidence, and lie somewhere.
+    // Disable core dumps, which would leave a copy of the evidence on disk.
     for (resource, most) in [(Resource::Core, 0), (Resource::As, ADDRESSES), (Resource::Fsize, WRITTEN)] {
         let now = getrlimit(resource);
         let tighter = |limit: Option<u64>| Some(limit.map_or(most, |limit| limit.min(most)));

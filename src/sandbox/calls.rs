@@ -1,5 +1,4 @@
-//! Which system calls can be made: those of reading, memory, threads and writing to what is open (seccomp, Linux 3.17). All others are refused
-//! with EPERM, those that no kernel of today knows included.
+//! Restricts system calls to reading, memory, threads and writing to open descriptors (seccomp, Linux 3.17). All others fail with EPERM, including any that future kernels add.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +7,7 @@ use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule, apply_filter,
 };
 
-/// Calls on what is open, on memory and threads, and for looking at files.
+/// System calls for open descriptors, memory, threads and file metadata.
 const ALLOWED: &[c_long] = &[
     libc::SYS_read,
     libc::SYS_readv,
@@ -64,7 +63,7 @@ const ALLOWED: &[c_long] = &[
     libc::SYS_exit_group,
 ];
 
-/// The older forms of some of them.
+/// Legacy variants of the allowed calls, which only some architectures have.
 #[cfg(target_arch = "x86_64")]
 const ALLOWED_HERE: &[c_long] = &[
     libc::SYS_stat,
@@ -88,7 +87,7 @@ pub(super) fn filter() -> Result<(), String> {
 
 fn install() -> Result<(), seccompiler::Error> {
     let arch = std::env::consts::ARCH.try_into()?;
-    // The flags of clone3 lie in memory, where no filter sees them: without it the C library takes clone.
+    // A filter cannot inspect the flags of clone3, which are passed in memory. On ENOSYS, the C library falls back to clone.
     let without_clone3 = BTreeMap::from([(libc::SYS_clone3, Vec::new())]);
     let first = SeccompFilter::new(without_clone3, SeccompAction::Allow, errno(libc::ENOSYS), arch)?;
     let second = SeccompFilter::new(allowed()?, errno(libc::EPERM), SeccompAction::Allow, arch)?;
@@ -106,37 +105,37 @@ fn errno(number: i32) -> SeccompAction {
 fn allowed() -> Result<BTreeMap<i64, Vec<SeccompRule>>, seccompiler::BackendError> {
     let free = ALLOWED.iter().chain(ALLOWED_HERE).chain(&[libc::SYS_clone3]).map(|call| (*call, Vec::new()));
     let mut out: BTreeMap<i64, Vec<SeccompRule>> = free.collect();
-    // A file is opened to read it, and none is made.
+    // Files may only be opened for reading, never created.
     let writing = libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC | libc::O_TMPFILE & !libc::O_DIRECTORY;
     out.insert(libc::SYS_openat, vec![where_masked(2, writing, 0)?]);
     #[cfg(target_arch = "x86_64")]
     out.insert(libc::SYS_open, vec![where_masked(1, writing, 0)?]);
-    // Threads, and no processes.
+    // Allow threads but not processes.
     out.insert(libc::SYS_clone, vec![where_masked(0, libc::CLONE_THREAD, libc::CLONE_THREAD)?]);
-    // A terminal is asked for its width, and nothing is typed into it.
+    // Allow querying the terminal, but not injecting input into it.
     let asking = [libc::TCGETS, libc::TIOCGWINSZ].map(|request| i32::try_from(request).unwrap_or(-1));
     out.insert(libc::SYS_ioctl, asking.into_iter().map(|request| where_masked(1, -1, request)).collect::<Result<_, _>>()?);
-    // No new code.
+    // Forbid new executable memory.
     out.insert(libc::SYS_mmap, vec![where_masked(2, libc::PROT_EXEC, 0)?]);
     out.insert(libc::SYS_mprotect, vec![where_masked(2, libc::PROT_EXEC, 0)?]);
-    // Who asks for limits may not set them, a thread may call itself something, and who gives up may end itself.
+    // Allow reading resource limits but not setting them, naming threads and memory, and signalling this process to abort.
     out.insert(libc::SYS_prlimit64, vec![where_null(2)?]);
     out.insert(libc::SYS_prctl, vec![where_masked(0, -1, libc::PR_SET_NAME)?, where_masked(0, -1, PR_SET_VMA)?]);
     out.insert(libc::SYS_tgkill, vec![where_masked(0, -1, std::process::id().cast_signed())?]);
     Ok(out)
 }
 
-/// `PR_SET_VMA` of `linux/prctl.h`: newer C libraries name their memory by it.
+/// `PR_SET_VMA` from `linux/prctl.h`. Newer C libraries use it to name their memory mappings.
 const PR_SET_VMA: i32 = 0x5356_4d41;
 
-/// Where an argument has these bits behind a mask.
+/// Returns a rule that matches if `argument & mask == bits`.
 fn where_masked(argument: u8, mask: i32, bits: i32) -> Result<SeccompRule, seccompiler::BackendError> {
     let mask = u64::from(mask.cast_unsigned());
     let bits = u64::from(bits.cast_unsigned());
     SeccompRule::new(vec![SeccompCondition::new(argument, SeccompCmpArgLen::Dword, SeccompCmpOp::MaskedEq(mask), bits)?])
 }
 
-/// Where an argument is no address at all.
+/// Returns a rule that matches if the argument is a null pointer.
 fn where_null(argument: u8) -> Result<SeccompRule, seccompiler::BackendError> {
     SeccompRule::new(vec![SeccompCondition::new(argument, SeccompCmpArgLen::Qword, SeccompCmpOp::Eq, 0)?])
 }

@@ -1,4 +1,4 @@
-//! Which files can be opened: those that were given, for reading (Landlock, Linux 5.13).
+//! Restricts file access to reading the inputs (Landlock, Linux 5.13).
 
 use std::path::PathBuf;
 
@@ -7,11 +7,10 @@ use landlock::{
     RulesetStatus, Scope,
 };
 
-/// The newest set of rights that is asked for: 6 came with Linux 6.12 and added signals and abstract sockets. An older kernel enforces what it
-/// knows of it.
+/// The newest Landlock ABI requested. Version 6 came with Linux 6.12 and added signals and abstract sockets. An older kernel enforces the subset that it supports.
 const NEWEST: ABI = ABI::V6;
 
-/// Forbids all files but these.
+/// Forbids all file access except reading these paths.
 pub(super) fn restrict(readable: &[PathBuf]) -> Result<(), String> {
     match enforce(readable) {
         Ok(RulesetStatus::NotEnforced) => Err("this kernel has no Landlock, or it is switched off".to_owned()),
@@ -27,7 +26,7 @@ fn enforce(readable: &[PathBuf]) -> Result<RulesetStatus, RulesetError> {
         .scope(Scope::from_all(NEWEST))?
         .create()?;
     for path in readable {
-        // What cannot be opened is told by who reads it.
+        // A path that cannot be opened is reported later, when it is read.
         let Ok(opened) = PathFd::new(path) else { continue };
         let rights: BitFlags<AccessFs> =
             if path.is_dir() { AccessFs::ReadFile | AccessFs::ReadDir } else { AccessFs::ReadFile.into() };

@@ -1,5 +1,4 @@
-//! Confines the process that analyses, before it reads evidence: a parser that was turned against its user could then reach nothing but
-//! that evidence and the report.
+//! Sandboxes the process before it reads evidence, so that an exploited parser can reach only the evidence and the report.
 
 mod bounds;
 mod calls;
@@ -7,17 +6,17 @@ mod files;
 
 use std::path::PathBuf;
 
-/// What the kernel enforces from now on, and what it does not.
+/// The restrictions that the kernel enforces, and those that it does not.
 #[derive(Debug, Default)]
 pub struct Confinement {
-    /// What holds, each as the end of a sentence.
+    /// The active restrictions, each phrased as the end of a sentence.
     pub holds: Vec<&'static str>,
-    /// What could not be had, with the reason.
+    /// The restrictions that could not be applied, each with the reason.
     pub lacks: Vec<String>,
 }
 
 impl Confinement {
-    /// Whether all of it holds.
+    /// Whether all restrictions are enforced.
     pub fn is_whole(&self) -> bool {
         self.lacks.is_empty()
     }
@@ -30,8 +29,7 @@ impl Confinement {
     }
 }
 
-/// Confines this thread and all that it starts, for good. Files and folders of `readable` can still be opened for reading, with what lies
-/// beneath; what is open already stays open. Each part is taken as far as the kernel has it.
+/// Permanently confines this thread and all threads that it starts. The paths in `readable` and everything below them can still be read, and open descriptors stay open. Each restriction is applied as far as the kernel supports it.
 pub fn confine(readable: &[PathBuf]) -> Confinement {
     let mut out = Confinement::default();
     out.note("limits of memory and files", bounds::set());

@@ -1,19 +1,19 @@
-//! How words are put together: lists, and the space between Latin and Chinese ones.
+//! Joins text: lists, and the spacing between Latin and Chinese words.
 
 use super::Marks;
 
-/// Between the items of a value that is a list; no name holds it once it is escaped.
+/// Separates the items of a list value. An escaped name never contains this character.
 pub const ITEM: char = '\u{1f}';
 
 impl Marks {
-    /// ` (words)`, to stand behind a sentence or a name.
+    /// Returns ` (words)` with this language's parentheses, to append to a sentence or a name.
     pub fn aside(&self, words: &str) -> String {
         let [before, behind] = self.aside;
         format!("{before}{words}{behind}")
     }
 }
 
-/// Appends words to a sentence. Between Chinese characters and beside their punctuation is no space; between a Chinese character and a Latin word is one.
+/// Appends words to a sentence. Puts a space between a Chinese character and a Latin word, but none between Chinese characters or next to Chinese punctuation.
 pub fn append(sentence: &mut String, words: &str) {
     let (Some(first), Some(last)) = (words.chars().next(), sentence.chars().next_back()) else { return sentence.push_str(words) };
     let behind = words.trim_start_matches(' ');
@@ -31,7 +31,7 @@ pub fn append(sentence: &mut String, words: &str) {
     sentence.push_str(words);
 }
 
-/// `a`, `a and b`, `a, b and c`, by what a language has between items and before the last one.
+/// Joins items as `a`, `a and b` or `a, b and c`, with the given separators between items and before the last one.
 pub fn listed<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last: &str) -> String {
     let items: Vec<&str> = items.into_iter().collect();
     let mut out = String::new();
@@ -46,12 +46,12 @@ pub fn listed<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last:
     out
 }
 
-/// Chinese characters and their punctuation.
+/// Whether a character is a Chinese character or Chinese punctuation.
 fn is_wide(c: char) -> bool {
     is_character(c) || is_mark(c)
 }
 
-/// A mark as wide as a character holds its own blank.
+/// Whether a character is full-width punctuation, which includes its own spacing.
 fn is_mark(c: char) -> bool {
     matches!(c, '\u{3000}'..='\u{303f}' | '\u{ff00}'..='\u{ffef}')
 }

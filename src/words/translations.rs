@@ -1,31 +1,31 @@
-//! What stands in English beside a rule, a message or an error, in the words of a language: by the rows of `LANGUAGE.tsv`.
+//! Translates the English text in rules, messages and errors, using the rows of `LANGUAGE.tsv`.
 
 use super::Words;
 
 const MONTHS: &[&str] = &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 impl Words {
-    /// These words in this language; what is not known stays as it is.
+    /// Translates English text into this language. Unknown text is returned unchanged.
     pub fn elsewhere(&self, english: &str) -> String {
         self.known("", english)
     }
 
-    /// The same for what a dry run found.
+    /// Translates a description of something that a dry run found on the host.
     pub fn found(&self, english: &str) -> String {
         self.known("found", english)
     }
 
-    /// The same for kinds of what is taken out of a bundle.
+    /// Translates the name of a kind of redaction.
     pub fn taken(&self, english: &str) -> String {
         self.known("taken", english)
     }
 
-    /// The same for what is wrong with a value of a flag.
+    /// Translates the reason why a flag's value was rejected.
     pub fn refused(&self, english: &str) -> String {
         self.known("refused", english)
     }
 
-    /// What a message of the catalogue means, by its name; nothing where the words beside the message do.
+    /// Returns the translated explanation of a catalogue message, or `None` if the catalogue's own text applies.
     pub fn message(&self, name: &str) -> Option<&'static str> {
         self.section("messages").iter().find(|(known, _)| *known == name).map(|(_, means)| *means)
     }
@@ -34,7 +34,7 @@ impl Words {
         self.rows.iter().find(|(known, _)| *known == name).map_or(&[], |(_, rows)| rows)
     }
 
-    /// `first` is a section whose words would mean something else elsewhere.
+    /// Translates text, trying the section `first` before the general one. That section has phrases with a context-specific meaning.
     fn known(&self, first: &str, english: &str) -> String {
         let mut rows = self.section(first).iter().chain(self.section("elsewhere"));
         if let Some((held, words)) = rows.find_map(|(row, words)| Some((held(row, english)?, words))) {
@@ -47,13 +47,13 @@ impl Words {
         told.or_else(|| self.sentences(english)).unwrap_or_else(|| english.to_owned())
     }
 
-    /// What is written in a form of its own, where the language has one.
+    /// Fills this language's format with the given name, if it has one.
     fn form<const N: usize>(&self, name: &str, values: [String; N]) -> Option<String> {
         let (_, form) = self.section("forms").iter().find(|(known, _)| *known == name)?;
         Some(put(form, values.into_iter()))
     }
 
-    /// `Aug 28 09:36:01` of syslog, which writes `8月 28 09:36:01` itself where the system speaks Chinese, and `0828 09:36:01.741565` of Kubernetes.
+    /// Localizes a syslog date such as `Aug 28 09:36:01` (`8月 28 09:36:01` in a Chinese locale), or a Kubernetes date such as `0828 09:36:01.741565`.
     fn date(&self, english: &str) -> Option<String> {
         let (day, clock) = english.rsplit_once(' ').filter(|(_, clock)| clock.contains(':'))?;
         let (month, day) = match day.split_whitespace().collect::<Vec<_>>()[..] {
@@ -66,20 +66,20 @@ impl Words {
         self.form("date", [month.to_string(), day.to_string(), clock.to_owned()]).filter(|_| (1..=12).contains(&month))
     }
 
-    /// `99.95 %`.
+    /// Localizes a percentage such as `99.95 %`.
     fn share(&self, english: &str) -> Option<String> {
         let number = english.strip_suffix(" %").filter(|number| is_number(number))?;
         self.form("share", [number.to_owned()])
     }
 
-    /// `3.5.16 (db-1, db-2)`: a release with the members that run it.
+    /// Localizes a release with the members that run it: `3.5.16 (db-1, db-2)`.
     fn release(&self, english: &str) -> Option<String> {
         let (release, members) = english.strip_suffix(')')?.split_once(" (")?;
         let is_release = release.starts_with(|c: char| c.is_ascii_digit()) && is_number(release);
         self.form("release", [release.to_owned(), members.replace(", ", self.marks.item)]).filter(|_| is_release)
     }
 
-    /// Sentences about a defect, if all of them are known.
+    /// Translates sentences about a defect, if all of them have a translation.
     fn sentences(&self, english: &str) -> Option<String> {
         let releases = |words: &str| words.replace(" or ", self.marks.item).replace(", ", self.marks.item);
         let sentence = |english: &str| {
@@ -105,13 +105,13 @@ fn month_of(name: &str) -> Option<usize> {
     name.strip_suffix('月').and_then(|month| month.parse().ok()).or_else(known)
 }
 
-/// What stands for each `{}` where words are those of a row.
+/// Matches text against a row's pattern and returns the text captured by each `{}`.
 fn held<'a>(row: &str, words: &'a str) -> Option<Vec<&'a str>> {
     let (before, mut parts) = (row.split("{}").next()?, row.split("{}").skip(1).peekable());
     let mut rest = words.strip_prefix(before)?;
     let mut out = Vec::new();
     while let Some(part) = parts.next() {
-        // The last part ends the words; one between ends at its first place.
+        // The last literal must end the text; earlier ones match at their first occurrence.
         let at = if parts.peek().is_some() { rest.find(part)? } else { rest.strip_suffix(part)?.len() };
         out.push(rest.get(..at)?);
         rest = rest.get(at + part.len()..)?;

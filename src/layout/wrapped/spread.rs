@@ -1,16 +1,16 @@
-//! Records of zap's that have a line for each key, as `jq` and web pages show them.
+//! Joins pretty-printed zap records, which have one line per key, as `jq` and web pages show them.
 
 use super::{Joined, MOST_LINES, Open};
 
-/// The keys of zap's records of which one comes first, in etcd's order or in that of the alphabet.
+/// The keys that can come first in a zap record, in etcd's order or in alphabetical order.
 const KEYS: &[&str] = &["\"level\"", "\"ts\"", "\"logger\"", "\"caller\"", "\"msg\""];
 
-/// Whether a record of zap's begins there that has a line for each key, as `jq` and web pages show it.
+/// Whether a pretty-printed zap record begins with these two lines.
 pub(in crate::layout) fn is_spread(first: &str, next: &str) -> bool {
     first.trim() == "{" && KEYS.iter().any(|key| next.trim_start().starts_with(key))
 }
 
-/// Such a record in one line, from its first bracket to the one that closes it.
+/// Joins a pretty-printed record into one line, from its opening to its closing brace.
 pub(super) fn join(lines: &[&str]) -> Option<Joined> {
     let mut open = Open::default();
     let is_end = |line: &&str| {
@@ -23,7 +23,7 @@ pub(super) fn join(lines: &[&str]) -> Option<Joined> {
     record.contains("\"msg\"").then(|| Joined { lines: count, text: record.to_owned() })
 }
 
-/// The same of one whose end was not copied, or whose stack has lines of its own: as many keys as are whole.
+/// Joins the complete keys of a record that is truncated or has a multi-line stack trace.
 fn cut(lines: &[&str]) -> Option<Joined> {
     let is_whole = |line: &&&str| {
         let mut open = Open::default();

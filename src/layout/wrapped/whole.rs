@@ -1,25 +1,25 @@
-//! Texts that were broken as a whole, also what people wrote: by a terminal at its width, by a mail program between words.
+//! Rejoins texts that were wrapped as a whole, including prose: by a terminal at its width, or by a mail program between words.
 
 use super::{Joined, MOST_LINES, WRAPPED, glue, is_full, may_follow, overflows, width};
 use crate::line::date_prefix::is_dated;
 
-/// Fewest columns at which lines are broken between words, and at which mail programs do it.
+/// Minimum wrap width in columns, for word wrapping in general and for mail programs.
 const FEWEST_COLUMNS: usize = 60;
 const SHORTEST_OF_MAIL: usize = 72;
 
-/// How a text was broken.
+/// The way a text was wrapped, with the width in columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Break {
     /// In the last column, as a terminal does.
     Hard(usize),
-    /// Before the word that had no room.
+    /// Before the first word that did not fit.
     Words(usize),
 }
 
 impl Break {
-    /// How all lines of a text were broken, if they were: none is longer than a width, several are as long, and what comes behind them begins nothing.
+    /// Detects wrapping of the whole text: no line exceeds a width, several reach it, and the lines after those do not start a record.
     pub(super) fn of(lines: &[&str]) -> Option<Self> {
-        // A word that is longer than the width stands alone on its line.
+        // A word that is longer than the width is alone on its line.
         let of_words = lines.iter().filter(|line| line.trim().contains(' ')).map(|line| width(line.trim_end())).max();
         let wide = of_words.filter(|wide| (FEWEST_COLUMNS..=WRAPPED).contains(wide))?;
         let goes_on = |way: Self, at: usize| lines.get(at..).is_some_and(|rest| way.goes_on(rest));
@@ -35,23 +35,23 @@ impl Break {
         if broken >= 3 && ragged >= 2 && long_broken * 10 >= long * 8 {
             return Some(Self::Words(wide));
         }
-        // Rows that a terminal cut off are all as long; what is left of a broken line is not.
+        // Rows that a terminal truncated are all full width; the remainder of a wrapped line is shorter.
         let hard = Self::Hard(WRAPPED);
         let is_last = |at: &usize| goes_on(hard, *at) && lines.get(at + 1).is_some_and(|next| width(next) + 1 < WRAPPED);
         let ends: Vec<usize> = (0..lines.len()).filter(is_last).collect();
-        // Who breaks a line by hand does so where a bracket opens.
+        // People who split a line by hand do so before an opening bracket.
         let is_within_word = |at: &usize| lines.get(at + 1).is_some_and(|next| next.starts_with(char::is_alphanumeric));
         let is_hard = lines.iter().map(|line| width(line)).max() == Some(WRAPPED)
             && (ends.len() >= 2 || (ends.iter().any(is_within_word) && ragged == 0));
         is_hard.then_some(hard)
     }
 
-    /// The same for what a mail quotes, in which no line with a blank is longer than this.
+    /// Returns the wrapping of a quoted mail, given the width of its widest line that contains a space.
     pub(super) fn of_mail(widest: usize) -> Self {
         Self::Words(widest.max(SHORTEST_OF_MAIL))
     }
 
-    /// The line that begins with the first of these, where it goes on in the next ones.
+    /// Joins the first line with its continuation lines. Returns `None` if it has none.
     pub(super) fn join(self, lines: &[&str]) -> Option<Joined> {
         let goes_on = |at: &usize| lines.get(*at..).is_some_and(|rest| self.goes_on(rest));
         let count = 1 + (0..MOST_LINES).take_while(goes_on).count();
@@ -63,7 +63,7 @@ impl Break {
         let [line, next, ..] = lines else { return false };
         let is_broken = match self {
             Self::Hard(wide) => is_full(lines, 0, wide),
-            // The blank at which a line was broken is gone.
+            // Word wrapping removes the space at the break.
             Self::Words(wide) => overflows(line, next, wide) && !next.starts_with([' ', '\t']),
         };
         let is_row = || are_rows(line, next) || lines.get(2).is_some_and(|third| begin_alike(next, third));
@@ -72,17 +72,17 @@ impl Break {
     }
 }
 
-/// What begins lines of a stack or of an answer, and stands within others far more often.
+/// Prefixes that can start a line of a stack trace or command output, but are far more common in mid-line.
 const WITHIN: &[&str] = &["error:", "context deadline", "raft"];
 
-/// Whether one of two lines is of a table with a frame, or both have columns: a terminal cuts such rows off rather than that it breaks them.
+/// Whether the lines are table rows: one has a border, or both have columns. Such rows are usually truncated rather than wrapped.
 fn are_rows(line: &str, next: &str) -> bool {
     let is_framed = |line: &str| line.starts_with(['|', '+', '│', '├', '┌', '└']);
     let has_columns = |line: &str| line.split("  ").filter(|column| !column.trim().is_empty()).count() > 2;
     is_framed(line) || is_framed(next) || (has_columns(line) && has_columns(next)) || begin_alike(line, next)
 }
 
-/// Whether two lines begin alike up to their numbers, as answers about several members: `1d05e4, started, …`, `http://10.0.0.1:2379 is healthy`.
+/// Whether two lines begin alike except for numbers, like output about several members: `1d05e4, started, …`, `http://10.0.0.1:2379 is healthy`.
 fn begin_alike(line: &str, next: &str) -> bool {
     let words = |line: &str| -> Vec<String> {
         line.split_whitespace().take(2).map(|word| word.replace(|c: char| c.is_ascii_hexdigit(), "")).collect()
@@ -91,7 +91,7 @@ fn begin_alike(line: &str, next: &str) -> bool {
     line.split_whitespace().next().is_some_and(has_number) && words(line) == words(next)
 }
 
-/// Whether a record begins with a name or a level and its time: `etcd_1 | 2021-…`, `10:26:00 etcd1 | …`, `INFO[2020-…`, `etcd[18]: E0602 …`.
+/// Whether a line starts a record with a name or level and a time: `etcd_1 | 2021-…`, `10:26:00 etcd1 | …`, `INFO[2020-…`, `etcd[18]: E0602 …`.
 fn is_new(line: &str) -> bool {
     const LONGEST_NAME: usize = 40;
     let begins_with_clock =
