@@ -1,11 +1,11 @@
-//! What a collection cost the host: time of processors, memory, programs, bytes; by what the kernel says of this process.
+//! Measures the cost of a collection to the host: CPU time and memory as reported by the kernel, commands run and bytes written.
 
 use std::time::Duration;
 
 use super::{files::contents, stop::Stop};
 use crate::bundle::{Cost, Manifest};
 
-/// Adds up, at the end.
+/// Returns the total cost at the end of a collection.
 pub(super) fn of(manifest: &Manifest, stop: &Stop, waited: Duration) -> Cost {
     let rows = &manifest.rows;
     let beside = rows.iter().filter_map(|row| row.stderr.as_ref()).map(|stderr| stderr.bytes);
@@ -22,9 +22,9 @@ pub(super) fn of(manifest: &Manifest, stop: &Stop, waited: Duration) -> Cost {
     }
 }
 
-/// Seconds of this process, and of those that it started and that have ended.
+/// Returns the CPU seconds of this process and of its terminated children.
 fn processor_times(stat: &str) -> Option<(f64, f64)> {
-    // The name in parentheses may hold blanks. Behind it the eleventh to fourteenth word: utime, stime, cutime, cstime.
+    // The name in parentheses may contain spaces. Fields 11 to 14 after it, counting from 0, are utime, stime, cutime and cstime.
     let (_, rest) = stat.rsplit_once(')')?;
     let ticks: Vec<u64> = rest.split_whitespace().skip(11).take(4).map(|word| word.parse().unwrap_or(0)).collect();
     let [user, system, of_children, system_of_children] = *ticks.as_slice() else { return None };
@@ -32,7 +32,7 @@ fn processor_times(stat: &str) -> Option<(f64, f64)> {
     Some((seconds(user + system), seconds(of_children + system_of_children)))
 }
 
-/// Most memory that was resident at once.
+/// Returns the peak resident memory.
 fn peak_bytes(status: &str) -> Option<u64> {
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok().map(|kib| kib * 1024)

@@ -1,4 +1,4 @@
-//! Files of the host that the plan names, read one after the other: small ones, and logs, compressed ones too.
+//! Reads the host files that the plan lists: small files and logs, including compressed logs.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: files of the host that the plan names are read here")]
 
@@ -9,35 +9,33 @@ use std::{
     time::Duration,
 };
 
-/// Bytes that are read at once.
 const BLOCK: usize = 64 * 1024;
 
-/// Blocks that may wait to be taken.
 const WAITING: usize = 4;
 
-/// What the reader hands on.
+/// A message from the reader thread.
 pub(super) enum Part {
     /// Bytes of a file.
     Bytes(Vec<u8>),
-    /// What is older is left out: the last bytes do not reach so far back.
+    /// Older content was skipped because of the size limit.
     OlderLeftOut,
-    /// A file could not be read, or not to its end; behind the name of a log stand a colon and a blank.
+    /// A file could not be read completely. The string is a message prefix: `NAME: ` for a log, otherwise empty.
     Failed(String, io::Error),
 }
 
-/// Files that are being read by a thread: a read can hang for good, on a dead NFS server say; the thread is left behind then.
+/// Reads files on a separate thread. A read can hang forever, for example on a dead NFS server; the thread is then abandoned.
 pub(super) struct Reading {
     parts: Receiver<Part>,
 }
 
-/// A file, and from where on it is read.
+/// A file and the offset to start reading at.
 #[derive(Debug, PartialEq, Eq)]
 struct Stretch {
     file: String,
     from: u64,
 }
 
-/// Of files in order of time, those in which the last so many bytes are: what lies before need not be read.
+/// Returns the parts of `files`, given oldest first, that contain the last `max_bytes` bytes.
 fn last_of(files: Vec<String>, most: u64, length: impl Fn(&str) -> u64) -> Vec<Stretch> {
     let (mut left, mut stretches) = (most, Vec::new());
     for file in files.into_iter().rev() {
@@ -46,7 +44,7 @@ fn last_of(files: Vec<String>, most: u64, length: impl Fn(&str) -> u64) -> Vec<S
         }
         let size = length(&file);
         let is_packed = file.ends_with(".gz");
-        // Logs shrink to a tenth or less; one too many is read rather than one too few.
+        // Logs compress to a tenth or less. The lower ratio errs on the side of reading one file too many.
         let (bytes, from) =
             if is_packed { (size.saturating_mul(SHRINKS_AT_LEAST), 0) } else { (size, size.saturating_sub(left)) };
         left = left.saturating_sub(bytes);
@@ -56,23 +54,23 @@ fn last_of(files: Vec<String>, most: u64, length: impl Fn(&str) -> u64) -> Vec<S
     stretches
 }
 
-/// To so small a part a log shrinks at least when it is packed.
+/// A lower bound on the compression ratio of a log.
 const SHRINKS_AT_LEAST: u64 = 4;
 
 impl Reading {
-    /// Begins to read small files: so many bytes of each.
+    /// Starts reading small files, up to `max_bytes` of each.
     pub(super) fn of_host(files: Vec<String>, most: u64) -> Self {
         let (send, parts) = sync_channel(WAITING);
         std::thread::spawn(move || {
             let (text, error) = contents(&files, most);
-            // Nobody listens any more if it took too long.
+            // The receiver is gone if the read timed out.
             let _ = send.send(Part::Bytes(text));
             let _ = error.map(|error| send.send(Part::Failed(String::new(), error)));
         });
         Self { parts }
     }
 
-    /// Begins to read logs: all of them, or what holds their last so many bytes.
+    /// Starts reading logs: completely, or only the last `last` bytes.
     pub(super) fn of_logs(files: Vec<String>, last: Option<u64>) -> Self {
         let (send, parts) = sync_channel(WAITING);
         std::thread::spawn(move || {
@@ -97,7 +95,7 @@ impl Reading {
         Self { parts }
     }
 
-    /// The next part; `None` at the end; the error is that none came in time.
+    /// Returns the next part, or `None` at the end. Fails if nothing arrives within `time`.
     pub(super) fn next_within(&self, time: Duration) -> Result<Option<Part>, RecvTimeoutError> {
         match self.parts.recv_timeout(time) {
             Ok(part) => Ok(Some(part)),
@@ -107,7 +105,7 @@ impl Reading {
     }
 }
 
-/// The files' contents, one after the other under their names if there are several, and what could not be read.
+/// Returns the concatenated contents of `files`, with name headers if there are several, and the first error.
 pub(super) fn contents(files: &[String], cap: u64) -> (Vec<u8>, Option<io::Error>) {
     let (mut text, mut failed) = (Vec::new(), None);
     for file in files {
@@ -131,8 +129,7 @@ pub(super) fn contents(files: &[String], cap: u64) -> (Vec<u8>, Option<io::Error
     (text, failed)
 }
 
-/// Reads a file from a place on, there from the next line; false where nobody takes it any more. What a file ends with that has no end of line
-/// gets one, for another file follows.
+/// Reads a file from the start or, if `from` is not 0, from the first line break after that offset. Returns false once `take` does. Adds a missing final newline, because another file may follow.
 fn read(file: &str, from: u64, take: &mut dyn FnMut(Vec<u8>) -> bool) -> io::Result<bool> {
     let mut open = File::open(file)?;
     if !open.metadata()?.is_file() {

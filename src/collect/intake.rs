@@ -1,5 +1,4 @@
-//! Taking in a bundle that the script wrote, here or on another node: what it holds is as hostile as any input, and goes through the redactor
-//! and the caps as if it had been gathered here.
+//! Imports a bundle written by the script, here or on another node. Its content is untrusted, so it goes through the same redaction and size limits as locally collected evidence.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,41 +13,41 @@ use super::{
 };
 use crate::bundle::{Beside, Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR};
 
-/// Most rows of a bundle that is taken in. The largest plan has some two hundred.
+/// The maximum number of rows in an imported bundle. The largest plan has about two hundred.
 const MOST_ROWS: usize = 2_000;
 
-/// Most bytes of a file: a log's, by the plan.
+/// The maximum size of a file, equal to the plan's limit for a log.
 const LONGEST_FILE: u64 = 25 << 20;
 
-/// Most bytes of one word of a row.
+/// The maximum length of one string in the manifest.
 const LONGEST_WORD: usize = 4_096;
 
-/// Parts of a path below a node's folder: `etcdctl/member-list.json`.
+/// The number of path components below a node's folder, as in `etcdctl/member-list.json`.
 const PARTS: usize = 2;
 
-/// What is below this folder of a bundle belongs to a node.
+/// The folder of a bundle that contains the folders of the nodes.
 const NODES: &str = "nodes/";
 
-/// What was taken in.
+/// An imported bundle.
 #[derive(Debug, Default)]
 pub(super) struct Taken {
-    /// The manifest, cleaned, its rows with what was written here.
+    /// The redacted manifest. Its rows describe the files as written to the spool.
     pub manifest: Manifest,
-    /// What did not come whole, in words.
+    /// The reason why the bundle is incomplete, if it is.
     pub broken: Option<String>,
 }
 
-/// Takes in a bundle. `rename` makes the folder of a node from the name that the bundle has for it.
+/// Imports a bundle into the spool. `rename` maps a node's name in the bundle to its folder name.
 ///
 /// # Errors
-/// The inner one is that it is no such bundle, in words; the outer one a failure of the output disk.
+/// The inner error explains why the input is not a bundle. The outer error is a failure to write the output.
 pub(super) fn take_in(
     input: &Input,
     most: u64,
     runner: &Runner<'_>,
     rename: &dyn Fn(&str) -> String,
 ) -> io::Result<Result<Taken, String>> {
-    // An archive within would bring files that look like rows of the bundle.
+    // Nested archives are not opened: their files could pass for rows of the bundle.
     let limits =
         Limits { entries: 2 * MOST_ROWS, path_bytes: 512, total_bytes: most, layers: 0, sha256: true, ..Limits::default() };
     let mut intake = Intake { runner, rename, manifest: None, wrong: None, written: BTreeMap::new(), failed: None };
@@ -98,7 +97,7 @@ impl Intake<'_, '_> {
             }
             return;
         }
-        // The manifest is first. What it does not name was not planned.
+        // The manifest comes first. Files that it does not list are ignored.
         let (Some(place), Some(manifest)) = (place_of(&path, self.rename), &self.manifest) else { return };
         let body = place.strip_suffix(STDERR).unwrap_or(&place);
         if self.written.contains_key(&place) || !manifest.rows.iter().any(|row| row.path == body) {
@@ -141,7 +140,7 @@ impl Intake<'_, '_> {
         }
     }
 
-    /// The manifest without secrets and within bounds; a row without a place of its own is left out.
+    /// Redacts the manifest and limits its size. Drops rows with an invalid or duplicate path.
     fn cleaned(&self, mut manifest: Manifest) -> Manifest {
         let word = |text: &str| {
             let end = (0..=LONGEST_WORD.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or_default();
@@ -175,7 +174,7 @@ impl Intake<'_, '_> {
     }
 }
 
-/// Where an entry is put: its node's folder, and a plain name for each part below.
+/// Returns the spool path of an entry: its node's folder followed by the sanitized path components.
 fn place_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> {
     let at = path.find(NODES).filter(|at| *at == 0 || path.get(..*at).is_some_and(|top| top.ends_with('/')))?;
     let mut parts = path.get(at + NODES.len()..)?.split('/');
@@ -185,7 +184,7 @@ fn place_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> {
     is_plain.then(|| format!("{NODES}{node}/{}", rest.join("/")))
 }
 
-/// What the row says of its files is what lies here now.
+/// Updates the size, checksum and state of a row to match the files that were written.
 fn settle(
     row: &mut Row,
     written: &mut BTreeMap<String, (Recorded, BTreeMap<String, u64>)>,

@@ -1,4 +1,4 @@
-//! etcd that runs as pods: what kubectl tells of them from wherever it is set up. Every command gets, prints, or asks etcd; none changes anything.
+//! Collects from etcd pods through kubectl, using its existing configuration. All commands are read-only.
 
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
@@ -10,25 +10,24 @@ use super::{
     process::{Ended, Program, Sink, run},
 };
 
-/// Where distributions run etcd as pods: namespace and selector. kubeadm's, OpenShift's.
+/// The namespace and label selector of etcd pods in kubeadm and in OpenShift.
 const PLACES: &[(&str, &str)] = &[("kube-system", "component=etcd"), ("openshift-etcd", "app=etcd")];
 
-/// How long the API server may take to list pods: it may be on the etcd that is sick.
+/// Limits the request that lists pods, because the API server may depend on the failing etcd.
 const REQUEST: &str = "--request-timeout=10s";
 
-/// How long kubectl may take for it, with what it does before.
+/// The timeout of the whole kubectl command, including its work before the request.
 const REQUEST_TIME: Duration = Duration::from_secs(15);
 
-/// Most bytes of a list of pods.
 const LIST: usize = 16 << 20;
 
-/// Most pods that are asked; a cluster of etcd has some five.
+/// The maximum number of pods to query. An etcd cluster has about five.
 const MOST_PODS: usize = 20;
 
-/// Where RKE2 keeps etcd's configuration file, the only flag that its pods have.
+/// The directory under which RKE2 keeps etcd's configuration file. Its pods have no flag other than `--config-file`.
 const RKE2: &str = "/var/lib/rancher/rke2/";
 
-/// What RKE2 writes into that file on every host.
+/// The settings that RKE2 writes into etcd's configuration file on every host.
 const OF_RKE2: &[(&str, &str)] = &[
     ("listen-client-urls", "https://127.0.0.1:2379"),
     ("listen-metrics-urls", "http://127.0.0.1:2381"),
@@ -37,16 +36,16 @@ const OF_RKE2: &[(&str, &str)] = &[
     ("key-file", "/var/lib/rancher/rke2/server/tls/etcd/server-client.key"),
 ];
 
-/// Which pods.
+/// Selects the pods to collect from.
 #[derive(Clone, Debug, Default)]
 pub struct Pods {
-    /// The namespace, where given.
+    /// The namespace, if given.
     pub namespace: Option<String>,
-    /// The selector of labels, where given.
+    /// The label selector, if given.
     pub selector: Option<String>,
 }
 
-/// A pod of etcd.
+/// An etcd pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pod {
     namespace: String,
@@ -54,13 +53,13 @@ pub struct Pod {
     node: String,
     /// The container in which etcd runs.
     container: String,
-    /// One beside it that is made for etcdctl, as OpenShift has.
+    /// A sidecar container for running etcdctl, as in OpenShift.
     for_etcdctl: Option<String>,
     flags: BTreeMap<String, String>,
     was_restarted: bool,
 }
 
-/// What kubectl says where the API server does not answer it.
+/// kubectl's error messages, in lower case, when the API server does not respond.
 const API_DOWN: &[&str] = &[
     "connection to the server",
     "unable to connect to the server",
@@ -73,10 +72,10 @@ const API_DOWN: &[&str] = &[
     "currently unable to handle the request",
 ];
 
-/// What helps then.
+/// The advice when the API server is down.
 const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which cannot run without its etcd: ask the hosts themselves with --ssh HOST,HOST,HOST";
 
-/// What helps where there is no pod.
+/// The advice when no pod is found.
 const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace and --kubectl-selector, or ask the hosts with --ssh; in k3s and MicroK8s etcd is no pod";
 
 impl Pods {
@@ -94,7 +93,7 @@ impl Pods {
         }
     }
 
-    /// The commands that look for pods, one after the other until one finds some.
+    /// Returns the commands that search for pods. They are tried in order until one finds some.
     pub fn searches(&self, program: &str) -> Vec<Vec<String>> {
         let search = |(namespace, selector): (String, String)| {
             [program, "-n", &namespace, "get", "pods", "-l", &selector, "-o", "json", REQUEST].map(str::to_owned).to_vec()
@@ -102,7 +101,7 @@ impl Pods {
         self.places().into_iter().map(search).collect()
     }
 
-    /// The pod that a dry run, which starts nothing, shows.
+    /// Returns a placeholder pod for a dry run, which starts no commands.
     pub fn example(&self) -> Vec<Pod> {
         let namespace = self.places().into_iter().next().unwrap_or_default().0;
         let flags = [
@@ -122,7 +121,7 @@ impl Pods {
         }]
     }
 
-    /// Looks for pods. What was found, or why nothing was, in words.
+    /// Searches for pods. Returns them with a message that lists them or explains why there are none.
     pub fn find(&self, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> (Vec<Pod>, String) {
         let name = tool(site);
         let Some(file) = site.program(name) else {
@@ -149,12 +148,12 @@ impl Pods {
     }
 }
 
-/// kubectl, or OpenShift's own, which takes the same words.
+/// Returns `kubectl`, or OpenShift's compatible `oc` if only that is installed.
 fn tool(site: &Site) -> &'static str {
     if site.program("kubectl").is_none() && site.program("oc").is_some() { "oc" } else { "kubectl" }
 }
 
-/// Seconds since 1970 of a time of day in this host's zone, by the system's `date`.
+/// Converts a time in this host's zone to Unix seconds, using the system's `date`.
 pub fn seconds_of(moment: &str, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> Option<i64> {
     let argv = ["date", "-d", moment, "+%s"].map(str::to_owned);
     let said = ask(&site.program("date")?, &argv, env, stop).ok()?;
@@ -165,7 +164,7 @@ fn ask(file: &Path, argv: &[String], env: &BTreeMap<String, String>, stop: &Stop
     let program = Program { file, args: argv.get(1..).unwrap_or_default(), env, joined: false, input: None, farewell: None };
     let (mut out, mut err) = (Kept::default(), Kept::default());
     let ended = run(&program, stop.deadline(REQUEST_TIME), stop, &mut out, &mut err).map_err(|error| error.to_string())?;
-    // The library's own log comes first: `E1221 02:30:00.123456 …`.
+    // Use the last line: the client library's log lines (`E1221 02:30:00.123456 …`) come first.
     let said = String::from_utf8_lossy(&err.0).lines().next_back().unwrap_or_default().chars().take(200).collect::<String>();
     match ended {
         Ended::Alone(status) if status.success() => Ok(out.0),
@@ -235,16 +234,16 @@ struct Ran {
     restart_count: u64,
 }
 
-/// The pods of a list as kubectl prints it. What has no plain name is none: it stands in command lines.
+/// Parses kubectl's JSON list of pods. Pods with invalid names are skipped, because the names are used in command lines.
 fn of_list(list: &[u8], namespace: &str) -> Vec<Pod> {
     let list: List = serde_json::from_slice(list).unwrap_or_default();
     let pods = list.items.into_iter().filter(|item| is_name(&item.metadata.name)).filter_map(|item| {
         let runs_etcd =
             |it: &&Contained| it.name == "etcd" || it.command.first().is_some_and(|program| program.ends_with("etcd"));
         let container = item.spec.containers.iter().find(runs_etcd).or_else(|| item.spec.containers.first())?;
-        // A command may be one line for a shell.
+        // A command may be a single string for a shell.
         let words = container.command.iter().chain(&container.args).flat_map(|word| word.split_whitespace());
-        // What a shell would fill in is not known here; of several URLs the others are.
+        // Shell variables cannot be resolved here. In a list of URLs, keep those without variables.
         let known = |value: &str| value.split(',').filter(|part| !part.contains('$')).collect::<Vec<_>>().join(",");
         let flags = words.filter_map(|word| word.strip_prefix("--")?.split_once('=')).map(|(name, value)| (name, known(value)));
         let mut flags: BTreeMap<String, String> =
@@ -268,7 +267,7 @@ fn of_list(list: &[u8], namespace: &str) -> Vec<Pod> {
     pods.take(MOST_PODS).collect()
 }
 
-/// A name as Kubernetes allows it.
+/// Whether `name` is a safe Kubernetes object name.
 pub fn is_name(name: &str) -> bool {
     let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-._".contains(&b);
     !name.is_empty() && name.len() <= 253 && !name.starts_with('-') && name.bytes().all(is_plain)
@@ -280,8 +279,7 @@ impl Pod {
         exec.into_iter().chain(words.iter().cloned()).collect()
     }
 
-    /// The URL at which etcd is asked from within: its own host's first. None where its settings stand in a file: a guess could be refused, and etcd
-    /// writes that down.
+    /// Returns the client URL to use inside the pod, preferring loopback. Returns `None` if the settings are in a configuration file: etcd could reject a guess and would log that.
     fn url(&self) -> Option<String> {
         let urls = self.flags.get("listen-client-urls").or_else(|| self.flags.get("advertise-client-urls"));
         let urls = urls.map(|urls| urls.split(',').filter(|url| !url.contains("unix")).map(local).collect::<Vec<_>>());
@@ -295,7 +293,7 @@ impl Pod {
         names.iter().zip(files).filter_map(|(flag, file)| Some(((*flag).to_owned(), self.flags.get(file)?.clone()))).collect()
     }
 
-    /// etcdctl in the pod. The container that is made for it knows where etcd is by its own variables.
+    /// Returns the command that runs etcdctl in the pod. An etcdctl sidecar finds etcd through its own environment.
     fn etcdctl(&self, program: &str, options: &Options, question: &[String]) -> Option<Vec<String>> {
         let mut words = vec!["etcdctl".to_owned()];
         if self.for_etcdctl.is_none() {
@@ -309,7 +307,7 @@ impl Pod {
         Some(self.exec(program, self.for_etcdctl.as_deref().unwrap_or(&self.container), &words))
     }
 
-    /// curl in the pod, which most images lack.
+    /// Returns the command that runs curl in the pod. Most images lack curl.
     fn fetch(&self, program: &str, options: &Options, path: &str) -> Option<Vec<String>> {
         let base = self.metrics_url().filter(|_| path == "/metrics").or_else(|| self.http_url())?;
         let mut words = curl(options);
@@ -320,8 +318,7 @@ impl Pod {
         Some(self.exec(program, &self.container, &words))
     }
 
-    /// Where `/health` is served. With `--listen-client-http-urls` the client URL serves gRPC alone. RKE2 sets that in a file which is not
-    /// visible from here, and its metrics URL serves `/health` in every release.
+    /// Returns the URL that serves `/health`. With `--listen-client-http-urls` the client URL serves only gRPC. RKE2 sets that in a file which is not visible from here, and its metrics URL serves `/health` in every release.
     fn http_url(&self) -> Option<String> {
         let apart =
             self.flags.get("listen-client-http-urls").and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
@@ -333,7 +330,7 @@ impl Pod {
         self.flags.get("listen-metrics-urls").and_then(|urls| urls.split(',').next()).map(local)
     }
 
-    /// Metrics at a port of their own, for an image without curl: kubectl leads there, and this host's curl asks. kubectl ends with the shell.
+    /// Returns a command that fetches metrics from a separate metrics port through `kubectl port-forward` and this host's curl, for images without curl. kubectl exits with the shell.
     fn forwarded(&self, program: &str, options: &Options) -> Option<Vec<String>> {
         let url = self.metrics_url().filter(|url| url.starts_with("http://") && self.for_etcdctl.is_none())?;
         let port =
@@ -355,13 +352,13 @@ fn curl(options: &Options) -> Vec<String> {
     words
 }
 
-/// What stands for a question to a pod whose settings are not known.
+/// The reason recorded in place of a query to a pod with unknown settings.
 const UNKNOWN: &str = "where this etcd listens stands in a file of its host: ask that with --ssh";
 
-/// Pods that are asked, and by what.
+/// The values of the plan table for pods.
 struct Asked<'a> {
     pods: &'a [Pod],
-    /// What was found when they were looked for.
+    /// The message from the search for pods.
     found: &'a str,
     program: &'static str,
     site: &'a Site,
@@ -373,7 +370,7 @@ impl PlanValues for Asked<'_> {
         let names =
             |wanted: &dyn Fn(&Pod) -> bool| self.pods.iter().filter(|pod| wanted(pod)).map(|pod| pod.name.clone()).collect();
         match name {
-            // That nobody was asked is a row.
+            // The manifest gets a row even when no pod was queried.
             "no_pod" if self.pods.is_empty() => vec![if self.found.is_empty() { NO_POD } else { self.found }.to_owned()],
             "pod" => names(&|_| true),
             "first_pod" => self.pods.iter().take(1).map(|pod| pod.name.clone()).collect(),
@@ -411,11 +408,11 @@ impl PlanValues for Asked<'_> {
 }
 
 impl Plan {
-    /// Adds what kubectl tells of pods, and what was found when they were looked for.
+    /// Adds the steps for `pods`, and the message from the search for them.
     pub fn add_pods(&mut self, site: &Site, pods: &[Pod], found: String, options: &Options) {
         let asked = Asked { pods, found: &found, program: tool(site), site, options };
         self.steps.extend(plan::table::steps(options, &asked));
-        // The second samples of all come last, or those of the pods would be taken at once behind the first.
+        // Move all second samples to the end. Otherwise those of the pods would directly follow their first samples.
         self.steps.sort_by_key(|step| step.when == When::AfterInterval);
         self.found.push(found);
     }
@@ -458,7 +455,7 @@ mod tests {
         assert_eq!(of_list(b"not json", "x"), []);
     }
 
-    /// A pod's list with one pod of these words.
+    /// Returns a pod that runs the command line `words`.
     fn pod(words: &str) -> Pod {
         let words = words.split(' ').map(|word| format!("{word:?}")).collect::<Vec<_>>().join(",");
         let list = format!(

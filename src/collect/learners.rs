@@ -1,9 +1,9 @@
-//! Members without a vote: they tell their status, and refuse everything else that is asked here.
+//! Handles learners, which report their status but refuse every other request of the plan.
 
-/// Why a learner is asked for nothing but its status: it refuses the rest, and `etcdctl` repeats a refused request 100 times (`defaultUnaryMaxRetries`).
+/// The reason recorded for requests skipped on a learner. It would refuse them, and `etcdctl` retries a refused request 100 times (`defaultUnaryMaxRetries`).
 pub(super) const LEARNER: &str = "this member is a learner, which answers nothing but its status";
 
-/// Whether all members in what `endpoint status -w json` printed are learners.
+/// Whether all members in the output of `endpoint status -w json` are learners.
 pub(super) fn are_learners(status: &str) -> bool {
     let learners = status.matches(IS_LEARNER).count();
     learners > 0 && learners == status.matches("\"Endpoint\":").count()
@@ -11,7 +11,7 @@ pub(super) fn are_learners(status: &str) -> bool {
 
 const IS_LEARNER: &str = "\"isLearner\":true";
 
-/// The client URLs of those members in what `member list -w json` printed that have a vote, if others have none.
+/// Returns the client URLs of the voting members in the output of `member list -w json`, if the cluster also has learners.
 pub(super) fn voters(list: &str) -> Option<String> {
     let members = || list.split("{\"ID\":").skip(1);
     let urls = |member: &str| Some(member.split_once("\"clientURLs\":[\"")?.1.split_once("\"]")?.0.replace("\",\"", ","));
@@ -19,7 +19,7 @@ pub(super) fn voters(list: &str) -> Option<String> {
     (voters.len() < members().count() && list.contains(IS_LEARNER) && !voters.is_empty()).then(|| voters.join(","))
 }
 
-/// Puts endpoints in the place of the whole cluster.
+/// Replaces `--cluster` in an etcdctl command with explicit endpoints.
 pub(super) fn ask_only(endpoints: &str, argv: &mut Vec<String>) {
     argv.retain(|word| !word.starts_with("--endpoints="));
     argv.iter_mut().filter(|word| *word == "--cluster").for_each(|word| *word = format!("--endpoints={endpoints}"));

@@ -1,6 +1,6 @@
-//! Gathering evidence on a site: a plan, its run within deadlines and caps, and one archive at the end, however broken the cluster is.
+//! Collects evidence on a host: runs a plan within deadlines and size limits and writes one archive, however broken the cluster is.
 //!
-//! Nothing here judges. The archive is analysed by opening it, as anybody else would.
+//! This module makes no diagnosis. The archive is analysed like any other input.
 
 mod cost;
 mod files;
@@ -57,13 +57,13 @@ use share::Shared;
 use silence::Silence;
 use spool::Spool;
 
-/// How much the collector and all that it starts stand back behind others: `nice`.
+/// The `nice` value of the collector and of every program that it starts.
 const NICENESS: i32 = 10;
 
-/// A user name and a password for etcdctl. They go into its environment, and nowhere else.
+/// A user name and a password for etcdctl. They are passed only in its environment.
 #[derive(Clone)]
 pub struct Login {
-    /// The name.
+    /// The user name.
     pub user: String,
     /// The password.
     pub password: String,
@@ -75,77 +75,77 @@ impl std::fmt::Debug for Login {
     }
 }
 
-/// What a collection is given beside its plan.
+/// The settings of a collection, apart from its plan.
 #[derive(Clone, Debug)]
 pub struct Job {
-    /// What the host calls itself.
+    /// The name of this host.
     pub host: String,
     /// Where the archive goes.
     pub target: Target,
-    /// For etcdctl, where etcd asks who is there.
+    /// The login for etcdctl, if etcd has authentication enabled.
     pub login: Option<Login>,
     /// How much may be written.
     pub room: Room,
-    /// The program that lets this process and all that it starts wait for others at the disk, where there is one.
+    /// The path of `ionice`, if installed. It lowers the I/O priority of this process and its children.
     pub ionice: Option<PathBuf>,
     /// Time between the two samples.
     pub interval: Duration,
-    /// Other nodes that are asked by ssh.
+    /// The other nodes to collect from over ssh.
     pub nodes: Nodes,
     /// The environment that every program gets. It holds no secret.
     pub env: BTreeMap<String, String>,
-    /// What kubectl gets beside it: the way to the API server may go over a proxy.
+    /// Additional environment for kubectl, which may need a proxy to reach the API server.
     pub env_of_kubectl: BTreeMap<String, String>,
-    /// What of all that is gathered may be shared, and under which names.
+    /// The files to drop and the names to mask before the archive is written.
     pub sharing: Sharing,
 }
 
-/// What happens, for whoever watches.
+/// A progress event, passed to the caller's callback.
 #[derive(Debug)]
 pub enum Event<'a> {
     /// Folders of earlier collections that were not finished.
     Leftovers(&'a [PathBuf]),
-    /// The next sample is waited for.
+    /// The collector waits this long for the next sample.
     Waiting(Duration),
-    /// A row is about to be gathered: its number, and how many there are.
+    /// A row is about to be collected: its number and the total number of rows.
     Begins(usize, usize, &'a Row),
-    /// It was gathered, or not.
+    /// A row has finished, successfully or not.
     Ended(usize, usize, &'a Row),
-    /// Another node goes on, is done, or has failed.
+    /// A remote node has made progress, finished or failed.
     Node(&'a str, &'a Progress),
-    /// What would be shared; the choice is the watcher's.
+    /// The files that would be shared. The callback sets the choice.
     Preview(&'a [Shown], &'a mut Choice),
     /// The archive is being written.
     Sealing,
 }
 
-/// How far another node is.
+/// The progress of a remote node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// So many rows are gathered; the last one.
+    /// The node is collecting rows.
     Row {
-        /// How many.
+        /// The number of rows collected so far.
         rows: usize,
-        /// The path of the last one below the node's folder.
+        /// The path of the latest row, relative to the node's folder.
         path: String,
     },
-    /// Its bundle came.
+    /// The node's bundle has arrived.
     Done {
-        /// So many bytes.
+        /// The size of the bundle.
         bytes: u64,
-        /// After so long.
+        /// The time taken, in milliseconds.
         ms: u64,
     },
-    /// It did not, or not whole; why.
+    /// The bundle is missing or incomplete, for this reason.
     Failed(String),
 }
 
-/// What a collection made.
+/// The result of a collection.
 #[derive(Debug)]
 pub struct Collected {
     /// The archive.
     pub path: PathBuf,
-    /// What stands in its manifest.
+    /// The manifest of the archive.
     pub manifest: Manifest,
     /// The map of pseudonyms, which stays on the site.
     pub map: Option<PathBuf>,
@@ -153,18 +153,18 @@ pub struct Collected {
 }
 
 impl Collected {
-    /// A text of the manifest with the real names: for the operator, who would run it.
+    /// Restores the real names in a text from the manifest, so that the operator can run it.
     pub fn real(&self, text: &str) -> String {
         let real = self.masks.as_ref().map(|masks| masks.unmask(text.as_bytes()).into_owned());
         real.map_or_else(|| text.to_owned(), |real| String::from_utf8_lossy(&real).into_owned())
     }
 
-    /// Whether there is anything in it beside its manifest.
+    /// Whether the archive contains anything besides its manifest.
     pub fn has_evidence(&self) -> bool {
         self.manifest.rows.iter().any(|row| row.bytes.is_some())
     }
 
-    /// Keeps it, also where a second signal ends the program before it was read.
+    /// Marks the archive as final, so that it is kept even if a second signal ends the program before the analysis.
     pub fn keep(&self, stop: &Stop) {
         stop.has_made(self.path.clone());
     }
@@ -175,23 +175,23 @@ impl Collected {
     }
 }
 
-/// Why there is no archive.
+/// A failure to write the archive.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot write {}: {}", shown(path), without_errno(why))]
 pub struct CollectError {
-    /// What could not be written.
+    /// The path that could not be written.
     pub path: PathBuf,
-    /// What the system says.
+    /// The underlying I/O error.
     pub why: io::Error,
 }
 
-/// The name of a bundle: host and time.
+/// Returns a bundle name made of the host name and the current time.
 pub fn bundle_name(host: &str) -> String {
     let host: String = plan::file_name(host).chars().take(40).collect();
     format!("{}{host}_{}", spool::PREFIX, now().strftime("%Y%m%dT%H%M%SZ"))
 }
 
-/// The host's clock.
+/// Returns the current time by the host's clock.
 #[expect(clippy::disallowed_methods, reason = "this is the door: a collection is dated by the clock of its host")]
 pub fn now() -> jiff::Timestamp {
     jiff::Timestamp::now()
@@ -201,14 +201,14 @@ fn stamp() -> String {
     now().strftime("%Y-%m-%dT%H:%M:%S%.3fZ").to_string()
 }
 
-/// Runs a plan and seals what it gave.
+/// Runs a plan and writes the collected evidence to an archive.
 ///
 /// # Errors
-/// When the archive could not be written. Nothing is left under its name then.
+/// Fails if the archive cannot be written. No file is left under its name in that case.
 pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) -> Result<Collected, CollectError> {
     let target = &job.target;
     let unwritable = |path: &Path, why| CollectError { path: path.to_owned(), why };
-    // Where it is refused, everything runs as any other program would.
+    // If this is refused, the collection runs at normal priority.
     let _ = rustix::process::setpriority_process(None, NICENESS);
     process::stand_back_at_the_disk(job.ionice.as_deref(), &job.env);
     let left = spool::leftovers(&target.folder);
@@ -236,13 +236,13 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
         let known = row.argv.iter().filter(|word| *word != plan::table::AT_REVISION);
         row.argv = known.map(|word| clean(&redactor, word)).collect();
     }
-    // Without landmarks only the history would be missing; they are constants and always there.
+    // The landmarks are built from constants, so this does not fail; without them only the history would be missing.
     let landmarks = Landmarks::new().ok();
     let runner = Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: landmarks.as_ref() };
     let gathered =
         ssh::gather(&job.nodes, &runner, &mut manifest, &node, watch, |manifest, watch| run(plan, &runner, manifest, watch));
     let written = gathered.and_then(|waited| {
-        // The last row may have been cut short, or what another node was about to send.
+        // A signal may have interrupted the last row or the transfer from a remote node.
         manifest.ended_by = manifest.ended_by.or_else(|| stop.is_asked().then_some(EndedBy::Signal));
         let shared = share::share(job, &spool, &mut manifest, watch)?;
         watch(Event::Sealing);
@@ -257,21 +257,21 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
     }
 }
 
-/// Why a bundle was not packed again.
+/// A failure to repack a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum RepackError {
-    /// It is none that can be read; why.
+    /// The input is not a readable bundle, for this reason.
     #[error("{0}")]
     Unfit(String),
-    /// The new one could not be written.
+    /// The new bundle could not be written.
     #[error(transparent)]
     Unwritten(#[from] CollectError),
 }
 
-/// Takes a bundle in, the script's mostly, redacts it and seals it anew.
+/// Imports a bundle, usually one written by the script, redacts it and writes a new archive.
 ///
 /// # Errors
-/// When it is no bundle, or the new one could not be written.
+/// Fails if the input is not a bundle or the new archive cannot be written.
 pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) -> Result<Collected, RepackError> {
     let target = &job.target;
     let unwritable = |why| CollectError { path: target.path(), why };
@@ -295,11 +295,11 @@ pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event
     Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })
 }
 
-/// Packs what may be shared. Who has to end at once meanwhile leaves nothing of it.
+/// Writes the archive. If the program has to exit immediately meanwhile, the partial output is removed.
 fn seal(spool: &Spool, manifest: &Manifest, shared: &Shared, job: &Job, stop: &Stop, at: u64) -> io::Result<PathBuf> {
     let target = &shared.target;
     stop.makes([target.partial(), target.path()]);
-    // A map that the operator named may have been there before, and other bundles need it.
+    // A map file that the operator named may predate this run and be needed by other bundles.
     stop.makes(shared.map.clone().filter(|_| job.sharing.map.is_none()));
     spool.seal(manifest, target, &shared.top, at)
 }
@@ -315,7 +315,7 @@ fn clean(redactor: &RefCell<Redactor>, text: &str) -> String {
     clean
 }
 
-/// Goes through the plan, row by row. Gives how long it stood back for etcd's sake.
+/// Runs the plan row by row. Returns the time spent backing off because etcd was slow.
 fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<Duration> {
     let mut steps = plan.steps.clone();
     let first_sample = clock();
@@ -362,7 +362,7 @@ fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dy
     Ok(pace.waited)
 }
 
-/// Where other members are asked, puts the steps and rows for them in the place of the one that stood for them.
+/// Replaces a placeholder step for the other members, and its row, with steps and rows for the members that were found.
 fn name_members(
     at: usize,
     steps: &mut Vec<Step>,
@@ -402,10 +402,10 @@ fn await_sample(at: Instant, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) {
     }
 }
 
-/// Why a row was skipped for which there was no time, as the program and the script say it.
+/// The reason recorded, by both the program and the script, for a row skipped because of the deadline.
 const BY_DEADLINE: &str = "the deadline of the collection came before";
 
-/// Why a row was skipped though it applied, as they say it.
+/// The reasons recorded for rows that applied but were skipped because the collection ended early.
 const ENDS: &[&str] = &["the collection was told to stop before", "the collection was told to stop while it ran", BY_DEADLINE];
 
 /// Whether the end of the collection came before a row was obtained.

@@ -1,26 +1,25 @@
-//! Lines of an output that runs from the newest entry to the oldest, held until they can be written the right way round.
+//! Buffers output that runs from the newest entry to the oldest, so that it can be written in chronological order.
 //!
-//! They are held as they came: what is secret in a line can be told by the line before it, which comes later.
+//! The lines are buffered unredacted: redacting a line can depend on the preceding line, which arrives later.
 
-/// Bytes of a block.
 const BLOCK: usize = 1 << 20;
 
-/// The lines.
+/// A buffer of lines, newest first.
 #[derive(Debug, Default)]
 pub(super) struct NewestFirst {
     blocks: Vec<Vec<u8>>,
-    /// What the program says of all entries before the first: it stays in front.
+    /// The journalctl header line, which stays at the top.
     heading: Vec<Vec<u8>>,
     bytes: u64,
 }
 
 impl NewestFirst {
-    /// Bytes that are held, with the ends of lines.
+    /// Returns the number of buffered bytes, including newlines.
     pub(super) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Takes a line without its end.
+    /// Adds a line, given without its newline.
     pub(super) fn push(&mut self, line: &[u8]) {
         self.bytes += line.len() as u64 + 1;
         if self.blocks.is_empty() && (line.starts_with(b"-- Logs begin") || line.starts_with(b"-- Journal begins")) {
@@ -37,7 +36,7 @@ impl NewestFirst {
         }
     }
 
-    /// Leaves out what stands before the end of a key of which the beginning was not kept.
+    /// Drops the oldest lines up to the end of a PEM block if its `BEGIN` line was cut off.
     pub(super) fn without_half_a_key(&mut self) {
         const LONGEST_KEY: usize = 200;
         let has = |line: &[u8], mark: &[u8]| memchr::memmem::find(line, mark).is_some();
@@ -58,12 +57,12 @@ impl NewestFirst {
         }
     }
 
-    /// Hands the lines on, the oldest entry first. An entry of several lines has all but the first indented, and keeps their order.
+    /// Calls `take` with each line, oldest entry first. The indented continuation lines of an entry keep their order.
     pub(super) fn each<E>(mut self, mut take: impl FnMut(&[u8]) -> Result<(), E>) -> Result<(), E> {
         self.heading.iter().try_for_each(|line| take(line))?;
-        // Lines of an entry whose first line was not met yet, the last one first.
+        // Continuation lines, in reverse order, of an entry whose first line has not been reached yet.
         let mut rest: Vec<Vec<u8>> = Vec::new();
-        // A block is given back as soon as it is through.
+        // Each block is freed as soon as it has been processed.
         while let Some(block) = self.blocks.pop() {
             let block = block.strip_suffix(b"\n").unwrap_or(&block);
             for line in block.rsplit(|byte| *byte == b'\n') {

@@ -1,35 +1,35 @@
-//! The other members of the cluster, as the evidence of this host names them: beside a member that is dead they tell whether the cluster still serves.
+//! Finds the other members of the cluster from this host's settings and logs. If the local member is dead, they show whether the cluster still serves requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::site::Site;
 use crate::text::is_number;
 
-/// Most members that are asked.
+/// The maximum number of other members to query.
 pub(super) const MOST: usize = 8;
 
-/// What `/health` and etcdctl say of a member that is healthy: by it the cluster has a leader and a majority.
+/// The output of `/health` and etcdctl for a healthy member, which implies that the cluster has a leader and a quorum.
 pub(super) const HEALTHY: &[&str] = &["\"health\":\"true\"", "\"health\": \"true\"", " is healthy"];
 
-/// What is said where a member that was asked is healthy.
+/// The reason recorded when other members are skipped because a queried member is healthy.
 pub(super) const SERVED: &str = "a member that was asked is healthy";
 
-/// What is said where nothing names another member.
+/// The reason recorded when no other member is known.
 pub(super) const UNNAMED: &str = "no file, setting or log of this host names another member";
 
-/// What is known of them before the logs are read.
+/// The information about other members that is available before the logs are read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Others {
-    /// Lists of client URLs, the surest first: what clients are told, then what an API server is.
+    /// Lists of client URLs, most reliable first: the client configuration, then the API server's.
     clients: Vec<String>,
     /// `--initial-cluster`.
     initial: Vec<String>,
-    /// Names and addresses of this host.
+    /// The names and addresses of this host.
     own: BTreeSet<String>,
-    /// The scheme and the port at which etcd serves clients here: what names only peers says neither.
+    /// The scheme and port of the local client URL. They are needed for sources that list only peer URLs.
     scheme: String,
     port: String,
-    /// Whether both are a guess, as of a member that is dead and was started by hand.
+    /// Whether the scheme and port are guessed, as for a dead member that was started by hand.
     is_guessed: bool,
 }
 
@@ -49,12 +49,12 @@ impl Others {
         }
     }
 
-    /// Their client URLs. Who names others first counts: a later one may name members that are gone.
+    /// Returns the client URLs of the other members from the first source that lists any. Later sources may list removed members.
     pub(super) fn named(&self, logged: &Membership) -> Vec<String> {
         let at_client_port = |peers: &[String]| {
             let urls = peers
                 .iter()
-                // Who speaks TLS to peers takes no plain HTTP of clients, and logs that as an error.
+                // A member with peer TLS rejects plain HTTP from clients and logs that as an error.
                 .filter(|url| !(self.port.is_empty() || self.is_guessed && url.starts_with("https:")))
                 .map(|url| format!("{}://{}:{}", self.scheme, host_of(url), self.port));
             urls.collect::<Vec<_>>().join(",")
@@ -63,7 +63,7 @@ impl Others {
         lists.map(|list| self.beside(&list)).find(|urls| !urls.is_empty()).unwrap_or_default()
     }
 
-    /// The URLs of a list that are not this host's etcd.
+    /// Returns the URLs in `list` that do not point to this host's etcd.
     fn beside(&self, list: &str) -> Vec<String> {
         let urls = list.split(',').map(|url| url.trim().trim_end_matches('/')).filter(|url| !url.is_empty());
         let urls = urls.map(|url| if url.contains("://") { url.to_owned() } else { format!("{}://{url}", self.scheme) });
@@ -76,24 +76,24 @@ impl Others {
     }
 }
 
-/// The URLs of `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`.
+/// Returns the URLs in a value like `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`.
 fn peers(initial_cluster: &str) -> Vec<String> {
     initial_cluster.split(',').filter_map(|member| Some(member.split_once('=')?.1.to_owned())).collect()
 }
 
-/// `10.0.0.1`, `db-1.example.com`, `[fd00::1]`, without a user and a password before it.
+/// Returns the host of a URL without credentials: `10.0.0.1`, `db-1.example.com`, `[fd00::1]`.
 pub(super) fn host_of(url: &str) -> &str {
     let at = url.rsplit_once("://").map_or(url, |(_, at)| at).trim_end_matches('/');
     let at = at.rsplit_once('@').map_or(at, |(_, at)| at);
     port_of(at).and_then(|port| at.strip_suffix(port)?.strip_suffix(':')).unwrap_or(at)
 }
 
-/// The port at the end of a URL, where it names one.
+/// Returns the port at the end of a URL, if any.
 pub(super) fn port_of(url: &str) -> Option<&str> {
     url.rsplit_once(':').map(|(_, port)| port).filter(|port| is_number(port))
 }
 
-/// The members by what etcd's log says of those that were added and removed. No id is used twice, so that the order does not matter.
+/// The members that etcd's log reports as added and removed. IDs are never reused, so the order of lines does not matter.
 #[derive(Debug, Default)]
 pub(super) struct Membership {
     peers: BTreeMap<String, Vec<String>>,
@@ -101,7 +101,7 @@ pub(super) struct Membership {
 }
 
 impl Membership {
-    /// `added member ID [URLS] to cluster …`, or `"msg":"added member",…"added-peer-id":"ID","added-peer-peer-urls":["URL"]`.
+    /// Records a removed member, or an added one: `added member ID [URLS] to cluster …` or `"msg":"added member",…"added-peer-id":"ID","added-peer-peer-urls":["URL"]`.
     pub(super) fn heed(&mut self, line: &[u8]) {
         let has = |words: &[u8]| memchr::memmem::find(line, words).is_some();
         let is_removed = has(b"removed member");
@@ -132,7 +132,7 @@ impl Membership {
 mod tests {
     use super::{super::site::made_up, *};
 
-    /// What etcd's log says in both of its forms, and as a container's engine escapes it.
+    /// Lines in both of etcd's log formats, including one escaped by a container engine.
     const LOG: &[&str] = &[
         r#"{"msg":"added member","cluster-id":"7f53","local-member-id":"1a","added-peer-id":"1a","added-peer-peer-urls":["https://10.0.0.1:2380"]}"#,
         r#"{"log":"{\"msg\":\"recovered/added member from store\",\"recovered-remote-peer-id\":\"2b\",\"recovered-remote-peer-urls\":[\"https://10.0.0.2:2380\"]}"}"#,

@@ -1,31 +1,30 @@
-//! Standing back where etcd answers more slowly than at first: the next request waits, and what costs a member most is left out.
+//! Backs off when etcd becomes slower than it was at first: delays the next request and skips the most expensive ones.
 
 use std::time::Duration;
 
-/// An answer that takes longer than this is slow, if the first ones did not take as long.
+/// The minimum duration of a slow response.
 pub(super) const SLOW_MS: u64 = 1_000;
 
-/// And so many times as long as the quickest answer of its kind.
+/// A slow response also takes at least this many times as long as the fastest response of its kind.
 pub(super) const TIMES: u64 = 5;
 
-/// Longest wait before a request.
 const LONGEST: Duration = Duration::from_secs(5);
 
-/// What was seen of etcd's answers.
+/// The response times observed so far.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
-    /// The quickest answer so far of each kind that asks etcd.
+    /// The fastest response so far, in milliseconds, for each kind of row that queries etcd.
     quickest: std::collections::BTreeMap<String, u64>,
-    /// The last answer, where it was slow: how long it took and what was quick before.
+    /// If the last response was slow: its duration and the fastest earlier one, in milliseconds.
     slow: Option<(u64, u64)>,
-    /// Whether it came at all: who does not answer is not relieved by a wait.
+    /// Whether the last request got a response. Waiting does not help a member that does not respond at all.
     came: bool,
-    /// Time that was waited in all.
+    /// The total time spent waiting.
     pub(super) waited: Duration,
 }
 
 impl Pace {
-    /// Takes note of an answer, or that it did not come. What was not asked took no time, and is no quick answer.
+    /// Records the outcome of a request. A row that was not run has no duration and is ignored.
     pub(super) fn saw(&mut self, kind: &str, ms: Option<u64>, came: bool) {
         let Some(ms) = ms.filter(|_| asks_etcd(kind)) else { return };
         let quickest = self.quickest.entry(kind.to_owned()).or_insert(ms);
@@ -35,13 +34,13 @@ impl Pace {
         *quickest = (*quickest).min(ms);
     }
 
-    /// How long to wait before a row of this kind.
+    /// Returns how long to wait before a row of this kind.
     pub(super) fn wait(&mut self, kind: &str) -> Duration {
         let (ms, _) = self.slow.filter(|_| self.came && asks_etcd(kind)).unwrap_or_default();
         Duration::from_millis(ms).min(LONGEST)
     }
 
-    /// Why a member should not be made to read all of its data now, if so.
+    /// Returns the reason, if any, to skip requests that make a member read its whole database.
     pub(super) fn against_reading_all(&self) -> Option<String> {
         self.slow.map(|(ms, quickest)| format!("etcd answers slowly: {ms} ms, and {quickest} ms before"))
     }

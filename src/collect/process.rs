@@ -1,4 +1,4 @@
-//! Running one program of the site: in a process group of its own, its input closed, both pipes drained, ended in time.
+//! Runs one external program in its own process group, with a deadline, while draining both output pipes.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: programs are started here, and their time is measured")]
 
@@ -25,55 +25,54 @@ use super::stop::Stop;
 /// How long a program may take to end after SIGTERM before it gets SIGKILL.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// How long is waited for a program after SIGKILL. One that sleeps in the kernel, on a dead NFS server say, does not end then either; it is left
-/// behind.
+/// How long to wait for a program after SIGKILL. A process in uninterruptible sleep, for example on a dead NFS server, does not exit and is left behind.
 const FAREWELL: Duration = Duration::from_secs(1);
 
-/// How long a pipe may stay open after the program has ended: a child of its own may hold it.
+/// How long a pipe may stay open after the program has exited, since one of its children may hold it.
 const AFTERMATH: Duration = Duration::from_millis(500);
 
-/// Longest sleep before the signals are looked at. A signal interrupts the sleep; this bounds what a signal costs that comes just before it.
+/// The longest sleep between checks for signals. A signal interrupts the sleep; this bounds the delay for one that arrives just before it.
 const SLICE: Duration = Duration::from_millis(50);
 
-/// A program and what it gets.
+/// A program to run, with its arguments, environment and input.
 #[derive(Clone, Debug)]
 pub(super) struct Program<'a> {
-    /// The file, found already.
+    /// The resolved path of the executable.
     pub file: &'a std::path::Path,
     /// Its arguments.
     pub args: &'a [String],
     /// All of its environment.
     pub env: &'a BTreeMap<String, String>,
-    /// Whether what it says on standard error comes with its output.
+    /// Whether standard error is merged into standard output.
     pub joined: bool,
-    /// What it reads from standard input; nothing comes from anywhere else.
+    /// The data for standard input. Without it, standard input is `/dev/null`.
     pub input: Option<&'a [u8]>,
-    /// What it is told there when its time is over or the collection is to stop, and how long it may take then to end by itself.
+    /// The message written to standard input at the deadline or on a stop request, and the time the program then gets to exit.
     pub farewell: Option<(&'a [u8], Duration)>,
 }
 
 /// How a program ended.
 #[derive(Debug)]
 pub(super) enum Ended {
-    /// By itself, or by a signal that was not ours.
+    /// The program exited by itself, or by a signal that the collector did not send.
     Alone(ExitStatus),
     /// It did not end in time.
     TimedOut,
-    /// The collection was told to stop.
+    /// The collection was stopped by a signal.
     Stopped,
     /// It could not be started.
     NotStarted(io::Error),
 }
 
-/// Takes in what a program prints.
+/// Receives the output of a program.
 pub(super) trait Sink {
-    /// Takes bytes. An error is a failure of the output disk, and ends the program.
+    /// Consumes a chunk of output. An error means that it could not be written, and terminates the program.
     fn take(&mut self, bytes: &[u8]) -> io::Result<()>;
-    /// Whether nothing more is wanted: the program is ended then.
+    /// Whether the sink accepts no more output. The program is then terminated.
     fn is_full(&self) -> bool {
         false
     }
-    /// Whether more is worth waiting for when the time is over.
+    /// Whether the program has made enough progress to get a grace period at the deadline.
     fn is_under_way(&self) -> bool {
         true
     }
@@ -82,7 +81,7 @@ pub(super) trait Sink {
 /// Runs a program until it ends, or until `deadline`.
 ///
 /// # Errors
-/// What a sink says: the output disk is full, mostly.
+/// Returns the error of a sink, usually a full output disk.
 pub(super) fn run(
     program: &Program<'_>,
     deadline: Instant,
@@ -100,11 +99,11 @@ pub(super) fn run(
     let (say, hear) = mpsc::channel::<Vec<u8>>();
     if let (Some(mut pipe), Some(input)) = (child.stdin.take(), program.input) {
         let input = input.to_vec();
-        // A thread of its own, which ends when the program has read all or is gone: it may print before it has read.
+        // Write from a separate thread, because the program may print before it has read its input. The thread ends when the program has read everything or has exited.
         std::thread::spawn(move || {
             let mut words = Ok(input);
             while words.is_ok_and(|words| pipe.write_all(&words).is_ok()) {
-                // The pipe is open as long as something may be said.
+                // Keep the pipe open as long as a stop message may follow.
                 words = hear.recv();
             }
         });
@@ -117,7 +116,7 @@ pub(super) fn run(
     result
 }
 
-/// Asks, by `ionice`, that this process and all that it starts come last at the disk: class idle. Where it is refused, they are as any other.
+/// Puts this process and its children in the idle I/O class with `ionice`. If that fails, they keep their normal priority.
 pub(super) fn stand_back_at_the_disk(ionice: Option<&std::path::Path>, env: &BTreeMap<String, String>) {
     let Some(ionice) = ionice else { return };
     let mut command = Command::new(ionice);
@@ -132,10 +131,10 @@ pub(super) fn stand_back_at_the_disk(ionice: Option<&std::path::Path>, env: &BTr
     let _ = child.wait();
 }
 
-/// Where a program's output and its complaints come from.
+/// The standard output and standard error of a program.
 type Pipes = [Option<File>; 2];
 
-/// Starts a program. The command is given up here, for it holds an end of the pipe where there is one for both.
+/// Starts a program. Consumes the command, because it holds the write end of the pipe when both streams share one.
 fn start(mut command: Command, joined: bool) -> io::Result<(Child, Pipes)> {
     if joined {
         let (reader, writer) = io::pipe()?;
@@ -148,7 +147,7 @@ fn start(mut command: Command, joined: bool) -> io::Result<(Child, Pipes)> {
     Ok((child, [out, err]))
 }
 
-/// What a program is told before it is ended.
+/// A message that asks a program to exit before it is terminated.
 struct Farewell<'a> {
     say: mpsc::Sender<Vec<u8>>,
     words: &'a [u8],
@@ -175,7 +174,7 @@ fn attend(
             && let Some(Farewell { say, words, grace }) = farewell.take()
             && err.is_under_way()
         {
-            // A program that hears nothing any more is ended when the grace is over.
+            // A program that no longer reads its input is terminated after the grace period.
             let _ = say.send(words.to_vec());
             (is_told, deadline) = (true, stop.deadline(grace));
         }
@@ -189,7 +188,7 @@ fn attend(
         if let Some(at) = ended_at
             && (are_closed || now.duration_since(at) >= AFTERMATH)
         {
-            // The leader is a zombie still, so its group's number cannot have gone to others.
+            // The group leader is still a zombie, so the group ID cannot have been reused.
             end_group(child);
             return child.wait().map(Ended::Alone);
         }
@@ -207,17 +206,17 @@ fn attend(
     }
 }
 
-/// Sleeps until a pipe has something, a signal comes, or the time is over.
+/// Sleeps until a pipe is readable, a signal arrives or `slice` has passed.
 fn wait_for(out: &Option<impl AsFd>, err: &Option<impl AsFd>, slice: Duration) {
     let mut fds: Vec<PollFd<'_>> = Vec::new();
     fds.extend(out.as_ref().map(|pipe| PollFd::new(pipe, PollFlags::IN)));
     fds.extend(err.as_ref().map(|pipe| PollFd::new(pipe, PollFlags::IN)));
     let slice = Timespec::try_from(slice).ok();
-    // An interruption by a signal is as good as any other end of the sleep.
+    // An interruption by a signal simply ends the sleep.
     let _ = poll(&mut fds, slice.as_ref());
 }
 
-/// Reads what a pipe has now; closes it at its end.
+/// Reads one block from a pipe without blocking. Closes the pipe at end of file.
 fn drain(pipe: &mut Option<impl Read + AsFd>, sink: &mut dyn Sink, block: &mut [u8]) -> io::Result<()> {
     let Some(open) = pipe.as_mut() else { return Ok(()) };
     let mut fds = [PollFd::new(open, PollFlags::IN)];
@@ -234,7 +233,7 @@ fn drain(pipe: &mut Option<impl Read + AsFd>, sink: &mut dyn Sink, block: &mut [
     Ok(())
 }
 
-/// Whether the program has ended; it stays a zombie, so that its group can still be named.
+/// Whether the program has exited. It is not reaped, so that its group ID stays valid.
 fn has_ended(child: &Child) -> bool {
     let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
     pid_of(child).is_none_or(|pid| !matches!(waitid(WaitId::Pid(pid), options), Ok(None)))
@@ -246,12 +245,12 @@ fn pid_of(child: &Child) -> Option<Pid> {
 
 fn end_group(child: &Child) {
     if let Some(group) = pid_of(child) {
-        // A group that is gone is what is wanted.
+        // It is fine if the group no longer exists.
         let _ = kill_process_group(group, Signal::KILL);
     }
 }
 
-/// Ends a program and its children: SIGTERM, then SIGKILL. What does not even end by that is left behind.
+/// Terminates a program and its children with SIGTERM, then SIGKILL. A process that survives both is left behind.
 fn end(child: &mut Child, stop: &Stop) {
     let asked = Instant::now();
     if let Some(group) = pid_of(child) {
@@ -269,7 +268,7 @@ fn end(child: &mut Child, stop: &Stop) {
     let _ = child.try_wait();
 }
 
-/// How a program ended that failed, and what it said of that.
+/// Describes a failure by its exit status and the error message `words`.
 pub(super) fn failure(status: ExitStatus, words: &str) -> String {
     let how = match told(status) {
         (Some(code), _) => format!("ended with {code}"),
@@ -278,7 +277,6 @@ pub(super) fn failure(status: ExitStatus, words: &str) -> String {
     if words.is_empty() { how } else { format!("{how}: {words}") }
 }
 
-/// Exit code and signal of a program.
 pub(super) fn told(status: ExitStatus) -> (Option<i32>, Option<i32>) {
     (status.code(), status.signal())
 }

@@ -1,4 +1,4 @@
-//! From what a program prints to a file of the bundle: line by line, without secrets, within a cap.
+//! Writes a program's output to a file of the bundle, line by line, redacted and within a size limit.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: evidence is written into the collection's own folder")]
 
@@ -19,31 +19,31 @@ use crate::{
     text::hex,
 };
 
-/// Bytes of a line that are kept. The analysis looks at no more of one.
+/// The maximum length of a stored line. The analysis reads no more of a line than this.
 const LONGEST_LINE: usize = 256 * 1024;
 
-/// What of an output is kept.
+/// The part of an output to keep, with its limit in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keep {
-    /// The first so many bytes.
+    /// The start of the output.
     Head(u64),
-    /// The last so many bytes: a log's end matters most.
+    /// The end of the output, which matters most in a log.
     Tail(u64),
-    /// Of an output that runs from the newest line to the oldest: the newest so many bytes, turned round.
+    /// The newest lines of a newest-first output, stored in chronological order.
     Newest(u64),
-    /// Of an output that runs from the newest line to the oldest: the newest so many bytes of starts, stops and ends, turned round.
+    /// The newest lines about starts, stops and exits in a newest-first output, stored in chronological order.
     Landmarks(u64),
 }
 
 impl Keep {
-    /// Most bytes that are kept.
+    /// Returns the limit in bytes.
     pub fn cap(self) -> u64 {
         match self {
             Self::Head(cap) | Self::Tail(cap) | Self::Newest(cap) | Self::Landmarks(cap) => cap,
         }
     }
 
-    /// The same of no more than so many bytes.
+    /// Lowers the limit to at most `max_bytes`.
     pub(super) fn within(self, most: u64) -> Self {
         match self {
             Self::Head(cap) => Self::Head(cap.min(most)),
@@ -54,47 +54,47 @@ impl Keep {
     }
 }
 
-/// Takes an output in and writes what is kept of it.
+/// Receives an output and writes the part to keep.
 pub(super) struct Recorder<'a> {
     path: PathBuf,
     keep: Keep,
     redactor: &'a std::cell::RefCell<Redactor>,
     landmarks: Option<&'a Landmarks>,
-    /// Set where it is etcd's configuration file.
+    /// Set if the file is etcd's configuration file.
     config: Option<Config>,
-    /// Words of which a line must have one.
+    /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
-    /// Bytes of the present line beyond what is kept of one.
+    /// The number of bytes dropped from the current line.
     over: u64,
     file: Option<BufWriter<File>>,
-    /// Bytes in the present file, and in the one before it where the tail is kept.
+    /// The size of the current file. For `Keep::Tail`, `previous_bytes` is the size of the rotated file.
     present: u64,
     before: Option<u64>,
-    /// Bytes that came, after redaction, of lines that were wanted.
+    /// The total size, after redaction, of the lines that passed the filter.
     wanted: u64,
-    /// What is turned round.
+    /// The buffer for newest-first output.
     newest_first: NewestFirst,
     full: bool,
     cut_lines: u64,
-    /// The beginning, as it came: for hints about rights.
+    /// The start of the output, used to detect permission errors.
     head: Vec<u8>,
 }
 
-/// What a recorder wrote.
+/// A summary of the file that a `Recorder` wrote.
 #[derive(Debug, Default)]
 pub(super) struct Recorded {
-    /// Bytes in the file; none where there is no file.
+    /// The size of the file, or 0 if none was written.
     pub bytes: u64,
     /// SHA-256 of the file.
     pub sha256: String,
-    /// How it was cut.
+    /// A description of how the output was truncated, if it was.
     pub truncated: Option<String>,
-    /// The beginning, without secrets.
+    /// The redacted start of the output.
     pub head: String,
 }
 
-/// Bytes of the beginning that are looked at for hints.
+/// The number of bytes at the start of an output that are searched for error messages.
 const HEAD: usize = 4096;
 
 impl<'a> Recorder<'a> {
@@ -124,13 +124,13 @@ impl<'a> Recorder<'a> {
         }
     }
 
-    /// Keeps only lines that have one of these words in them, if there are any.
+    /// Keeps only lines that contain one of `words`. An empty list keeps all lines.
     pub(super) fn only(mut self, words: &'static [&'static str]) -> Self {
         self.only = words;
         self
     }
 
-    /// Takes the line that is complete now.
+    /// Processes the line that has just been completed.
     fn end_line(&mut self, newline: bool) -> io::Result<()> {
         let mut line = std::mem::take(&mut self.line);
         if self.over > 0 {
@@ -152,9 +152,9 @@ impl<'a> Recorder<'a> {
         result
     }
 
-    /// Whether a line is one of those that are looked for.
+    /// Whether a line passes the filters.
     fn is_wanted(&self, line: &[u8]) -> bool {
-        // What journalctl says of itself is kept: it tells from where to where its entries reach.
+        // Keep journalctl's own `-- ` lines: they show the time range of its entries.
         let is_sought = self.only.is_empty() || line.starts_with(b"-- ");
         let has_word = || self.only.iter().any(|word| memchr::memmem::find(line, word.as_bytes()).is_some());
         let is_landmark = || self.landmarks.is_some_and(|landmarks| landmarks.may_be(line));
@@ -167,13 +167,13 @@ impl<'a> Recorder<'a> {
         self.head.push(b'\n');
     }
 
-    /// Holds a line of an output that runs backwards. It is cleaned when it is written.
+    /// Buffers a line of newest-first output. The line is redacted later, when it is written.
     fn hold_line(&mut self, line: &[u8]) {
         if self.newest_first.bytes() == 0 {
             let clean = self.redactor.borrow_mut().line(line).into_owned();
             self.note(&clean);
         }
-        // Behind the first line for which there was no room nothing follows, or there would be a hole.
+        // Once a line does not fit, drop all later ones too, or the log would have a gap.
         if self.full || !self.is_wanted(line) {
             return;
         }
@@ -192,7 +192,7 @@ impl<'a> Recorder<'a> {
         self.note(line);
         let size = line.len() as u64 + u64::from(newline);
         match self.keep {
-            // They are held, and come here no more.
+            // These lines go to `hold_line` and never get here.
             Keep::Newest(_) | Keep::Landmarks(_) => Ok(()),
             Keep::Head(cap) => {
                 self.wanted += size;
@@ -212,7 +212,7 @@ impl<'a> Recorder<'a> {
         }
     }
 
-    /// The present half becomes the one before; what was before it is given up.
+    /// Rotates the current file, which holds half of the limit, and discards the previous one.
     fn turn(&mut self) -> io::Result<()> {
         if let Some(mut file) = self.file.take() {
             file.flush()?;
@@ -235,7 +235,7 @@ impl<'a> Recorder<'a> {
         Ok(())
     }
 
-    /// Writes what is left, and tells what was written.
+    /// Writes the remaining output and returns a summary.
     pub(super) fn finish(mut self) -> io::Result<Recorded> {
         if !self.line.is_empty() || self.over > 0 {
             self.end_line(false)?;
@@ -251,7 +251,7 @@ impl<'a> Recorder<'a> {
             self.write(&clean, true)
         })?;
         self.redactor.borrow_mut().begin();
-        // The cap counts what came: a mark is shorter or longer than the secret in whose place it stands.
+        // The limit applies to the unredacted size, and a redaction marker can be shorter or longer than the secret.
         if bytes > 0 {
             self.wanted = self.present + u64::from(self.full);
         }
@@ -277,7 +277,7 @@ impl<'a> Recorder<'a> {
         Ok(Recorded { bytes, sha256, truncated, head })
     }
 
-    /// Puts the half before and the present half together.
+    /// Concatenates the rotated file and the current one.
     fn join(&mut self) -> io::Result<()> {
         let older = older(&self.path);
         let mut all = OpenOptions::new().append(true).open(&older)?;
@@ -320,12 +320,12 @@ fn older(path: &Path) -> PathBuf {
     name.into()
 }
 
-/// A new file that only its owner can read.
+/// Creates a new file that only its owner can read.
 pub(super) fn create(path: &Path) -> io::Result<File> {
     OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)
 }
 
-/// SHA-256 of a file, as hex.
+/// Returns the SHA-256 of a file in hex.
 pub(super) fn sha256_of(path: &Path) -> io::Result<String> {
     let (mut file, mut sha, mut block) = (File::open(path)?, Sha256::new(), vec![0; 64 * 1024]);
     loop {

@@ -1,28 +1,28 @@
-//! How much a collection may write: a bound for all of it, one for what the journal gives, and what the disk can spare.
+//! Limits how much a collection writes: in total, for logs, and according to the free disk space.
 
 use std::path::Path;
 
 use super::{record::Keep, row::is_of_journal};
 
-/// Most bytes of all rows together.
+/// The maximum size of all rows together.
 const ALL: u64 = 200 << 20;
 
-/// Most bytes of all that the journal gives.
+/// The maximum size of all journal and log rows together.
 const JOURNAL: u64 = 100 << 20;
 
-/// What is left free on a disk: etcd itself may write to it, and stops where it is full.
+/// Disk space that is left free, because etcd may write to the same disk and stops when it is full.
 pub(super) const FREE: u64 = 100 << 20;
 
-/// On a small disk a share is left free in place of it: one part of so many.
+/// On a small disk, the disk size divided by this number is left free instead.
 const FREE_SHARE: u64 = 10;
 
-/// With less than this it is not begun.
+/// The smallest budget with which a collection starts.
 pub(super) const LEAST: u64 = 4 << 20;
 
-/// The archive lies beside the folder from which it is packed.
+/// The data is on disk twice: in the spool folder and in the archive.
 const COPIES: u64 = 2;
 
-/// What may be written still.
+/// The number of bytes that a collection may still write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Room {
     all: u64,
@@ -36,18 +36,18 @@ impl Default for Room {
 }
 
 impl Room {
-    /// A part of it for each of so many nodes.
+    /// Returns one node's share when the budget is split evenly among `nodes`.
     pub fn shared(self, nodes: usize) -> Self {
         let nodes = nodes.max(1) as u64;
         Self { all: self.all / nodes, journal: self.journal / nodes }
     }
 
-    /// Most bytes of all rows together, and of what the journal gives.
+    /// Returns the limits in bytes for all rows and for journal rows.
     pub(super) fn parts(self) -> (u64, u64) {
         (self.all, self.journal)
     }
 
-    /// What a folder's disk can spare; `None` if that is too little. A disk that does not tell is trusted.
+    /// Returns the budget that the disk of `folder` allows, or `None` if it has too little space. Uses the default if `statvfs` fails.
     pub fn in_folder(folder: &Path) -> Option<Self> {
         match rustix::fs::statvfs(folder) {
             Ok(disk) => Self::of(disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)),
@@ -55,20 +55,20 @@ impl Room {
         }
     }
 
-    /// By bytes that are available, of so many.
+    /// Returns the budget for a disk of `size` bytes with `available` bytes free.
     fn of(available: u64, size: u64) -> Option<Self> {
         let all = (available.saturating_sub(FREE.min(size / FREE_SHARE)) / COPIES).min(ALL);
         (all >= LEAST).then(|| Self { all, journal: JOURNAL.min(all / 2) })
     }
 
-    /// How much of a row is kept; `None` where nothing is left for it.
+    /// Lowers a row's size limit to fit the budget. Returns `None` if the budget is used up.
     pub(super) fn keep(&self, kind: &str, keep: Keep) -> Option<Keep> {
         let left = if is_of_journal(kind) { self.all.min(self.journal) } else { self.all };
-        // No single log may take what all the others need.
+        // A single log must not use up the space that the other rows need.
         (left > 0).then(|| keep.within(left.min((self.all / 3).max(LEAST / 4))))
     }
 
-    /// So much was written.
+    /// Subtracts written bytes from the budget.
     pub(super) fn take(&mut self, kind: &str, bytes: u64) {
         self.all = self.all.saturating_sub(bytes);
         if is_of_journal(kind) {

@@ -1,4 +1,4 @@
-//! Gathering one row: what is run or read, what became of it, and why.
+//! Collects one row: runs a command or reads files, and records the outcome and its reason.
 
 use std::{
     cell::RefCell,
@@ -31,10 +31,9 @@ use crate::{
     text::without_errno,
 };
 
-/// Most bytes of standard error that are kept.
 pub(super) const COMPLAINTS: u64 = 64 * 1024;
 
-/// What programs say when the rights are missing; some of them end with 0 all the same.
+/// Error messages about missing permissions. Some programs print them and still exit with 0.
 pub(super) const DENIED: &[&str] = &[
     "permission denied",
     "not seeing messages from other users",
@@ -45,20 +44,20 @@ pub(super) const DENIED: &[&str] = &[
     "unable to set private key file",
 ];
 
-/// What journalctl says where there is no journal at all.
+/// The messages of journalctl when there is no journal at all.
 pub(super) const NO_JOURNAL: &[&str] = &["no journal files were found", "no journal files were opened"];
 
-/// What tools of systemd say where systemd does not run: they do not apply there.
+/// Error messages which show that a command does not apply here, mostly because systemd is not running.
 pub(super) const NOT_HERE: &[&str] =
     &["not been booted with systemd", "failed to connect to bus", "failed to create bus connection", "executable file not found"];
 
-/// Characters of a complaint that stand in the manifest beside its row; the whole is in the file beside the output.
+/// The maximum length of an error message in the manifest. The full text is in the row's standard error file.
 pub(super) const LONGEST_WHY: usize = 200;
 
-/// All that journalctl prints where nothing fits.
+/// The entire output of journalctl when no entry matches.
 const NO_ENTRIES: &str = "-- No entries --";
 
-/// A row as it is planned.
+/// Returns the manifest row for a step that has not run yet.
 pub(super) fn planned(step: &Step, node: &str) -> Row {
     let node = step.node.as_deref().unwrap_or(node);
     let mut row = Row { path: format!("nodes/{node}/{}", step.path), kind: step.kind.to_owned(), ..Row::default() };
@@ -70,7 +69,7 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
     row
 }
 
-/// Gives each row a file of its own: two addresses can have one name, as where one of them has a password too.
+/// Makes the paths of rows unique. Two URLs can map to the same file name, for example if one of them includes a password.
 pub(super) fn part(rows: &mut [Row]) {
     let mut taken = BTreeSet::new();
     for row in rows {
@@ -84,14 +83,14 @@ pub(super) fn part(rows: &mut [Row]) {
     }
 }
 
-/// What later rows depend on.
+/// Facts from earlier rows that later rows depend on.
 #[derive(Debug, Default)]
 pub(super) struct Conditions {
-    /// Major and minor version of the server and of etcdctl, where known.
+    /// The major and minor version of the server and of etcdctl, if known.
     versions: [Option<(u32, u32)>; 2],
-    /// Bytes in use of the largest database, where the members told.
+    /// The bytes in use in the largest database, if the members reported it.
     largest_db: Option<u64>,
-    /// The lowest revision of a member, where the members told.
+    /// The lowest revision of any member, if the members reported it.
     lowest_revision: Option<u64>,
     /// Whether some journal had lines of etcd.
     has_journal: bool,
@@ -99,20 +98,19 @@ pub(super) struct Conditions {
     has_users: bool,
     /// Whether a voter that was asked is healthy.
     has_healthy: bool,
-    /// Whether those that are asked are learners.
+    /// Whether all queried members are learners.
     is_learner: bool,
-    /// The client URLs of the voters, where the cluster has learners too.
+    /// The client URLs of the voters, if the cluster also has learners.
     voters: Option<String>,
-    /// The client URLs of other members, once they were looked for.
+    /// The client URLs of the other members, once they have been searched for.
     members: Option<Vec<String>>,
 }
 
-/// Databases with no more than this in use are hashed. To hash, etcd reads all of a database, and some versions hold back the next commit
-/// meanwhile: of this much, for a second at most.
+/// The largest in-use size of a database that is hashed. Hashing reads the whole database, and some versions block the next commit meanwhile: for at most a second at this size.
 pub(super) const SMALL_DATABASE: u64 = 256 << 20;
 
 impl Conditions {
-    /// A step as it is run now, and its row: with what became known since it was planned.
+    /// Returns the step with the voters and the revision that are now known filled in, and updates its row to match.
     pub(super) fn known_now(&self, step: &Step, row: &mut Row) -> Step {
         let mut step = step.clone();
         if let Some(voters) = self.voters.as_ref().filter(|_| step.is("voters"))
@@ -134,7 +132,7 @@ impl Conditions {
         step
     }
 
-    /// The steps that take the place of one for other members, where nobody was healthy and something here names some.
+    /// Returns the steps that replace a placeholder step for other members. Empty if a member is healthy or no other member is known.
     pub(super) fn named_now(&mut self, step: &Step, others: &Others, manifest: &Manifest, spool: &Spool) -> Vec<Step> {
         if step.when != When::Unserved || self.has_healthy {
             return Vec::new();
@@ -142,7 +140,7 @@ impl Conditions {
         let members = self.members.get_or_insert_with(|| {
             let mut logged = Membership::default();
             for row in manifest.rows.iter().filter(|row| is_of_journal(&row.kind) && row.bytes.is_some()) {
-                // What cannot be read names nobody.
+                // An unreadable log just contributes no members.
                 let _ = spool.lines(&row.path, |line| {
                     logged.heed(line);
                     ControlFlow::Continue(())
@@ -153,7 +151,7 @@ impl Conditions {
         if step.is_for_members() { step.for_members(members) } else { Vec::new() }
     }
 
-    /// Why a step does not apply, if so.
+    /// Returns the reason why a step does not apply, if any.
     pub(super) fn against(&self, when: When) -> Option<String> {
         let older = |than| self.versions.iter().flatten().any(|version| *version < than);
         let known = self.versions.iter().flatten().count() > 0;
@@ -200,7 +198,7 @@ pub(super) struct Runner<'a> {
 }
 
 impl Runner<'_> {
-    /// Gathers one row. An error is a failure of the output disk.
+    /// Collects one row. Fails only if the output cannot be written.
     pub(super) fn gather(&self, step: &Step, conditions: &mut Conditions, row: &mut Row) -> io::Result<()> {
         if let Some(why) = conditions.against(step.when) {
             settle(row, RowState::Skipped, why);
@@ -260,7 +258,7 @@ impl Runner<'_> {
         Ok(())
     }
 
-    /// All variables that a program gets.
+    /// Returns the complete environment of a step's program.
     fn environment(&self, step: &Step, own: &Variables, has_login: bool) -> Variables {
         let mut all = self.job.env.clone();
         all.extend(own.clone());
@@ -268,7 +266,7 @@ impl Runner<'_> {
             all.extend(self.job.env_of_kubectl.clone());
         }
         if let Some(login) = self.job.login.as_ref().filter(|_| has_login) {
-            // API 3 takes the two apart or in one, API 2 in one under another name.
+            // Both API versions accept `user:password`, but in different variables.
             let both = format!("{}:{}", login.user, login.password);
             let name = if step.when == When::Api2 { "ETCDCTL_USERNAME" } else { "ETCDCTL_USER" };
             all.insert(name.to_owned(), both);
@@ -293,11 +291,11 @@ impl Runner<'_> {
         Ok(())
     }
 
-    /// Files, one after the other.
+    /// Reads the files of a step in order.
     fn read(&self, step: &Step, files: &[String], row: &mut Row) -> io::Result<()> {
         let mut out = Recorder::new(self.spool.place(&row.path)?, step.keep, self.redactor, None).only(step.only());
         let reading = match step.does {
-            // Where only some lines are kept, how far back the last of them reach is not known.
+            // With a line filter, it is unknown how far back the last matching lines are, so everything is read.
             Does::Logs(_) => Reading::of_logs(files.to_vec(), step.only().is_empty().then(|| step.keep.cap())),
             _ => Reading::of_host(files.to_vec(), step.keep.cap()),
         };
@@ -337,29 +335,28 @@ impl Runner<'_> {
     }
 }
 
-/// Whether rows of this kind come out of the journal, or the log files that stand for it.
+/// Whether rows of this kind come from the journal or from the log files that replace it.
 pub(super) fn is_of_journal(kind: &str) -> bool {
     matches!(kind, "journal" | "log")
 }
 
-/// Whether a row asks for the health of members.
+/// Whether a row checks the health of members.
 fn is_of_health(path: &str) -> bool {
     ["http/health", "etcdctl/endpoint-health", "etcdctl/cluster-health"].iter().any(|start| path.starts_with(start))
 }
 
-/// The largest of the databases in what `endpoint status -w json` printed: what is in use of each, for that is what hashing reads; up to 3.3
-/// only the size of the file is told.
+/// Returns the size of the largest database in the output of `endpoint status -w json`. Uses the size in use, since hashing reads only that; etcd up to 3.3 reports only the file size.
 fn largest_db(status: &str) -> Option<u64> {
     let in_use = |of_one: &str| of_one.split_once("\"dbSizeInUse\":").and_then(|(_, after)| digits(after));
     status.split("\"dbSize\":").skip(1).filter_map(|of_one| in_use(of_one).or_else(|| digits(of_one))).max()
 }
 
-/// The lowest revision in it. A member without data has 1; where 0 would stand, etcdctl leaves it out.
+/// Returns the lowest revision in the output of `endpoint status -w json`. A member without data has 1; etcdctl omits a 0.
 fn lowest_revision(status: &str) -> Option<u64> {
     status.split("\"revision\":").skip(1).filter_map(digits).filter(|revision| *revision > 0).min()
 }
 
-/// The number with which a text begins.
+/// Parses the number at the start of `text`.
 fn digits(text: &str) -> Option<u64> {
     text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
@@ -384,11 +381,11 @@ fn enter(out: Recorded, row: &mut Row) {
     }
 }
 
-/// What became of a program's row.
+/// Sets the state of a row from the program's exit status and output.
 fn judge(step: &Step, ended: &Ended, cut_on_purpose: bool, out: &Recorded, err: &Recorded, row: &mut Row) {
     let complaint = err.head.to_ascii_lowercase();
     let hints = |words: &[&str]| words.iter().any(|words| complaint.contains(words));
-    // etcdctl says it last, behind warnings of its library in JSON.
+    // etcdctl prints its error last, after the JSON warnings of its client library.
     let said = || err.head.lines().map(str::trim).filter(|line| !line.is_empty());
     let first_words = || {
         let plain = said().find(|line| !line.starts_with('{')).or_else(|| said().next()).unwrap_or_default();
@@ -406,7 +403,7 @@ fn judge(step: &Step, ended: &Ended, cut_on_purpose: bool, out: &Recorded, err: 
     (row.exit_code, row.signal) = if cut_on_purpose { (None, None) } else { told(status) };
     let is_answer = cut_on_purpose || is_answer(step, status);
     let is_empty = out.bytes == 0 || out.head.trim() == NO_ENTRIES;
-    // The library of etcdctl complains of refusals also where etcdctl takes them for an answer: who is refused was heard.
+    // The etcdctl client library logs a refusal even when etcdctl treats it as a valid response, since it proves that the member is reachable.
     let is_told = step.kind == "etcdctl" && is_answer && !is_empty;
     if hints(DENIED) && !is_told {
         settle(row, RowState::Denied, first_words());
@@ -425,31 +422,31 @@ fn is_answer(step: &Step, status: ExitStatus) -> bool {
     status.code().is_some_and(|code| code == 0 || step.listed("exit").iter().any(|known| known.parse() == Ok(code)))
 }
 
-/// Whether metrics tell that there are users: each change to them raises this revision, which begins with 1.
+/// Whether the metrics show that etcd has users. The auth revision starts at 1 and rises with every change to them.
 fn has_users(metrics: &str) -> bool {
     let revision = metrics.lines().find_map(|line| line.strip_prefix("etcd_debugging_auth_revision "));
     revision.and_then(|number| number.trim().parse::<f64>().ok()).is_some_and(|revision| revision > 1.0)
 }
 
-/// `{"etcdserver":"3.5.16","etcdcluster":"3.5.0"}`, or etcd 2.0's `etcd 2.0.13`.
+/// Parses `{"etcdserver":"3.5.16","etcdcluster":"3.5.0"}`, or `etcd 2.0.13` from etcd 2.0.
 fn server_version(text: &str) -> Option<(u32, u32)> {
     let behind = text.split_once("\"etcdserver\"").map(|(_, rest)| rest).or_else(|| text.strip_prefix("etcd "))?;
     number(behind)
 }
 
-/// `etcdctl version: 3.5.16`, `etcdctl version 2.3.8`.
+/// Parses `etcdctl version: 3.5.16` or `etcdctl version 2.3.8`.
 fn client_version(text: &str) -> Option<(u32, u32)> {
     text.lines().find_map(|line| number(line.trim().strip_prefix("etcdctl version")?))
 }
 
-/// The first `major.minor` of a text.
+/// Returns the first `major.minor` in `text`.
 fn number(text: &str) -> Option<(u32, u32)> {
     let text = text.get(text.find(|c: char| c.is_ascii_digit())?..)?;
     let mut parts = text.split(|c: char| !c.is_ascii_digit());
     Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
 }
 
-/// Bytes by chance: from the kernel, else from what differs between two runs. Old kernels lack `getrandom`, so the device is read.
+/// Returns random bytes from `/dev/urandom`, since old kernels lack `getrandom`. Falls back to a hash of the time and process ID.
 pub(super) fn chance(count: usize) -> Vec<u8> {
     let (mut bytes, _) = contents(&["/dev/urandom".to_owned()], count as u64);
     if bytes.len() < count {

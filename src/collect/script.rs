@@ -1,7 +1,6 @@
-//! The plan as a POSIX shell script, for sites that allow no foreign binary and for other nodes: templates, filled from the plan's own constants.
+//! Generates the plan as a POSIX shell script, for remote nodes and for sites that allow no third-party binary. The templates are filled from the plan's own constants.
 //!
-//! The script finds etcd by itself and then has the same rows. That it does is held by the tests of this file, on hosts that are made up,
-//! and by `tests/collect/script.rs`, which runs both.
+//! The script finds etcd by itself and collects the same rows as the program. This is checked by this module's tests, on fake hosts, and by `tests/collect/script.rs`, which runs both.
 
 use std::time::Duration;
 
@@ -17,7 +16,7 @@ use crate::{
     redact::{COMMANDS, SETTINGS},
 };
 
-/// What it is, what it cuts out, how a row is run and recorded, how etcd is found, and the rows.
+/// The parts of the script: header, redaction, small helpers, running and recording rows, finding etcd, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -27,11 +26,10 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/plan.sh"),
 ];
 
-/// Columns of a line of words.
+/// The line width for word lists in the script.
 const WIDTH: usize = 125;
 
-/// Writes the script: what is given in the options stands in it, the rest it finds by itself. Everything must be over within `deadline`, and no more
-/// is kept than there is room for.
+/// Returns the script with `options` built in; it detects everything else by itself. The script ends within `deadline` and keeps no more than `room` allows.
 pub fn script(options: &Options, deadline: Duration, room: Room) -> String {
     let mut text = TEMPLATES.concat();
     for (name, value) in values(options, deadline, room) {
@@ -82,7 +80,7 @@ fn values(options: &Options, deadline: Duration, room: Room) -> Vec<(&'static st
     values
 }
 
-/// What the caller gave.
+/// Returns the template values for the caller's options.
 fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
     let found = |found: &Option<super::Found>| quoted(found.as_ref().map_or("", |found| &found.value));
     let text = |text: &Option<String>| quoted(text.as_deref().unwrap_or_default());
@@ -163,22 +161,22 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
     ]
 }
 
-/// The script with a login for etcdctl in front: for a shell that reads it from standard input, and for no file.
+/// Prepends an etcdctl login to the script. The result must only be piped to a shell, never written to a file.
 pub fn with_login(script: &str, login: &Login) -> String {
     format!("ETCDCTL_USER={}\nETCDCTL_PASSWORD={}\n{script}", quoted(&login.user), quoted(&login.password))
 }
 
-/// Words as a shell takes them, whatever is in them.
+/// Quotes any string for a POSIX shell.
 fn quoted(words: &str) -> String {
     format!("'{}'", words.replace('\'', r"'\''"))
 }
 
-/// Patterns for grep, which are plain words.
+/// Returns a grep `-e` argument for each literal string.
 fn patterns(words: &[&str]) -> String {
     words.iter().map(|word| format!("-e {}", quoted(word))).collect::<Vec<_>>().join(" ")
 }
 
-/// Words side by side, each with a tilde behind it, which is in none: hundreds of lines of them would hide the rest of the script.
+/// Packs words into long lines, each word followed by `~`, which none contains. One word per line would bury the script under hundreds of lines.
 fn side_by_side(words: &[&str]) -> String {
     let mut lines = vec![String::new()];
     for word in words {
@@ -195,7 +193,7 @@ fn side_by_side(words: &[&str]) -> String {
     lines.join("\n")
 }
 
-/// Whole seconds, no less than the time: the script's watchdog counts by them.
+/// Rounds up to whole seconds, the unit of the script's watchdog.
 fn whole(time: Duration) -> String {
     let rest = u64::from(time.subsec_nanos() > 0);
     (time.as_secs() + rest).to_string()

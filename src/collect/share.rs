@@ -1,4 +1,4 @@
-//! What of a collection may leave the site: what the operator drops stays, names get their pseudonyms, and what holds a secret is withheld.
+//! Prepares a collection for sharing: removes the files that the operator drops, masks names, and withholds files that still contain a secret.
 
 use std::{
     collections::BTreeMap,
@@ -16,57 +16,57 @@ use crate::{
     redact::{Masks, recognise},
 };
 
-/// What stands in a manifest beside what the operator dropped.
+/// The reason recorded for a file that the operator dropped.
 const DROPPED: &str = "dropped by the operator";
 
-/// What may be shared, and under which names.
+/// The options for dropping files and masking names.
 #[derive(Clone, Debug, Default)]
 pub struct Sharing {
-    /// Pseudonyms for names and addresses, as far as they are known before.
+    /// The pseudonyms for names and addresses known in advance, or `None` to mask nothing.
     pub masks: Option<Masks>,
-    /// Where the map of pseudonyms is kept; else it is written beside the archive.
+    /// The path of the pseudonym map. By default it is written next to the archive.
     pub map: Option<PathBuf>,
-    /// Paths that are not shared; `*` stands for anything in one.
+    /// Patterns of paths to leave out; `*` matches anything.
     pub drop: Vec<String>,
-    /// Whether the watcher is asked before the archive is written.
+    /// Whether to show a preview before the archive is written.
     pub preview: bool,
 }
 
-/// A file that would be shared, or is withheld.
+/// A file in the preview, either shared or withheld.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
-    /// Its path in the archive.
+    /// The path in the archive.
     pub path: String,
-    /// Its length; none where it is withheld.
+    /// The size, or `None` if the file is withheld.
     pub bytes: Option<u64>,
-    /// What was taken out of it, or got a pseudonym, by kind.
+    /// The number of redactions and pseudonyms, by kind.
     pub taken: BTreeMap<String, u64>,
-    /// Why it is withheld.
+    /// The reason why the file is withheld.
     pub why: Option<String>,
 }
 
-/// What the watcher chose before the archive is written.
+/// The operator's response to the preview.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Choice {
-    /// All that is shown goes.
+    /// Write the archive as shown.
     #[default]
     Seal,
-    /// These of the files are dropped, by their number from 0 on, and what is left is shown again.
+    /// Drop the files with these zero-based indexes and show the preview again.
     Drop(Vec<usize>),
-    /// Nothing is shared.
+    /// Write no archive.
     Leave,
 }
 
-/// Under which names the archive is written.
+/// The final names of the archive, and the pseudonyms used in it.
 pub(super) struct Shared {
     pub target: Target,
-    /// The top folder in it.
+    /// The top folder in the archive.
     pub top: String,
     pub map: Option<PathBuf>,
     pub masks: Option<Masks>,
 }
 
-/// Makes of what was gathered what may be shared. An error is a failure of the output disk, or the operator's who left.
+/// Drops, masks and scans the collected files. Fails if the output cannot be written or the operator cancels the preview.
 pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<Shared> {
     for row in &mut manifest.rows {
         let files = [row.path.clone(), beside(&row.path)];
@@ -79,7 +79,7 @@ pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &m
     let mut top = target.name.clone();
     if let Some(masks) = &masks {
         mask(masks, spool, manifest)?;
-        // A name that the operator chose for the file is the operator's affair; one that was made from the host's name is not.
+        // A file name that the operator chose is kept. A name derived from the host name is masked.
         let host = super::plan::file_name(&job.host);
         let made = target.name.strip_prefix(spool::PREFIX).and_then(|rest| rest.strip_prefix(&*host));
         top = match made {
@@ -99,7 +99,7 @@ pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &m
     Ok(Shared { target, top, map, masks })
 }
 
-/// Learns all names before any is replaced: one that is met late stands in earlier files too.
+/// Learns all names before any is replaced, because a name recognised late may also occur in earlier files.
 fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Masks>> {
     let Some(mut masks) = job.sharing.masks.clone() else { return Ok(None) };
     masks.learn_host(&job.host);
@@ -119,7 +119,7 @@ fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Mas
     Ok(Some(masks))
 }
 
-/// The files of a row: its output, and what was said on standard error.
+/// Returns the files of a row: its output and its standard error.
 pub(super) fn files(row: &Row) -> Vec<String> {
     let output = row.bytes.map(|_| row.path.clone());
     output.into_iter().chain(row.stderr.as_ref().map(|_| beside(&row.path))).collect()
@@ -129,7 +129,7 @@ fn beside(path: &str) -> String {
     format!("{path}{STDERR}")
 }
 
-/// Goes through all texts of a manifest that are not the program's own, and puts in place of each what is given for it.
+/// Calls `with` on each string of the manifest that may contain site data, and replaces the string if it returns one.
 fn texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) {
     let found = manifest.found.iter_mut();
     let rows = manifest.rows.iter_mut().flat_map(|row| {
@@ -143,12 +143,11 @@ fn texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) 
     }
 }
 
-/// A text with pseudonyms.
 fn word(masks: &Masks, text: &str) -> String {
     String::from_utf8_lossy(&masks.mask(text.as_bytes(), &mut BTreeMap::new())).into_owned()
 }
 
-/// `USER@HOST` among the arguments of ssh.
+/// Masks the host in an ssh argument like `USER@HOST`.
 fn destination(masks: &Masks, word: &str) -> String {
     match word.split_once('@') {
         Some((user, host)) => format!("{user}@{}", masks.host(host)),
@@ -179,7 +178,7 @@ fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()>
     Ok(())
 }
 
-/// Looks through all that would be shared, and withholds what has a secret in it.
+/// Scans all files to be shared and withholds those that contain a secret.
 fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     for row in &mut manifest.rows {
         for path in files(row) {
@@ -198,7 +197,7 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     Ok(())
 }
 
-/// Takes a file out of the collection; its row says why. Where it is what was said on standard error, the output stays.
+/// Removes a file from the collection and records the reason in its row. Removing the standard error file keeps the output.
 fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<()> {
     let is_output = path == row.path;
     if is_output && row.bytes.take().is_some() {
@@ -207,7 +206,7 @@ fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<(
         (row.state, row.why) = (Some(RowState::Withheld), Some(why.to_owned()));
     } else if !is_output && row.stderr.take().is_some() {
         spool.remove(path)?;
-        // Its first words stand in the row.
+        // The row's reason quotes the start of the standard error, so replace it.
         row.why = Some(format!("{STDERR} withheld: {why}"));
         if row.bytes.is_none() {
             row.state = Some(RowState::Withheld);
@@ -216,7 +215,7 @@ fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<(
     Ok(())
 }
 
-/// Shows what would be shared until the watcher has nothing more to drop.
+/// Shows the preview repeatedly until the operator has nothing more to drop.
 fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<()> {
     loop {
         let shown = shown(manifest)?;
@@ -253,7 +252,7 @@ fn shown(manifest: &Manifest) -> io::Result<Vec<Shown>> {
     Ok(all)
 }
 
-/// Writes the map where it is asked for, else beside the archive.
+/// Writes the pseudonym map to the requested path, or next to the archive.
 fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
     let beside = || target.folder.join(format!("{}.map.json", target.name));
     let path = job.sharing.map.clone().unwrap_or_else(beside);
@@ -261,16 +260,16 @@ fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
     Ok(path)
 }
 
-/// Whether a pattern means a path: as it is in the bundle, or below its node's folder, or its last part.
+/// Whether a pattern matches a bundle path: in full, relative to its node's folder, or by file name.
 fn is_meant(pattern: &str, path: &str) -> bool {
     let below = path.splitn(3, '/').nth(2).unwrap_or(path);
     let last = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
     [path, below, &last].iter().any(|path| fits(pattern.as_bytes(), path.as_bytes()))
 }
 
-/// Whether a text fits a pattern in which `*` stands for anything and `?` for one sign.
+/// Whether `text` matches a pattern in which `*` matches anything and `?` one byte.
 fn fits(pattern: &[u8], text: &[u8]) -> bool {
-    // Where to go on if what follows the last star does not fit: the star takes one sign more.
+    // `star` is the backtracking point: on a mismatch, the last `*` consumes one more byte.
     let (mut p, mut t, mut star) = (0, 0, None);
     while t < text.len() {
         match pattern.get(p) {

@@ -1,5 +1,4 @@
-//! What would be asked in vain is not asked: of who gave no answer in the time for one, so that a collection among dead members stays short; and of who
-//! refuses this certificate or this password, for etcd writes each attempt down, and the next diagnosis reads it.
+//! Skips requests that are certain to fail. Members that timed out are not queried again, which keeps a collection short when members are dead. A rejected certificate or password is not retried, because etcd logs each attempt and the next diagnosis would read those lines.
 
 use std::collections::BTreeSet;
 
@@ -10,10 +9,10 @@ use super::{
 };
 use crate::bundle::{Row, RowState, STDERR};
 
-/// What etcdctl prints of an endpoint that did answer, beside others that did not.
+/// Text that etcdctl prints for an endpoint that responded, even if others did not.
 pub(super) const ANSWERS: &[&str] = &["\"Endpoint\"", " is healthy"];
 
-/// What is said where certificates do not fit together, in lower case. One that has expired is a fault of the cluster, and is asked for on every way.
+/// Error messages of a certificate mismatch, in lower case. Expiry is not listed: it is a fault of the cluster, so every request is still made.
 pub(super) const CERTIFICATE_REFUSED: &[&str] = &[
     "alert bad certificate",
     "certificate required",
@@ -25,27 +24,27 @@ pub(super) const CERTIFICATE_REFUSED: &[&str] = &[
     "wrong version number",
 ];
 
-/// What etcd says of a wrong user name or password.
+/// etcd's error for a wrong user name or password.
 pub(super) const LOGIN_REFUSED: &[&str] = &["authentication failed"];
 
-/// What etcd says to a client whose certificate is no user's; the second is what 3.3 to 3.5 say for hashes.
+/// etcd's errors for a client certificate that matches no user. Versions 3.3 to 3.5 return the second for hash requests.
 pub(super) const NO_USER: &[&str] = &["user name not found", "auth: user not found"];
 
-/// The rows to which no answer came, and who was refused.
+/// Tracks the rows that got no response and the credentials that were rejected.
 #[derive(Debug, Default)]
 pub(super) struct Silence {
     rows: BTreeSet<String>,
-    /// How many endpoints were asked for their version, and how many of them refused the certificate.
+    /// The number of endpoints queried for their version; `refused` counts those that rejected the certificate.
     asked: usize,
     refused: usize,
-    /// Whether the login was.
+    /// Whether etcd rejected the user name and password.
     is_login_refused: bool,
-    /// Whether etcd lets in no one without a user name.
+    /// Whether etcd requires a login.
     is_login_wanted: bool,
 }
 
 impl Silence {
-    /// Takes note of a row that was run. What fails at once costs nothing to try again, so it is no silence.
+    /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a missing response.
     pub(super) fn heed(&mut self, row: &Row, spool: &Spool) {
         let is_version = is_version(&row.path);
         self.asked += usize::from(is_version);
@@ -63,7 +62,7 @@ impl Silence {
         }
     }
 
-    /// Why a row would be asked in vain, if so, and what becomes of it.
+    /// Returns the state and the reason to record for a row that is certain to fail, or `None` if it should run.
     pub(super) fn against(&mut self, step: &Step, row: &Row) -> Option<(RowState, String)> {
         if let Does::Run { argv, login, .. } = &step.does {
             let has_tls = || argv.iter().any(|word| word.contains("https://"));
@@ -73,7 +72,7 @@ impl Silence {
             if *login && self.is_login_refused {
                 return Some((RowState::Failed, LOGIN_WHY.to_owned()));
             }
-            // It reads a key, and etcd logs as an error that it may not.
+            // A health check reads a key, and etcd logs the refusal as an error.
             if step.node.is_none() && self.is_login_wanted && argv.iter().any(|word| word == "health") {
                 return Some((RowState::Failed, NO_USER_WHY.to_owned()));
             }
@@ -87,24 +86,24 @@ impl Silence {
         if needs.is_empty() {
             return None;
         }
-        // It is as silent then as what it needs.
+        // Rows that depend on this one are skipped too.
         self.rows.insert(row.path.clone());
         let why = format!("not asked, because there was no answer for {}", needs.join(" and "));
         Some((RowState::TimedOut, why))
     }
 }
 
-/// Why nothing more is asked with this certificate.
+/// The reason recorded for rows skipped after the certificate was rejected.
 pub(super) const CERTIFICATE_WHY: &str =
     "not asked again, because etcd does not accept this certificate: choose another one with --cacert, --cert and --key";
 
-/// Why nothing more is asked with this login.
+/// The reason recorded for rows skipped after the login was rejected.
 pub(super) const LOGIN_WHY: &str = "not asked again, because etcd refused this user name and password";
 
-/// Why nobody is asked for their health without a login.
+/// The reason recorded for health checks skipped for lack of a login.
 pub(super) const NO_USER_WHY: &str = "not asked, because etcd requires a login and would log the refusal as an error";
 
-/// Whether it is the row in which an endpoint is asked first.
+/// Whether `path` is a `/version` row, the first request to an endpoint.
 fn is_version(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or_default();
     path.ends_with("/http/version.json") || path.contains("/http/version-") && name.ends_with(".json")

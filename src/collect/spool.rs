@@ -1,4 +1,4 @@
-//! The private folder in which a collection is gathered, beside the file that it becomes. Left behind, it is an unfinished bundle.
+//! The private folder that holds a collection until it is packed, next to the final archive. If left behind, it is an unfinished bundle.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: the collection's own folder is made, packed and removed here")]
 
@@ -19,62 +19,62 @@ use super::{
 };
 use crate::bundle::{Form, MANIFEST, Manifest, Sealed, seal};
 
-/// How the name of such a folder ends.
+/// The suffix of a spool folder.
 const UNFINISHED: &str = ".unfinished";
 
-/// How the name of an archive ends that is not complete yet.
+/// The suffix of an archive that is still being written.
 const PARTIAL: &str = ".partial";
 
-/// How the names of bundles begin.
+/// The prefix of bundle names.
 pub(super) const PREFIX: &str = "etcd-triage_";
 
 /// The folder of one collection. It is removed when this is dropped.
 #[derive(Debug)]
 pub(super) struct Spool {
     folder: PathBuf,
-    /// Held as long as the collection runs, so that another start can tell a leftover from a neighbour.
+    /// Held while the collection runs, so that another run does not mistake this folder for a leftover.
     _lock: Option<File>,
 }
 
 /// Where the archive goes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// The folder in which it will lie.
+    /// The folder that will contain the archive.
     pub folder: PathBuf,
-    /// Its name without the ending; also the name of the top folder in it.
+    /// The file name without its extension; also the name of the top folder in the archive.
     pub name: String,
-    /// Its form.
+    /// The archive format.
     pub form: Form,
 }
 
 impl Target {
-    /// In a folder, under a name that nothing has yet: a second collection in one second gets `-2` behind its own.
+    /// Returns a target in `folder` with an unused name. A second collection in the same second gets the suffix `-2`.
     pub fn free(folder: &Path, name: &str, form: Form) -> Self {
         let numbered = (2..).map(|n| format!("{name}-{n}"));
         let targets = std::iter::once(name.to_owned()).chain(numbered).map(|name| Self { folder: folder.to_owned(), name, form });
         let is_free = |target: &Self| !target.path().exists() && !target.spool().exists();
         let mut targets = targets.skip_while(|target| !is_free(target));
-        // There are more numbers than files.
+        // The sequence is endless, so an unused name is always found.
         targets.next().unwrap_or_else(|| Self { folder: folder.to_owned(), name: name.to_owned(), form })
     }
 
-    /// The folder in which it is gathered.
+    /// Returns the path of the spool folder.
     pub(super) fn spool(&self) -> PathBuf {
         self.folder.join(format!("{}{UNFINISHED}", self.name))
     }
 
-    /// The archive as long as it is written.
+    /// Returns the path of the archive while it is being written.
     pub(super) fn partial(&self) -> PathBuf {
         self.folder.join(format!("{}{PARTIAL}", self.name))
     }
 
-    /// The archive's path.
+    /// Returns the final path of the archive.
     pub fn path(&self) -> PathBuf {
         self.folder.join(format!("{}{}", self.name, self.form.ending()))
     }
 }
 
-/// Folders of earlier collections that were not finished, where no other process holds them.
+/// Returns the spool folders of unfinished earlier collections that no process has locked.
 pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let is_leftover = |path: &PathBuf| {
@@ -88,7 +88,7 @@ pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
 }
 
 impl Spool {
-    /// Makes the folder, for its owner only.
+    /// Creates the folder, accessible only to its owner.
     pub(super) fn new(target: &Target) -> io::Result<Self> {
         let folder = target.spool();
         DirBuilder::new().mode(0o700).create(&folder)?;
@@ -96,7 +96,7 @@ impl Spool {
         Ok(Self { folder, _lock: lock })
     }
 
-    /// Where an entry of the bundle lies; its folder is made.
+    /// Returns the path on disk of a bundle entry and creates its parent folder.
     pub(super) fn place(&self, path: &str) -> io::Result<PathBuf> {
         let place = self.folder.join(path);
         if let Some(folder) = place.parent() {
@@ -105,24 +105,24 @@ impl Spool {
         Ok(place)
     }
 
-    /// Writes the manifest as it stands now, so that a leftover has one too.
+    /// Writes the current manifest, so that a leftover folder has one too.
     pub(super) fn write_manifest(&self, manifest: &Manifest) -> io::Result<()> {
         let (path, next) = (self.folder.join(MANIFEST), self.folder.join("manifest.json.next"));
-        // A leftover of the line before; mostly there is none.
+        // Remove a stale temporary file; usually there is none.
         let _ = fs::remove_file(&next);
         let mut file = create(&next)?;
         file.write_all(manifest.to_text()?.as_bytes())?;
         fs::rename(next, path)
     }
 
-    /// A small output that was written before.
+    /// Reads the first 64 KiB of an entry.
     pub(super) fn read(&self, path: &str) -> Option<String> {
         let mut text = String::new();
         File::open(self.folder.join(path)).ok()?.take(64 * 1024).read_to_string(&mut text).ok()?;
         Some(text)
     }
 
-    /// Hands over each line of an entry, without its end, until it is told to end.
+    /// Calls `take` with each line of an entry, without the newline, until it breaks.
     pub(super) fn lines(&self, path: &str, mut take: impl FnMut(&[u8]) -> ControlFlow<()>) -> io::Result<()> {
         let mut file = BufReader::new(File::open(self.folder.join(path))?);
         let mut line = Vec::new();
@@ -135,7 +135,7 @@ impl Spool {
         Ok(())
     }
 
-    /// Writes an entry anew, line by line, under another path or its own. Gives its length and SHA-256.
+    /// Rewrites an entry line by line to the path `to`, which may be its own. Returns the new length and SHA-256.
     pub(super) fn rewrite(
         &self,
         path: &str,
@@ -162,12 +162,12 @@ impl Spool {
         Ok((bytes, sha256_of(&place)?))
     }
 
-    /// Takes an entry away.
+    /// Removes an entry.
     pub(super) fn remove(&self, path: &str) -> io::Result<()> {
         fs::remove_file(self.folder.join(path))
     }
 
-    /// Packs the folder, below a top folder. Under the final name there is a whole archive, or nothing.
+    /// Packs the folder into an archive with the top folder `top`. The final name appears only once the archive is complete.
     pub(super) fn seal(&self, manifest: &Manifest, target: &Target, top: &str, at: u64) -> io::Result<PathBuf> {
         self.write_manifest(manifest)?;
         let mut paths: Vec<String> = manifest.rows.iter().flat_map(files).collect();
@@ -177,7 +177,7 @@ impl Spool {
         let _ = fs::remove_file(&partial);
         let packed = self.pack(&paths, target.form, top, at, &partial).and_then(|()| fs::rename(&partial, &path));
         if packed.is_err() {
-            // What is there of it is of no use, and the disk may be full.
+            // A partial archive is useless, and the disk may be full.
             let _ = fs::remove_file(&partial);
         }
         packed.map(|()| path)
@@ -196,17 +196,17 @@ impl Spool {
             openers.iter().map(|(path, length, open)| Sealed { path, length: *length, open: &**open }).collect();
         let out = seal(form, top, at, &entries, BufWriter::new(create(partial)?))?;
         let file = out.into_inner().map_err(io::IntoInnerError::into_error)?;
-        // Only now is it sure that the disk took it all.
+        // Only a successful fsync proves that everything was written.
         file.sync_all()
     }
 }
 
-/// Writes a file for its owner only, whole or not at all, over one of the same name.
+/// Atomically writes or replaces a file that only its owner can read.
 pub(super) fn write_whole(path: &Path, text: &str) -> io::Result<()> {
     let mut next = path.as_os_str().to_owned();
     next.push(".next");
     let next = PathBuf::from(next);
-    // What a start that was ended left; mostly there is none.
+    // Remove the temporary file of an interrupted run; usually there is none.
     let _ = fs::remove_file(&next);
     let mut file = create(&next)?;
     file.write_all(text.as_bytes())?;
@@ -214,17 +214,17 @@ pub(super) fn write_whole(path: &Path, text: &str) -> io::Result<()> {
     fs::rename(&next, path)
 }
 
-/// Removes a file or a folder of the collection's own, if it is there.
+/// Removes a file or folder that the collection created, if it exists.
 pub(super) fn discard(path: &Path) {
     if fs::remove_file(path).is_err() {
-        // What another thread puts into it meanwhile goes, too.
+        // Retry, because another thread may still be adding files.
         let _ = (0..3).find(|_| fs::remove_dir_all(path).is_ok() || !path.exists());
     }
 }
 
 impl Drop for Spool {
     fn drop(&mut self) {
-        // What cannot be removed is named by the next start.
+        // If this fails, the next run reports the folder as a leftover.
         let _ = fs::remove_dir_all(&self.folder);
     }
 }

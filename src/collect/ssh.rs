@@ -1,5 +1,4 @@
-//! Other nodes by the system's ssh, as the operator has set it up: the script is piped in, its bundle streams back. No password is asked for, and a host
-//! that is dead costs the others nothing. Told to stop, a node still sends what it has.
+//! Collects from other nodes with the system's ssh and the operator's ssh configuration. The script is piped in and its bundle is streamed back. There is no password prompt, and a dead host does not delay the others. A node that is asked to stop still sends its partial bundle.
 
 #![expect(
     clippy::disallowed_methods,
@@ -34,36 +33,35 @@ use crate::{
     text::is_number,
 };
 
-/// Most hosts that are asked at one time.
 const AT_ONCE: usize = 8;
 
-/// How long a connection may take, in seconds; a third of a short deadline, so that ssh itself says why there is none.
+/// The connection timeout. It is lowered to a third of a short deadline, so that ssh itself reports why it could not connect.
 const CONNECT_SECONDS: u64 = 10;
 
-/// Most bytes of what ssh says on standard error.
+/// The limit on the standard error kept from ssh.
 const SAID: usize = 16 * 1024;
 
-/// Most bytes that a stream may have when it is unpacked.
+/// The maximum size of a node's bundle after decompression.
 const UNPACKED: u64 = 260 << 20;
 
-/// The nodes that are asked, and what they get.
+/// The remote nodes to collect from, and the script to run on them.
 #[derive(Clone, Debug, Default)]
 pub struct Nodes {
-    /// Hosts as ssh takes them: `db-2`, `root@10.0.0.2`, a name of its configuration.
+    /// The ssh destinations: `db-2`, `root@10.0.0.2`, or an alias from the ssh configuration.
     pub hosts: Vec<String>,
     /// Whether the script is run by `sudo -n`.
     pub sudo: bool,
-    /// When all must be over.
+    /// The time limit for the whole collection.
     pub deadline: Duration,
-    /// ssh, where it was found.
+    /// The path of ssh, if installed.
     pub program: Option<PathBuf>,
-    /// The script, with a login for etcdctl where there is one: it goes over standard input alone.
+    /// The script, including the etcdctl login if there is one. It is sent only over standard input.
     pub script: Secret,
-    /// Variables that ssh needs beside those that every program gets: where its agent listens.
+    /// Additional environment for ssh: the socket of its agent.
     pub env: BTreeMap<String, String>,
 }
 
-/// A text that is not for logs.
+/// A string that is hidden from `Debug` output.
 #[derive(Clone, Default)]
 pub struct Secret(pub String);
 
@@ -73,45 +71,45 @@ impl std::fmt::Debug for Secret {
     }
 }
 
-/// Whether ssh can take it for a host and for nothing else.
+/// Whether `host` is a safe ssh destination that cannot be read as a flag or a command.
 pub fn is_host(host: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_.@:[]%".contains(c);
     !host.is_empty() && !host.starts_with('-') && host.len() < 256 && host.chars().all(is_plain)
 }
 
-/// What a node's script is told on its standard input when it is to send what it has.
+/// The line written to the script's standard input to make it stop and send its partial bundle.
 const STOP: &[u8] = b"stop\n";
 
-/// How long it may take for that.
+/// The time that the script gets to send its bundle after `STOP`.
 const GRACE: Duration = Duration::from_secs(20);
 
-/// What the script says behind each row, before the row's number and path.
+/// The prefix of the progress line that the script prints after each row, followed by the row's number and path.
 const PROGRESS: &str = "etcd-triage: ";
 
-/// How often it is told how far a node is.
+/// The minimum time between two progress events of a node.
 const BEAT: Duration = Duration::from_secs(2);
 
-/// What stands beside a node that was asked without the rights that were wanted.
+/// The note recorded for a node on which sudo was requested but could not be used.
 pub const WITHOUT_SUDO: &str = "without sudo, which is missing there or asks for a password";
 
-/// What ssh says where its configuration names a command for the host; older ones do not know the option that helps.
+/// The error of ssh when its configuration sets `RemoteCommand` for the host. The override is passed only on a retry, because older versions do not know the option.
 const OWN_COMMAND: &str = "Cannot execute command-line and remote command";
 
-/// A host without `ssh://`, and its port where one is named.
+/// Splits a destination into the host, without `ssh://`, and the optional port.
 fn destination(host: &str) -> (&str, Option<&str>) {
     let host = host.strip_prefix("ssh://").unwrap_or(host);
     let parts = host.rsplit_once(':').filter(|(name, port)| (name.ends_with(']') || !name.contains(':')) && is_number(port));
     parts.map_or((host, None), |(name, port)| (name, Some(port)))
 }
 
-/// The name of a host without user and port.
+/// Returns the host name without user and port.
 pub fn name_of_host(host: &str) -> &str {
     let (name, _) = destination(host);
     name.rsplit('@').next().unwrap_or(name)
 }
 
 impl Nodes {
-    /// The command line for a host.
+    /// Returns the ssh command line for a host.
     pub fn argv(&self, host: &str) -> Vec<String> {
         let script = "sh -s -- -o -";
         let by_sudo = format!(
@@ -128,7 +126,7 @@ impl Nodes {
         argv
     }
 
-    /// The folder of each host in the bundle: as it was named, without the user; another host's or this one's gets a number behind it.
+    /// Returns each host's folder in the bundle: its name without the user, with a number appended if another host or the local one has the same name.
     fn folders(&self, own: &str) -> Vec<String> {
         let mut taken = BTreeSet::from([own.to_owned()]);
         let mut folder = |host: &String| {
@@ -142,21 +140,21 @@ impl Nodes {
     }
 }
 
-/// What became of one host.
+/// The result of running the script on one host.
 struct Answer {
     row: Row,
     file: PathBuf,
     is_there: bool,
     bytes: u64,
     said: String,
-    /// What came before the bundle: a login shell that prints.
+    /// Output that is not a bundle, such as the greeting of a login shell.
     noise: String,
 }
 
-/// How a host goes on, for whoever watches.
+/// A node's folder name and its progress.
 type News = (String, Progress);
 
-/// Asks all hosts, some at one time, while `meanwhile` goes on; then takes in what they sent.
+/// Runs the script on all hosts in parallel while `meanwhile` runs on this thread, then imports their bundles.
 pub(super) fn gather<T>(
     nodes: &Nodes,
     runner: &Runner<'_>,
@@ -192,7 +190,7 @@ pub(super) fn gather<T>(
             watch(event);
             news.try_iter().for_each(|news| told(news, watch));
         });
-        // The last of them gives up its end of the channel.
+        // The loop ends when the last worker drops its sender.
         while let Ok(news) = news.recv() {
             told(news, watch);
         }
@@ -206,7 +204,7 @@ pub(super) fn gather<T>(
     Ok(done)
 }
 
-/// One host that is asked.
+/// The collection from one host.
 struct Asking<'a> {
     nodes: &'a Nodes,
     host: &'a str,
@@ -217,7 +215,7 @@ struct Asking<'a> {
 }
 
 impl Asking<'_> {
-    /// Runs ssh for it. An error is a failure of the output disk.
+    /// Runs ssh for the host. Fails only if the output cannot be written.
     fn ask(&self, place: &Path) -> io::Result<Answer> {
         let argv = self.nodes.argv(self.host);
         let mut answer = self.run(argv.clone(), place)?;
@@ -232,7 +230,7 @@ impl Asking<'_> {
             (Some(state), why) => Progress::Failed(format!("{}: {}", state.as_str(), why.as_deref().unwrap_or_default())),
             (None, _) => Progress::Done { bytes: answer.bytes, ms: row.ms.unwrap_or_default() },
         };
-        // Nobody watches any more where the collection has failed.
+        // The receiver is gone if the collection has failed.
         let _ = self.tell.send((self.folder.to_owned(), progress));
         Ok(answer)
     }
@@ -265,12 +263,12 @@ impl Asking<'_> {
         let begun = Instant::now();
         let mut out = Stream::into(create(place)?);
         let mut said = Said { words: Vec::new(), line: Vec::new(), rows: 0, told: None, asking: self };
-        // The script has its own deadline, which is earlier; a host that was slow to answer is told.
+        // The script has its own, earlier deadline. A host that was slow to connect is sent `STOP`.
         let ended = run(&program, self.stop.last_call(GRACE), self.stop, &mut out, &mut said)?;
         let noise = out.finish()?;
         row.ms = Some(u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX));
         let said = said.finish();
-        // Who is told to stop before it has a whole bundle ends by itself, in its own way.
+        // A script that is stopped before its bundle is complete exits by itself with an arbitrary status.
         let is_whole = matches!(&ended, Ended::Alone(status) if matches!(status.code(), Some(0 | 3))) && out.bytes > 0;
         let ended = if self.stop.is_asked() && !is_whole { Ended::Stopped } else { ended };
         judge(&mut row, &ended, out.bytes, &reason(&said));
@@ -278,12 +276,12 @@ impl Asking<'_> {
     }
 }
 
-/// What became of ssh; no state where a bundle came, which is still to be read.
+/// Records how ssh ended. Leaves the state unset if a bundle arrived, because it has yet to be read.
 fn judge(row: &mut Row, ended: &Ended, bytes: u64, words: &str) {
     match ended {
         Ended::Alone(status) => {
             (row.exit_code, row.signal) = told(*status);
-            // The script ends with 3 where rows are missing.
+            // The script exits with 3 if rows are missing.
             if bytes == 0 || !matches!(row.exit_code, Some(0 | 3)) {
                 settle(row, RowState::Failed, failure(*status, words));
             }
@@ -294,8 +292,7 @@ fn judge(row: &mut Row, ended: &Ended, bytes: u64, words: &str) {
     }
 }
 
-/// Why ssh ended, of what it said: the last line, for a host's greeting and a box of `@` come first. That the host key was not verified may follow a line
-/// that says why.
+/// Returns the reason why ssh failed: the last line of its standard error, since the host's banner and the box of `@` come first. "Host key verification failed." is passed over, because the line before it may give the cause.
 fn reason(said: &str) -> String {
     let of_key = "Host key verification failed.";
     let lines = || said.lines().map(str::trim).filter(|line| !line.is_empty());
@@ -303,13 +300,13 @@ fn reason(said: &str) -> String {
     last.unwrap_or_default().chars().take(200).collect()
 }
 
-/// Puts what a host sent among the rows.
+/// Imports a host's bundle and adds its rows to the manifest.
 fn enter(answer: Answer, folder: &str, runner: &Runner<'_>, manifest: &mut Manifest) -> io::Result<()> {
     let mut row = answer.row;
     row.why = row.why.map(|why| clean(runner.redactor, &why));
     let mut rows = Vec::new();
     if answer.is_there {
-        // Whatever a node calls itself, what it sends lies in the folder of the host that was asked.
+        // The files go into the folder of the requested host, whatever name the node reports.
         match take_in(&Input::Path(answer.file.clone()), UNPACKED, runner, &|_| folder.to_owned())? {
             Ok(taken) => {
                 let name = &taken.manifest.host;
@@ -328,7 +325,7 @@ fn enter(answer: Answer, folder: &str, runner: &Runner<'_>, manifest: &mut Manif
                 }
                 rows = taken.manifest.rows;
                 if !runner.stop.is_asked() {
-                    // It was told to stop because the time was over.
+                    // No signal came, so the node was stopped because of the deadline.
                     rows.iter_mut().filter(|row| was_cut_short(row)).for_each(|row| row.why = Some(BY_DEADLINE.to_owned()));
                 }
             }
@@ -343,17 +340,17 @@ fn enter(answer: Answer, folder: &str, runner: &Runner<'_>, manifest: &mut Manif
     }
     manifest.rows.push(row);
     manifest.rows.append(&mut rows);
-    // It was taken in, or is of no use.
+    // The file has been imported or is useless.
     let _ = std::fs::remove_file(&answer.file);
     Ok(())
 }
 
-/// Without the place in our own folder, which tells nobody anything.
+/// Strips the temporary spool path, which is of no use to the reader, from an error message.
 fn without_path(why: &str) -> &str {
     why.split_once(".tar.gz ").map_or(why, |(_, why)| why)
 }
 
-/// What is said on standard error; the script's own words on how far it is go to whoever watches.
+/// Collects the standard error of ssh and forwards the script's progress lines as events.
 struct Said<'a> {
     words: Vec<u8>,
     line: Vec<u8>,
@@ -375,7 +372,7 @@ impl Said<'_> {
         if self.told.is_none_or(|at| at.elapsed() >= BEAT) {
             self.told = Some(Instant::now());
             let path = path.chars().take(80).collect();
-            // Nobody watches any more where the collection has failed.
+            // The receiver is gone if the collection has failed.
             let _ = self.asking.tell.send((self.asking.folder.to_owned(), Progress::Row { rows: self.rows, path }));
         }
     }
@@ -387,7 +384,7 @@ impl Said<'_> {
 }
 
 impl Sink for Said<'_> {
-    /// A host that never answered, or has no row yet, costs no further time.
+    /// A host that has not finished any row gets no grace period.
     fn is_under_way(&self) -> bool {
         self.rows > 0
     }

@@ -1,4 +1,4 @@
-//! What ends a collection early: a signal, or its own deadline.
+//! Ends a collection early on a signal or at its deadline.
 
 #![expect(clippy::disallowed_methods, reason = "the deadline of a collection is measured here")]
 
@@ -18,42 +18,41 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use super::spool::discard;
 use crate::bundle::EndedBy;
 
-/// How a program ends that a second signal stopped: the code that shells give to an interrupted one.
+/// The exit code after a second signal, as shells report for an interrupted program.
 const INTERRUPTED: i32 = 130;
 
-/// How long what is there may take to become an archive after a second signal.
+/// The time allowed for writing the archive after a second signal.
 const MOMENT: Duration = Duration::from_secs(1);
 
-/// Signals that come together are one wish: `timeout` sends its signal twice, to the program and to its group.
+/// Signals within this time count as one: `timeout` sends its signal twice, to the program and to its group.
 const ONE_WISH: Duration = Duration::from_millis(300);
 
-/// How often it is looked whether a signal came.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// What whoever sent a signal is told.
+/// The notice shown to the user after a signal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Told {
     /// The collection ends soon, with an archive.
     Finishing,
-    /// It ends now, at the second signal. This archive is left of it, or nothing.
+    /// The program exits now, after a second signal. Contains the archive, if one was finished.
     Left(Option<PathBuf>),
 }
 
-/// What is on the disk.
+/// The files and folders that the collection has created.
 #[derive(Debug, Default)]
 struct Traces {
-    /// Of no use to anybody if the program ends now.
+    /// The paths to remove if the program exits now.
     unfinished: Vec<PathBuf>,
     archive: Option<PathBuf>,
 }
 
-/// Tells whether to stop.
+/// The shared signal state and deadline of a collection.
 #[derive(Clone, Debug)]
 pub struct Stop {
     signal: Arc<AtomicBool>,
     /// Whether a second signal came.
     at_once: Arc<AtomicBool>,
-    /// Whether somebody is about to end the program after it.
+    /// Whether a thread is already ending the program after the second signal.
     is_ending: Arc<AtomicBool>,
     traces: Arc<Mutex<Traces>>,
     began: Instant,
@@ -61,27 +60,26 @@ pub struct Stop {
     work: Instant,
 }
 
-/// What winding up takes on a busy host, however short the whole may be.
+/// The time needed to finish up on a busy host, however short the deadline is.
 const SHORTEST: Duration = Duration::from_secs(3);
 
 impl Stop {
-    /// A collection that must be over within `whole`: a part of it is kept for packing and analysing.
+    /// Starts the clock for a collection that must end within `whole`. Part of that time is reserved for packing and analysis.
     pub fn within(whole: Duration) -> Self {
         let began = Instant::now();
         let [signal, at_once, is_ending] = [(); 3].map(|()| Arc::new(AtomicBool::new(false)));
         Self { signal, at_once, is_ending, traces: Arc::default(), began, work: began + Self::work_of(whole) }
     }
 
-    /// How much of the whole time there is for commands.
+    /// Returns the part of the total time that is available for commands.
     pub(super) fn work_of(whole: Duration) -> Duration {
         whole.saturating_sub((whole / 5).min(Duration::from_secs(10)))
     }
 
-    /// From now on Ctrl-C, SIGTERM and SIGHUP ask to stop, and a later one to stop at once: where that takes more than a moment, the program is ended
-    /// here. `tell` says what becomes of the collection.
+    /// Installs handlers for Ctrl-C, SIGTERM and SIGHUP. The first signal requests a stop. A second one requests an immediate stop, and ends the program if that takes more than a second. `notify` is called with the notices for the user.
     ///
     /// # Errors
-    /// When the system does not let the handlers be set.
+    /// Fails if the handlers cannot be installed.
     pub fn heed_signals(&self, tell: impl Fn(&Told) + Send + 'static) -> io::Result<()> {
         let [came, is_late] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
         for signal in [SIGINT, SIGTERM, SIGHUP] {
@@ -103,7 +101,7 @@ impl Stop {
             await_signal();
             stop.at_once.store(true, Ordering::Relaxed);
             thread::sleep(MOMENT);
-            // On a disk that does not answer nothing can be removed either.
+            // Cleanup can hang on an unresponsive disk, so from now on a signal exits directly.
             is_late.store(true, Ordering::Relaxed);
             tell(&stop.leave());
             signal_hook::low_level::exit(INTERRUPTED);
@@ -116,8 +114,7 @@ impl Stop {
         self.at_once.load(Ordering::Relaxed)
     }
 
-    /// For who ends the program after a second signal: removes what is not finished, and says what is left. It does not return where another thread
-    /// does that already.
+    /// Removes unfinished files before the program exits on a second signal, and returns the notice for the user. Never returns if another thread is already doing so.
     pub fn leave(&self) -> Told {
         while self.is_ending.swap(true, Ordering::Relaxed) {
             thread::park();
@@ -127,12 +124,12 @@ impl Stop {
         Told::Left(traces.archive.clone())
     }
 
-    /// Takes note of what is to be removed if the program has to end at once.
+    /// Registers paths to remove if the program has to exit immediately.
     pub(super) fn makes(&self, paths: impl IntoIterator<Item = PathBuf>) {
         self.traces.lock().unwrap_or_else(PoisonError::into_inner).unfinished.extend(paths);
     }
 
-    /// What was made is an archive that stays, whatever ends the program.
+    /// Registers the finished archive, which is kept however the program ends.
     pub(super) fn has_made(&self, archive: PathBuf) {
         let mut traces = self.traces.lock().unwrap_or_else(PoisonError::into_inner);
         traces.unfinished.clear();
@@ -144,23 +141,23 @@ impl Stop {
         self.signal.load(Ordering::Relaxed)
     }
 
-    /// Why to stop now, if so.
+    /// Returns the reason to stop now, if any.
     pub(super) fn reason(&self) -> Option<EndedBy> {
         if self.is_asked() { Some(EndedBy::Signal) } else { (Instant::now() >= self.work).then_some(EndedBy::Deadline) }
     }
 
-    /// When something that may take `longest` must end at the latest.
+    /// Returns the deadline for a task with the timeout `longest`, no later than the deadline for all commands.
     pub(super) fn deadline(&self, longest: Duration) -> Instant {
         (Instant::now() + longest).min(self.work)
     }
 
-    /// When work that takes a while to wind up must begin to: a part of the time that is left, and no more than `longest`, is kept for that.
+    /// Returns the time at which a task must start to wind down. Part of the remaining time, at most `longest`, is reserved for that.
     pub(super) fn last_call(&self, longest: Duration) -> Instant {
         let left = self.work.saturating_duration_since(Instant::now());
         self.work - (left / 4).max(SHORTEST.min(left / 2)).min(longest)
     }
 
-    /// Time since the beginning.
+    /// Returns the time since the collection started.
     pub(super) fn elapsed(&self) -> Duration {
         self.began.elapsed()
     }

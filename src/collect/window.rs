@@ -1,43 +1,42 @@
-//! Which part of the logs is wanted, in journalctl's own words for time.
+//! The time range of logs to collect, in journalctl's time syntax.
 
 use jiff::{SignedDuration, Span, Timestamp, civil};
 
-/// How much is taken before and after a moment.
+/// The hours collected before and after a given moment.
 const AROUND_HOURS: i64 = 1;
 
-/// Seconds of a day.
 const DAY: i64 = 24 * 3600;
 
-/// A part of the logs.
+/// A time range of the logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Window {
     since: Option<String>,
     until: Option<String>,
-    /// The moment that it was asked for.
+    /// The moment that the window is centred on, if one was given.
     moment: Option<String>,
 }
 
 impl Window {
-    /// From and until, as journalctl takes them; without both, the 24 hours before `now`.
+    /// Creates a window from bounds in journalctl's syntax. If both are missing, it covers the 24 hours before `now`.
     pub fn between(since: Option<String>, until: Option<String>, now: Timestamp) -> Self {
-        // systemd reads RFC 3339 from 253 on only.
+        // systemd accepts RFC 3339 only since version 253.
         let plain = |time: String| time.trim().parse::<Timestamp>().map_or(time, |at| format!("@{}", at.as_second()));
         match (since.map(plain), until.map(plain)) {
-            // Not `-24h`: what lies before the window is asked for later, and must end where the window began.
+            // Not `-24h`: the lines before the window are requested later and must end exactly where the window starts.
             (None, None) => Self { since: Some(format!("@{}", now.as_second() - DAY)), ..Self::default() },
             (since, until) => Self { since, until, moment: None },
         }
     }
 
-    /// An hour before and an hour after a moment: `2018-08-28 09:36:01` in the host's zone, or with a zone as RFC 3339 has it.
+    /// Creates a window from an hour before to an hour after `moment`: `2018-08-28 09:36:01` in the host's zone, or RFC 3339 with an offset.
     ///
     /// # Errors
-    /// When it is no such moment; says what one looks like.
+    /// Fails with a message that shows the accepted formats if `moment` cannot be parsed.
     pub fn around(moment: &str) -> Result<Self, String> {
         let moment = moment.trim();
         let hours = SignedDuration::from_hours(AROUND_HOURS);
         if let Ok(at) = moment.parse::<Timestamp>() {
-            // Seconds since 1970 mean the same to journalctl of every version and in every zone.
+            // Every version of journalctl reads Unix seconds the same way in every zone.
             let edge = |at: Result<Timestamp, jiff::Error>| at.ok().map(|at| format!("@{}", at.as_second()));
             return Ok(Self { since: edge(at.checked_sub(hours)), until: edge(at.checked_add(hours)), moment: edge(Ok(at)) });
         }
@@ -49,8 +48,7 @@ impl Window {
         Ok(Self { since: edge(civil.checked_sub(hours)), until: edge(civil.checked_add(hours)), moment: edge(Ok(civil)) })
     }
 
-    /// The same for hosts in other zones: dates and times of day become seconds since 1970, by whoever knows this host's zone. Words like `-2h` mean
-    /// the same everywhere.
+    /// Converts local dates and times to Unix seconds with `seconds_of`, for use on hosts in other zones. Relative times like `-2h` are unchanged.
     #[must_use]
     pub fn anywhere(self, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Self {
         let is_of_day = |part: &str| {
@@ -58,7 +56,7 @@ impl Window {
         };
         let fixed = |part: Option<String>| {
             let seconds = part.as_deref().and_then(|part| match part {
-                // To journalctl a day begins at midnight, to `date` it is this time of that day.
+                // For journalctl these words mean midnight; for `date` they mean the current time on that day.
                 "today" | "yesterday" => seconds_of(&format!("{part} 00:00:00")),
                 _ if is_of_day(part) => seconds_of(part),
                 _ => None,
@@ -68,19 +66,19 @@ impl Window {
         Self { since: fixed(self.since), until: fixed(self.until), moment: fixed(self.moment) }
     }
 
-    /// journalctl's flags.
+    /// Returns the `--since` and `--until` flags for journalctl.
     pub(super) fn flags(&self) -> Vec<String> {
         let flag = |name: &str, value: &Option<String>| value.as_ref().map(|value| format!("--{name}={value}"));
         [flag("since", &self.since), flag("until", &self.until)].into_iter().flatten().collect()
     }
 
-    /// Its beginning as RFC 3339, where it was given in seconds.
+    /// Returns the start in RFC 3339, if it was given in Unix seconds.
     pub(super) fn since_time(&self) -> Option<String> {
         let seconds = self.since.as_deref()?.strip_prefix('@')?.parse().ok()?;
         Some(Timestamp::from_second(seconds).ok()?.to_string())
     }
 
-    /// From, until, and the moment, as they were given.
+    /// Returns the start, the end and the moment; each is empty if unset.
     pub(super) fn parts(&self) -> [&str; 3] {
         [&self.since, &self.until, &self.moment].map(|part| part.as_deref().unwrap_or_default())
     }

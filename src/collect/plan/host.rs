@@ -1,4 +1,4 @@
-//! What the names in the table stand for on a host, and how its rows are done there.
+//! Resolves the variables and actions of the plan table for the local host.
 
 use super::{
     Does, Options, Site, Step, file_name,
@@ -8,19 +8,19 @@ use super::{
 };
 use crate::collect::others::port_of;
 
-/// Units whose lines about etcd tell how it is for them.
+/// The units of etcd clients. Their log lines about etcd show the impact on them.
 pub(in crate::collect) const CLIENTS: &[&str] = &["kube-apiserver", "kube-proxy"];
 
-/// What is said in place of what lies in the data directory.
+/// The reason recorded for rows that need the data directory when none was found.
 pub(in crate::collect) const NO_DATA_DIR: &str = "no data directory was found: name it with --data-dir";
 
-/// What is said in place of what is known of a process.
+/// The reason recorded for rows that need an etcd process when none was found.
 pub(in crate::collect) const NO_PROCESS: &str = "no etcd process is seen here";
 
-/// What is said where all processes are another cluster's.
+/// The reason recorded when all etcd processes belong to other clusters.
 pub(in crate::collect) const NO_OWN_PROCESS: &str = "no etcd process of this cluster is seen here";
 
-/// A host, and what was found on it.
+/// A host and the etcd setup found on it.
 pub(super) struct Host<'a> {
     pub site: &'a Site,
     pub options: &'a Options,
@@ -32,7 +32,7 @@ pub(super) struct Host<'a> {
     pub own_logs: Vec<String>,
 }
 
-/// The words, or none.
+/// Returns `words` if `condition` holds, otherwise an empty list.
 fn only_if(is: bool, words: &[&str]) -> Vec<String> {
     if is { words.iter().map(|word| (*word).to_owned()).collect() } else { Vec::new() }
 }
@@ -110,7 +110,7 @@ impl PlanValues for Host<'_> {
             "etcdctl" | "ask" | "ask2" | "ask_members" => return self.ask(step, does, words),
             "printed" => {
                 step.denied = Some(format!("this user may not see where process {it} writes its log"));
-                // Of a pipe nothing is read: another program waits for that.
+                // Read only regular files: reading a pipe would take data away from its real reader.
                 let script = format!("f=$(readlink /proc/{it}/fd/2) && [ -f \"$f\" ] && cat \"$f\"");
                 run(self.site, vec!["sh".to_owned(), "-c".to_owned(), script])
             }

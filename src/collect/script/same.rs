@@ -1,4 +1,4 @@
-//! The script takes out of lines what the program takes out of them.
+//! Tests that the script and the program redact lines in the same way.
 
 #![expect(clippy::disallowed_methods, reason = "shells are started to clean made-up lines")]
 
@@ -9,10 +9,10 @@ use std::{
 
 use crate::redact::{COMMANDS, Redactor};
 
-/// Lines with a `hush` wherever a secret is, and lines without any.
+/// Sample lines, with and without secrets. Every secret contains `hush`.
 const LINES: &str = include_str!("same.txt");
 
-/// What a shell leaves of lines.
+/// Redacts lines with the script, run by `shell`.
 fn by_script(shell: &[&str], lines: &str) -> String {
     let commands = COMMANDS.split_ascii_whitespace().collect::<Vec<_>>().join("|");
     let script =
@@ -29,7 +29,7 @@ fn by_script(shell: &[&str], lines: &str) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// What the program leaves of a line, with each pseudonym as the script writes it.
+/// Redacts a line with the program, and reduces key pseudonyms to the script's form.
 fn by_program(redactor: &mut Redactor, line: &str) -> String {
     let clean = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
     let mut parts = clean.split("[key ");
@@ -46,7 +46,7 @@ fn a_line_is_the_same_after_both() {
         assert_eq!(left.lines().count(), LINES.lines().count());
         for (line, left) in LINES.lines().zip(left.lines()) {
             assert!(!left.contains("hush"), "{left}");
-            // A sign that docker's log driver escapes stands in the script's lines as itself.
+            // The script unescapes the characters that Docker's log driver escapes.
             let program = by_program(&mut redactor, line).replace("\\u003c", "<").replace("\\u003e", ">");
             assert_eq!(left, program, "{shell:?} of {line}");
         }
@@ -76,7 +76,7 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
     let mut pieces = String::new();
     for at in 1..line.len() {
         let (first, second) = line.split_at(at);
-        // As containerd writes them, docker, and journald, which cuts after 48 KiB.
+        // Fragments as written by containerd, Docker and journald, which splits lines after 48 KiB.
         let date = "2026-11-26T09:00:00.000000001Z";
         pieces += &format!("{date} stderr P {first}\n{date} stderr F {second}\n");
         for text in [first.to_owned(), format!("{second}\n")] {

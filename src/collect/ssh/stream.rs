@@ -1,4 +1,4 @@
-//! The bundle that a node sends, behind whatever its login prints first.
+//! Receives a node's bundle, skipping any output of its login shell.
 
 use std::{
     fs::File,
@@ -7,30 +7,28 @@ use std::{
 
 use crate::collect::process::Sink;
 
-/// Most bytes of a stream. The script keeps within 200 MiB before it compresses.
+/// The maximum size of a stream. The script stays within 200 MiB before compression.
 const STREAM: u64 = 200 << 20;
 
-/// The stream as it comes, up to a bound, from the bundle's first byte on: a login shell may greet before it.
+/// Writes a stream to a file, up to a size limit. Starts at the bundle's first byte, because a login shell may print a greeting before it.
 pub(super) struct Stream {
     file: File,
-    /// What was written so far.
+    /// The number of bytes written so far.
     pub(super) bytes: u64,
     full: bool,
-    /// What came before the bundle began.
+    /// The output buffered until the start of the bundle is found.
     lead: Option<Vec<u8>>,
 }
 
-/// Most bytes of a greeting.
 const GREETING: usize = 64 * 1024;
 
-/// How a stream of gzip begins.
 const GZIP: &[u8] = &[0x1f, 0x8b, 0x08];
 
-/// How a bundle begins where the host has no gzip: with the name of its first file.
+/// The start of an uncompressed bundle, from a host without gzip: the name of its first file.
 const PLAIN: &[u8] = b"etcd-triage_";
 
 impl Stream {
-    /// What will be written into a file.
+    /// Creates a stream that writes to `file`.
     pub(super) fn into(file: File) -> Self {
         Self { file, bytes: 0, full: false, lead: Some(Vec::new()) }
     }
@@ -44,7 +42,7 @@ impl Stream {
         self.file.write_all(bytes)
     }
 
-    /// Writes what is left. Gives what came and is no bundle.
+    /// Flushes the file. If no bundle was found, returns the start of the first line received.
     pub(super) fn finish(&mut self) -> io::Result<String> {
         let noise = self.lead.take().unwrap_or_default();
         self.write(&noise)?;
