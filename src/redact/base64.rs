@@ -1,6 +1,6 @@
-//! Base64, as etcd's JSON writes keys: read only to see what a key is.
+//! Decodes base64, in which etcd's JSON encodes keys, so that they can be inspected.
 
-/// Places of the letters in the alphabet.
+/// Returns the value of a base64 digit.
 fn place(letter: u8) -> Option<u32> {
     let place = match letter {
         b'A'..=b'Z' => letter - b'A',
@@ -13,7 +13,7 @@ fn place(letter: u8) -> Option<u32> {
     Some(u32::from(place))
 }
 
-/// The bytes of a text that is base64 of printable text, or of a single zero byte. `None` for any other: a key written plainly.
+/// Decodes base64 of printable text or of a single zero byte. Returns `None` for anything else, such as an unencoded key.
 pub(super) fn printable(text: &[u8]) -> Option<Vec<u8>> {
     if text.is_empty() || !text.len().is_multiple_of(4) {
         return None;

@@ -1,4 +1,4 @@
-//! Command lines as others log them: arguments joined by blanks, in hexadecimal digits, or in a field each. And names of files.
+//! Redacts command lines as other programs log them: joined by spaces, hex-encoded, or one field per argument. Also redacts logins in file names.
 
 use std::ops::Range;
 
@@ -7,17 +7,16 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// How far around an argument its command is looked for.
+/// The maximum distance between an argument and its command.
 const NEAR: usize = 512;
-/// What etcdctl's commands begin with: an argument before one ends there.
+/// etcdctl's subcommands. Each one marks the end of the preceding argument.
 pub(crate) const COMMANDS: &str = "alarm auth backup check cluster-health compaction completion defrag del downgrade elect endpoint exec-watch get \
      hash help import lease lock ls make-mirror member mk mkdir move-leader put rm rmdir role set setdir snapshot txn update updatedir \
      user version watch";
-/// Endings of files beside a database.
+/// The extensions of files found next to a database.
 const ENDINGS: [&str; 10] = [".db", ".snap", ".snapshot", ".wal", ".tmp", ".bak", ".old", ".gz", ".tar", ".zip"];
 
-/// `COMMAND=/usr/bin/etcdctl --password two words endpoint health`: sudo, ps and systemd join arguments by blanks, so that a password of two words
-/// looks like two arguments.
+/// Extends a password over the following words in a line like `COMMAND=/usr/bin/etcdctl --password two words endpoint health`. sudo, ps and systemd join arguments with spaces, so a password of two words looks like two arguments.
 pub(super) fn whole(line: &[u8], place: Place) -> Place {
     let Place::Word { span, spaced } = place else { return place };
     let before = part(line, span.start.saturating_sub(NEAR)..span.start);
@@ -25,7 +24,7 @@ pub(super) fn whole(line: &[u8], place: Place) -> Place {
     if !is_joined {
         return Place::Word { span, spaced };
     }
-    // A script of an older release left the second word.
+    // Scripts from older releases redacted only the first word.
     let mark = mark_end(line, span.start);
     let mut end = mark.unwrap_or(span.end);
     let from = mark.map_or(span.start, |mark| skip(line, mark, shape::is_blank));
@@ -41,7 +40,7 @@ pub(super) fn whole(line: &[u8], place: Place) -> Place {
     Place::Word { span: if is_more { from..end } else { span }, spaced }
 }
 
-/// Whether a word is none of the argument before it: an option, a command, a variable, or a sign of the shell.
+/// Whether a word starts a new argument: an option, a command, a variable or a shell operator.
 fn begins_anew(word: &[u8]) -> bool {
     let is_sign = |b: &u8| matches!(b, b';' | b'|' | b'&' | b'<' | b'>' | b'(' | b')');
     let name = skip(word, 0, |b| b.is_ascii_alphanumeric() || b == b'_');
@@ -54,7 +53,7 @@ fn begins_anew(word: &[u8]) -> bool {
         || COMMANDS.split_ascii_whitespace().any(|command| command.as_bytes() == bare)
 }
 
-/// `proctitle=6574…`, `cmd=6574…`, `a1="--password" a2="x"` in what the kernel's audit says of a command.
+/// Redacts the command in a kernel audit record: `proctitle=6574…`, `cmd=6574…`, `a1="--password" a2="x"`.
 pub(super) fn audited(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     match part(line, found.clone()) {
@@ -67,7 +66,7 @@ pub(super) fn audited(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     }
 }
 
-/// `cmd=6574…`, and `data=6574…` for what was typed at a terminal.
+/// Redacts `cmd=6574…` and terminal input, `data=6574…`, in an audit record.
 pub(super) fn typed(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, found.start.saturating_sub(NEAR)..found.start);
@@ -80,7 +79,7 @@ pub(super) fn typed(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     (is_audit && !span.is_empty()).then(|| cut.remove(span, Kind::Value))
 }
 
-/// Behind the sign of the first ` a1=`, ` a1_len=`, ` a1[0]=`. `a0` is the program.
+/// Returns the offset after the `=` of the first ` a1=`, ` a1_len=` or ` a1[0]=`. `a0` is the program.
 fn first_argument(near: &[u8]) -> Option<usize> {
     memchr::memmem::find_iter(near, b" a").find_map(|at| {
         let digits = skip(near, at + 2, |b| b.is_ascii_digit());
@@ -90,7 +89,7 @@ fn first_argument(near: &[u8]) -> Option<usize> {
     })
 }
 
-/// Where a record ends: with the line, or with the text of JSON that it stands in.
+/// Returns the end of a record: the end of the line, or of the enclosing JSON string.
 fn record_end(line: &[u8], from: usize) -> usize {
     if let Some(end) = mark_end(line, from) {
         return end;
@@ -101,7 +100,7 @@ fn record_end(line: &[u8], from: usize) -> usize {
     from + text.strip_suffix(b"\\n").unwrap_or(text).len()
 }
 
-/// `-rw------- 1 root root 0 2026-12-23 23:03:00 +0000 snapshot-root:PASSWORD.db`: a login in the name of a file.
+/// Redacts a login in a file name listed by `ls -l`: `-rw------- 1 root root 0 2026-12-23 23:03:00 +0000 snapshot-root:PASSWORD.db`.
 pub(super) fn listed(cut: &mut Cut<'_, '_>) -> Option<usize> {
     let line = cut.line;
     let is_mode = matches!(line.first()?, b'-' | b'd' | b'l' | b'p' | b's' | b'c' | b'b')
@@ -115,7 +114,7 @@ pub(super) fn listed(cut: &mut Cut<'_, '_>) -> Option<usize> {
     let written = part(line, from..end);
     let ending = ENDINGS.iter().find(|ending| written.ends_with(ending.as_bytes())).map_or(0, |ending| ending.len());
     let word = from..end - ending;
-    // The time of a backup.
+    // Keep the timestamp in the name of a backup.
     let is_time =
         part(line, word.clone()).iter().all(|b| b.is_ascii_digit() || matches!(b, b':' | b'-' | b'+' | b'.' | b'T' | b'Z'));
     (!is_time).then(|| cut.remove(word, Kind::Password))

@@ -1,4 +1,4 @@
-//! etcd's configuration file: people keep notes in its comments, and settings of other programs beside its own.
+//! Filters etcd's configuration file, because people keep notes in its comments and settings of other programs next to etcd's.
 
 use std::{borrow::Cow, path::Path};
 
@@ -9,17 +9,17 @@ use super::{
     shape::{self, part, rest, skip},
 };
 
-/// The settings that etcd knows or knew, without `experimental-` and `peer-` before them.
+/// The current and former settings of etcd, without the prefixes `experimental-` and `peer-`.
 pub(crate) const SETTINGS: &str = include_str!("settings.txt");
-/// The name under which it is collected.
+/// The name of the configuration file in a bundle.
 const FILE: &str = "etcd-config.txt";
-/// What stands in the place of a comment.
+/// The replacement for a comment.
 const COMMENT: &[u8] = b"# [comment removed]";
 
-/// How the mark begins that stands in the place of a line.
+/// The start of the marker that replaces a whole line.
 const LINE: &[u8] = b"[line removed";
 
-/// Whether a name is that of a setting of etcd, as a flag, in its file or as a variable.
+/// Whether `name` is an etcd setting, written as a flag, a configuration key or a variable.
 pub(super) fn is_setting(name: &[u8]) -> bool {
     let name = String::from_utf8_lossy(name);
     let name = name.strip_prefix("ETCD_").map_or(name.to_string(), |name| name.to_ascii_lowercase().replace('_', "-"));
@@ -28,20 +28,20 @@ pub(super) fn is_setting(name: &[u8]) -> bool {
     SETTINGS.split_ascii_whitespace().any(|known| known == name || known == plain)
 }
 
-/// Reads such a file line by line, before secrets are looked for.
+/// Filters the configuration file line by line, before the search for secrets.
 #[derive(Debug, Default)]
 pub(crate) struct Config {
-    /// How far in the name of another program's settings stands: what is further in belongs to them.
+    /// The indentation of the current non-etcd key. Lines that are indented further belong to it.
     others: Option<usize>,
 }
 
 impl Config {
-    /// For a file of a collection, if it is the configuration file.
+    /// Returns a filter if `path` is the collected configuration file.
     pub(crate) fn of(path: &Path) -> Option<Self> {
         (path.file_name()?.to_str()? == FILE).then(Self::default)
     }
 
-    /// A line without comments, and without values that are not etcd's.
+    /// Removes comments and the values of non-etcd settings from a line.
     pub(crate) fn line<'l>(&mut self, line: &'l [u8]) -> Cow<'l, [u8]> {
         let blanks = skip(line, 0, shape::is_blank);
         let text = rest(line, blanks).trim_ascii_end();
@@ -70,7 +70,7 @@ impl Config {
     }
 }
 
-/// The name of a setting, and where its value begins: `name: value`, `"name":"value"`, `NAME=value`.
+/// Returns the name of a setting and the start of its value: `name: value`, `"name":"value"`, `NAME=value`.
 fn name(line: &[u8]) -> Option<(&[u8], usize)> {
     let from = skip(line, 0, |b| shape::is_blank(b) || matches!(b, b'-' | b'"' | b'\''));
     let end = skip(line, from, |b| shape::is_of_name(b) || !b.is_ascii());
@@ -78,14 +78,14 @@ fn name(line: &[u8]) -> Option<(&[u8], usize)> {
     let is_quoted = part(line, end..sign).iter().any(|b| !shape::is_blank(*b));
     let is_name = match shape::byte(line, sign) {
         Some(b':') => is_quoted || shape::byte(line, sign + 1).is_none_or(|b| b.is_ascii_whitespace()),
-        // A file of variables, which somebody gave to `--config-file`.
+        // An environment file that was passed to `--config-file`.
         Some(b'=') => part(line, 0..from).is_empty(),
         _ => false,
     };
     (is_name && end > from).then(|| (part(line, from..end), sign + 1))
 }
 
-/// A line with a mark in the place of its value. Signs that open or close a list stay.
+/// Replaces the value in a line with a marker. Punctuation that opens or closes a list is kept.
 fn without_value(line: &[u8]) -> Vec<u8> {
     let from = name(line).map_or_else(|| skip(line, 0, |b| shape::is_blank(b) || b == b'-'), |(_, from)| from);
     let value = rest(line, from).trim_ascii();
@@ -99,7 +99,7 @@ fn without_value(line: &[u8]) -> Vec<u8> {
     [part(line, 0..from), mark.as_bytes()].concat()
 }
 
-/// A line without the comment at its end. A `#` in a quoted value is of the value.
+/// Strips a trailing comment. A `#` inside a quoted value does not start one.
 fn without_comment(line: &[u8]) -> &[u8] {
     let value = name(line).map_or(0, |(_, from)| from);
     let value = skip(line, value, |b| shape::is_blank(b) || b == b'-');
@@ -111,7 +111,7 @@ fn without_comment(line: &[u8]) -> &[u8] {
     comment.filter(begins).map(|at| part(line, 0..at).trim_ascii_end()).next().unwrap_or(line)
 }
 
-/// All settings on one line.
+/// Filters a configuration that is written as one line of JSON.
 fn of_json(text: &[u8]) -> Vec<u8> {
     let Ok(Value::Object(mut settings)) = serde_json::from_slice(text) else {
         return b"[line removed: its settings cannot be told apart]".to_vec();

@@ -1,10 +1,10 @@
-//! A line and what was cut out of it so far.
+//! Applies replacements to one line and counts them.
 
 use std::{borrow::Cow, collections::BTreeMap, ops::Range};
 
 use super::shape::{part, rest};
 
-/// What can be taken out of a line.
+/// The kind of data that is redacted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Password,
@@ -16,7 +16,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// As the manifest counts it.
+    /// Returns the name under which the manifest counts this kind.
     pub(super) fn name(self) -> &'static str {
         match self {
             Kind::Password => "password",
@@ -28,7 +28,7 @@ impl Kind {
         }
     }
 
-    /// What stands in its place. No quote and no backslash is in it, so that JSON stays JSON.
+    /// Returns the replacement marker. It contains no quote or backslash, so valid JSON stays valid.
     pub(super) fn mark(self) -> &'static str {
         match self {
             Kind::Password => "[password removed]",
@@ -41,28 +41,28 @@ impl Kind {
     }
 }
 
-/// All marks: what begins with one was redacted before.
+/// The kinds with a fixed marker. Text that starts with one has already been redacted.
 const ALL: [Kind; 5] = [Kind::Password, Kind::Token, Kind::PrivateKey, Kind::Value, Kind::User];
 
-/// Where the mark ends that stands at a place.
+/// Returns the end of the marker that starts at `at`, if there is one.
 pub(super) fn mark_end(line: &[u8], at: usize) -> Option<usize> {
     let here = rest(line, at);
     ALL.iter().find(|kind| here.starts_with(kind.mark().as_bytes())).map(|kind| at + kind.mark().len())
 }
 
-/// A line while it is redacted. Cuts come in the order of the line.
+/// A line that is being redacted. Replacements must be made from left to right.
 pub(super) struct Cut<'l, 'c> {
-    /// The line as it came.
+    /// The original line.
     pub(super) line: &'l [u8],
     out: Vec<u8>,
     copied: usize,
     is_cut: bool,
-    /// The span that was cut last.
+    /// The most recently replaced span.
     last: Option<Range<usize>>,
-    /// Where a piece of a line begins behind the end of the one before it; and that place in what is left.
+    /// The offset where the current piece of a split line starts, after the context from the previous piece. `output_seam` is that offset in the output.
     seam: usize,
     seam_left: Option<usize>,
-    /// Where a piece ends that goes on.
+    /// The end of the current piece, if the line continues in another one.
     pub(super) torn: Option<usize>,
     counts: &'c mut BTreeMap<&'static str, u64>,
 }
@@ -72,7 +72,7 @@ impl<'l, 'c> Cut<'l, 'c> {
         Self { line, out: Vec::new(), copied: 0, is_cut: false, last: None, seam: 0, seam_left: None, torn: None, counts }
     }
 
-    /// A line that is a piece from a place on. What stands before it is only read.
+    /// Starts on a line whose current piece begins at `seam`. The text before it is only context.
     pub(super) fn behind(line: &'l [u8], seam: usize, counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
         Self { seam, ..Self::new(line, counts) }
     }
@@ -81,12 +81,12 @@ impl<'l, 'c> Cut<'l, 'c> {
         self.last.clone()
     }
 
-    /// Puts a kind's mark in the place of a span. What was redacted before, and what is empty, stays. Gives where to go on.
+    /// Replaces a span with the marker of `kind`, unless it is empty or already redacted. Returns the offset to resume at.
     pub(super) fn remove(&mut self, span: Range<usize>, kind: Kind) -> usize {
         self.replace(span, kind.mark().as_bytes(), kind)
     }
 
-    /// Puts other text in the place of a span, and counts it. Gives where to go on.
+    /// Replaces a span with `with` and counts it. Returns the offset to resume at.
     pub(super) fn replace(&mut self, span: Range<usize>, with: &[u8], kind: Kind) -> usize {
         if let Some(end) = mark_end(self.line, span.start) {
             return end;
@@ -99,14 +99,14 @@ impl<'l, 'c> Cut<'l, 'c> {
         span.end
     }
 
-    /// Puts other text in the place of a span without counting.
+    /// Replaces a span without counting it.
     pub(super) fn swap(&mut self, span: Range<usize>, with: &[u8]) {
         if self.seam_left.is_none() && self.seam <= span.start {
             self.seam_left = Some(self.out.len() + self.seam - self.copied);
         }
         self.out.extend_from_slice(part(self.line, self.copied..span.start));
         self.out.extend_from_slice(with);
-        // Of a secret that began in the piece before, the mark stands there.
+        // If the secret started in the previous piece, that piece already has the marker.
         if self.seam_left.is_none() && self.seam <= span.end {
             self.seam_left = Some(self.out.len());
         }
@@ -119,12 +119,12 @@ impl<'l, 'c> Cut<'l, 'c> {
         *self.counts.entry(kind.name()).or_default() += 1;
     }
 
-    /// Where the piece begins in what is left of the line.
+    /// Returns the start of the current piece in the output.
     pub(super) fn seam(&self) -> usize {
         self.seam_left.unwrap_or_else(|| self.out.len() + self.seam - self.copied)
     }
 
-    /// The line without what was cut.
+    /// Returns the redacted line.
     pub(super) fn finish(mut self) -> Cow<'l, [u8]> {
         if !self.is_cut {
             return Cow::Borrowed(self.line);

@@ -1,4 +1,4 @@
-//! What etcd says again though it means nothing to it: variables it does not know, words in a wrong place, the traffic of HTTP/2.
+//! Redacts input that etcd echoes without understanding it: unknown variables, misplaced arguments and HTTP/2 traffic.
 
 use std::ops::Range;
 
@@ -9,15 +9,15 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// How far around a word its sentence reaches.
+/// The number of bytes searched around a trigger for the rest of its message.
 const NEAR: usize = 512;
-/// Values of etcd's settings, which people type in a wrong place.
+/// Values of etcd's settings. They are harmless when typed in the wrong place.
 const VALUES: &str = "jwt simple true false yes no on off enable enabled disable disabled new existing periodic revision \
      exit zap capnslog basic extensive not-yet write-only debug info warn error stderr stdout default readonly etcd 0 1";
-/// Settings of systemd's units, which a backslash too many makes arguments of.
+/// Settings of systemd units, which a stray backslash turns into arguments.
 const OF_UNITS: &str = "Type User Group Restart RestartSec LimitNOFILE LimitNPROC LimitCORE Nice IOSchedulingClass \
      IOSchedulingPriority TimeoutStartSec TimeoutStopSec KillMode WantedBy After Wants Requires";
-/// Headers of a request whose value is etcd's or gRPC's own.
+/// Request headers whose values come from etcd or gRPC and are safe to keep.
 const HEADERS: [&str; 14] = [
     ":method",
     ":scheme",
@@ -35,7 +35,7 @@ const HEADERS: [&str; 14] = [
     "client-api-version",
 ];
 
-/// `unrecognized environment variable NAME=VALUE`, and zap's `"environment-variable":"NAME=VALUE"`: the name stays.
+/// Redacts the value in `unrecognized environment variable NAME=VALUE` and in zap's `"environment-variable":"NAME=VALUE"`.
 pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (at, end) = if byte(line, found.end - 1) == Some(b' ') {
@@ -47,12 +47,12 @@ pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
         }
     };
     let sign = at + memchr::memchr(b'=', part(line, at..end))?;
-    // Behind a mark there can be more: the script of older releases knew no blanks.
+    // More text may follow a marker, because scripts from older releases stopped at the first space.
     let from = mark_end(line, sign + 1).filter(|from| *from < end).unwrap_or(sign + 1);
     Some(cut.remove(from..end, kind_of(part(line, at..sign))))
 }
 
-/// What a value is by the name of its variable.
+/// Classifies a value by the name of its variable.
 fn kind_of(name: &[u8]) -> Kind {
     let squeezed = squeeze(name);
     if ["password", "passwd", "passphrase", "secret", "pwd"].iter().any(|word| squeezed.contains(word)) {
@@ -64,7 +64,7 @@ fn kind_of(name: &[u8]) -> Kind {
     }
 }
 
-/// `http2: Framer 0xc0001: wrote DATA … data="…"`, as `GODEBUG=http2debug=2` has it: requests with all that is in them.
+/// Redacts `http2: Framer 0xc0001: wrote DATA … data="…"`, in which `GODEBUG=http2debug=2` logs whole requests.
 pub(super) fn frame(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, found.start.saturating_sub(NEAR)..found.start);
@@ -74,7 +74,7 @@ pub(super) fn frame(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     Some(cut.remove(found.end..sentence_end(line, found.end), Kind::Value))
 }
 
-/// `http2: decoded hpack field header field "token" = "…"`.
+/// Redacts the value in `http2: decoded hpack field header field "token" = "…"`.
 pub(super) fn header(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (quote, from) = shape::quote_at(line, found.end)?;
@@ -86,7 +86,7 @@ pub(super) fn header(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usiz
     (!is_own).then(|| cut.remove(from..shape::quoted(line, quote, from).0, Kind::Value))
 }
 
-/// `invalid boolean value "WORD" for -flag`; `invalid value "WORD" for flag -flag: parse error`, where a number was wanted.
+/// Redacts WORD in `invalid boolean value "WORD" for -flag` and, for numeric flags, in `invalid value "WORD" for flag -flag: parse error`.
 pub(super) fn wrong_value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (quote, from) = shape::quote_at(line, found.end)?;
@@ -101,7 +101,7 @@ pub(super) fn wrong_value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     (is_boolean || is_number && !is_quantity).then(|| remove_unknown(cut, from..end)).flatten()
 }
 
-/// `'WORD' is not a valid flag`.
+/// Redacts WORD in `'WORD' is not a valid flag`.
 pub(super) fn no_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let from = found.start.saturating_sub(NEAR);
@@ -111,7 +111,7 @@ pub(super) fn no_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     remove_unknown(cut, from + quote + 1..found.start)
 }
 
-/// `unknown token type: WORD`, `"msg":"unknown token type","type":"WORD"`.
+/// Redacts WORD in `unknown token type: WORD` and `"msg":"unknown token type","type":"WORD"`.
 pub(super) fn token_type(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if rest(line, found.end).starts_with(b": ") {
@@ -124,7 +124,7 @@ pub(super) fn token_type(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
     remove_unknown(cut, span)
 }
 
-/// `"args":["etcd","--name","a","WORD"]`: what belongs to no flag.
+/// Redacts the arguments that belong to no flag, such as WORD in `"args":["etcd","--name","a","WORD"]`.
 pub(super) fn arguments(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -145,11 +145,11 @@ pub(super) fn arguments(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
         (is_program, takes_next) = (false, is_flag && !word.contains(&b'='));
         at = skip(line, next, |b| b == b',' || shape::is_blank(b));
     }
-    // The flags are read for themselves.
+    // The flags have their own handlers, so scan the list again.
     None
 }
 
-/// `/etc/systemd/system/etcd.service:10: Invalid environment assignment, ignoring: WORD`: what systemd does not understand in a file.
+/// Redacts text that systemd could not parse: `/etc/systemd/system/etcd.service:10: Invalid environment assignment, ignoring: WORD`.
 pub(super) fn ignored(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if let Some(end) = mark_end(line, found.end) {
@@ -165,23 +165,23 @@ pub(super) fn ignored(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     is_of_file.then(|| cut.remove(found.end..sentence_end(line, found.end), Kind::Value))
 }
 
-/// `etcd.service:11: Unknown key name 'WORD' in section 'Service', ignoring.`; older systemd says `lvalue`. A line that broke within a secret has its rest there.
+/// Redacts WORD in `etcd.service:11: Unknown key name 'WORD' in section 'Service', ignoring.`; older systemd prints `lvalue`. If a line was broken inside a secret, WORD is the rest of that secret.
 pub(super) fn unknown_key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let length = memchr::memchr(b'\'', rest(cut.line, found.end)).filter(|length| *length > 0)?;
     let span = found.end..found.end + length;
     Some(mark_end(cut.line, span.start).unwrap_or_else(|| cut.remove(span, Kind::Value)))
 }
 
-/// Takes out what is none of etcd's own words.
+/// Redacts a span unless it is known to be harmless.
 fn remove_unknown(cut: &mut Cut<'_, '_>, span: Range<usize>) -> Option<usize> {
     let is_known = is_own(part(cut.line, span.clone())) || mark_end(cut.line, span.start).is_some();
     (!is_known).then(|| cut.remove(span, Kind::Value))
 }
 
-/// Whether a word is a flag, perhaps with its value, a value of one, an address, a setting of a unit, or no word at all.
+/// Whether a word is empty, an etcd flag with or without a value, a known setting value, a unit setting or an address.
 fn is_own(word: &[u8]) -> bool {
     let Ok(word) = std::str::from_utf8(word) else { return false };
-    // Editors make one long dash of two.
+    // Editors turn `--` into a long dash.
     let word = word.trim_start_matches(['-', '\u{2013}', '\u{2014}', '\\', ' ']);
     let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
     word.is_empty()
@@ -191,7 +191,7 @@ fn is_own(word: &[u8]) -> bool {
         || word.split(',').all(is_address)
 }
 
-/// `http://10.0.0.1:2379`, `db-1=http://10.0.0.1:2380`: a host and a port, and no path.
+/// Whether a word is a URL without a path: `http://10.0.0.1:2379`, `db-1=http://10.0.0.1:2380`.
 fn is_address(word: &str) -> bool {
     let url = word.split_once('=').map_or(word, |(_, url)| url);
     let host = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
@@ -199,7 +199,7 @@ fn is_address(word: &str) -> bool {
     word.is_empty() || host.is_some_and(|host| host.trim_end_matches('/').bytes().all(is_of_host))
 }
 
-/// Where the sentence ends that a place stands in, without the line end that docker's log driver writes.
+/// Returns the end of the message that contains `at`, excluding the escaped newline that Docker's log driver adds.
 fn sentence_end(line: &[u8], at: usize) -> usize {
     let text = part(line, at..shape::text_end(line, at)).trim_ascii_end();
     let newline = text.strip_suffix(b"n").filter(|text| text.ends_with(b"\\"));

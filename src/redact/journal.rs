@@ -1,10 +1,10 @@
-//! Messages that journald writes as an array of bytes, because they are no plain text.
+//! Decodes and encodes messages that journald writes as a byte array because they are not plain text.
 
 use std::{fmt::Write as _, ops::Range};
 
 use super::shape::{byte, part, skip};
 
-/// The bytes of `[104,105]` from behind its bracket, and where the array ends. `None` unless it is whole and holds bytes alone.
+/// Parses an array like `[104,105]`, starting after its bracket. Returns the bytes and their span, or `None` unless the array is complete and holds only bytes.
 pub(super) fn bytes(line: &[u8], from: usize) -> Option<(Vec<u8>, Range<usize>)> {
     let end = skip(line, from, |b| b.is_ascii_digit() || matches!(b, b',' | b' '));
     let span = from..Some(end).filter(|end| byte(line, *end) == Some(b']'))?;
@@ -13,7 +13,7 @@ pub(super) fn bytes(line: &[u8], from: usize) -> Option<(Vec<u8>, Range<usize>)>
     Some((bytes, span))
 }
 
-/// The same bytes as journald writes them.
+/// Formats bytes as journald does, without the brackets.
 pub(super) fn array(bytes: &[u8]) -> String {
     let mut out = String::with_capacity(4 * bytes.len());
     for (place, byte) in bytes.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Where a line has names of keys in etcd's store: requests, traces, JSON, URLs, errors.
+//! Finds and hides the names of etcd keys in requests, traces, JSON, URLs and errors.
 
 use std::ops::Range;
 
@@ -9,11 +9,11 @@ use super::{
     tokens,
 };
 
-/// Where files lie.
+/// Prefixes that indicate a file path rather than a key.
 const FOLDERS: [&str; 8] = ["/etc/", "/var/", "/opt/", "/usr/", "/run/", "/srv/", "/root/", "/home/"];
-/// Names of fields that hold a key, in protobuf text, traces and JSON.
+/// The names of fields that hold a key in protobuf text, traces and JSON.
 const FIELDS: [&str; 8] = ["key", "keys", "range_begin", "range_end", "rangeEnd", "range-begin", "range-end", "Key"];
-/// What can follow a key in a trace of 3.4 and later, but for the end of a range.
+/// The fields other than `range_end` that can follow a key in a trace of etcd 3.4 and later.
 const OF_A_TRACE: [&str; 12] = [
     "req_size",
     "req_type",
@@ -29,7 +29,7 @@ const OF_A_TRACE: [&str; 12] = [
     "read_only",
 ];
 
-/// A field that may hold a key: `key:"…"`, `{key:…;`, `"key":"…"`, `range_end:…`.
+/// Hides the key in a field like `key:"…"`, `{key:…;`, `"key":"…"` or `range_end:…`.
 pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -54,13 +54,13 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
     let is_of_trace = matches!(mark, Some(b'{' | b';')) || part(line, 0..name.start).ends_with(b"put ");
     if let Some((quote, from)) = shape::opening(line, at) {
         let (end, next) = shape::quoted(line, quote, from);
-        // A key in a trace has no quotes, but can begin with one.
+        // A key in a trace is unquoted, but may itself start with a quote.
         if !is_of_trace || !goes_on_as_key(line, next) {
             hide(cut, from..end, salt);
             return Some(next);
         }
     }
-    // Newer protobuf text puts a blank before the quote; so does YAML, for anything.
+    // Newer protobuf text has a space before the quote. So does YAML, where the value need not be an etcd key.
     let spaced = skip(line, at, shape::is_blank);
     if spaced > at {
         let Some((quote, from)) = shape::opening(line, spaced).filter(|_| matches!(mark, Some(b'<' | b'{'))) else {
@@ -77,7 +77,7 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
     (byte(line, at) == Some(b'/')).then(|| of_sentence(cut, at, salt)).flatten()
 }
 
-/// `key: …` on a line of its own, with what is no word: a key to encrypt with.
+/// Redacts an encryption key: a line with only `key: …` and a long base64 value.
 fn of_cipher(cut: &mut Cut<'_, '_>, name: &Range<usize>, at: usize) -> Option<usize> {
     const SHORTEST: usize = 20;
     let line = cut.line;
@@ -90,7 +90,7 @@ fn of_cipher(cut: &mut Cut<'_, '_>, name: &Range<usize>, at: usize) -> Option<us
     (is_alone && is_one).then(|| cut.remove(at..at + word.len(), Kind::Token))
 }
 
-/// `"key":"…"`, and an array of keys. A path of a file that is named so stays.
+/// Hides the key in `"key":"…"`, or an array of keys. The path of a key file is kept.
 fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let sign = skip(line, behind, shape::is_blank);
@@ -108,7 +108,7 @@ fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Op
             hide(cut, from..end, salt);
         }
         at = skip(line, next, |b| b == b',' || b == b' ');
-        // zap's `"key":"a","end":"b"` is a range; elsewhere an end is a time.
+        // zap's `"key":"a","end":"b"` is a key range. Elsewhere `end` is a time.
         let end_name =
             shape::quote_at(line, at).filter(|(_, from)| rest(line, *from).starts_with(b"end")).map(|(_, from)| from + 3);
         let colon = end_name.and_then(|end| shape::quote_at(line, end)).map(|(_, colon)| colon);
@@ -123,7 +123,7 @@ fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Op
     Some(at)
 }
 
-/// Whether a text is the path of a file with a key in it.
+/// Whether `text` is the path of a key or certificate file.
 fn is_file(text: &[u8]) -> bool {
     FOLDERS.iter().any(|folder| text.starts_with(folder.as_bytes())) && is_of_key_file(text)
 }
@@ -132,7 +132,7 @@ fn is_of_key_file(text: &[u8]) -> bool {
     [".key", ".pem", ".crt"].iter().any(|end| text.ends_with(end.as_bytes()))
 }
 
-/// Whether more of a key follows what stands in quotes at its beginning: neither a sign nor another field.
+/// Whether the key continues after its quoted start, that is, neither a delimiter nor another field follows.
 fn goes_on_as_key(line: &[u8], at: usize) -> bool {
     let next = skip(line, at, shape::is_blank);
     let ends = |b: u8| matches!(b, b'}' | b'>' | b',' | b']' | b')' | b'"' | b'\\' | b'\'');
@@ -140,13 +140,12 @@ fn goes_on_as_key(line: &[u8], at: usize) -> bool {
     byte(line, next).is_some_and(|b| !ends(b)) && !is_field
 }
 
-/// The keys of a trace, without quotes: `{range_begin:/a; range_end:/b; response_count:1; }`. A key can hold all that would end
-/// one, so that it is found from the end of the trace: what is none of the numbers there is of a key. Gives where the trace ends.
+/// Hides the unquoted keys in a trace like `{range_begin:/a; range_end:/b; response_count:1; }`, and returns the end of the trace. A key can contain any delimiter, so the trace is parsed from its end: everything before the known fields is key text.
 fn of_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize {
     let line = cut.line;
     let all = part(line, at..shape::text_end(line, name).max(at));
     let all = part(all, 0..memchr::memmem::rfind(all, b"; }").unwrap_or(all.len()));
-    // Where a page of a browser was copied, `put:<key:a; value_size:5 >` has its signs escaped, and is no trace.
+    // In text copied from a web page, `put:<key:a; value_size:5 >` has HTML-escaped brackets and is not a trace.
     let is_page = part(line, 0..name).ends_with(b"&lt;");
     let ends = |at: &usize| rest(all, at + 1).split(|b| *b == b' ').nth(1).is_some_and(is_number_of_trace);
     let all = if is_page { part(all, 0..memchr::memchr_iter(b';', all).find(ends).unwrap_or(all.len())) } else { all };
@@ -164,7 +163,7 @@ fn of_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize
     at + all.len()
 }
 
-/// ` response_count:1`, or nothing.
+/// Whether `text` is empty or a known trace field like ` response_count:1`.
 fn is_number_of_trace(text: &[u8]) -> bool {
     let text = text.trim_ascii();
     let Some(colon) = memchr::memchr(b':', text) else { return text.is_empty() };
@@ -172,7 +171,7 @@ fn is_number_of_trace(text: &[u8]) -> bool {
     is_word && OF_A_TRACE.iter().any(|field| field.as_bytes() == part(text, 0..colon))
 }
 
-/// A key that a sentence of another program names by its path: `unable to transform key "/registry/secrets/a/b"`.
+/// Hides a key path in another program's message: `unable to transform key "/registry/secrets/a/b"`.
 pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let behind = if byte(line, found.end - 1) == Some(b'/') { found.end - 1 } else { found.end };
@@ -182,7 +181,7 @@ pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> 
         return None;
     }
     let end = of_sentence(cut, at, salt)?;
-    // A panic says both.
+    // A panic message includes the value too.
     if !rest(line, end).starts_with(b" value ") {
         return Some(end);
     }
@@ -190,7 +189,7 @@ pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> 
     Some(cut.remove(from..shape::word_end(line, from, true), Kind::Value))
 }
 
-/// A path in a sentence, unless it is that of a file.
+/// Hides the path at `at` unless it is a file path.
 fn of_sentence(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let end = mark_or(line, at, |b| !is_url_end(b) && !matches!(b, b',' | b';' | b']' | b'}'));
@@ -203,7 +202,7 @@ fn of_sentence(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
     Some(end)
 }
 
-/// What stands behind a command of etcdctl: `etcdctl put KEY VALUE`, as shells and sudo log it.
+/// Redacts the arguments of `etcdctl put KEY VALUE` and similar commands, as shells and sudo log them.
 pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     const NEAR: usize = 512;
     let line = cut.line;
@@ -220,7 +219,7 @@ pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
         at = skip(line, at, shape::is_blank);
         if byte(line, at) == Some(b'-') {
             let end = skip(line, at, |b| !b.is_ascii_whitespace());
-            // Options that hold a secret themselves are read as such.
+            // Options that contain a secret have their own handlers.
             if part(line, at..end).starts_with(b"--user") || part(line, at..end).starts_with(b"--pass") {
                 break;
             }
@@ -229,7 +228,7 @@ pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
             at = if is_format { skip(line, skip(line, end, shape::is_blank), |b| !b.is_ascii_whitespace()) } else { end };
             continue;
         }
-        // A sentence can go on behind a key, an end of a range hardly begins with a letter.
+        // Prose may follow the key, and a range end rarely starts with a letter.
         if !writes && words > 0 && !matches!(byte(line, at), Some(b'/' | b'"' | b'\'')) {
             break;
         }
@@ -261,7 +260,7 @@ pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
     Some(at)
 }
 
-/// Whether words are options and what belongs to them: `--cacert /a --endpoints=b`.
+/// Whether `words` consists only of options and their values: `--cacert /a --endpoints=b`.
 fn are_options(words: &[u8]) -> bool {
     let mut takes_next = false;
     words.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).all(|word| {
@@ -272,7 +271,7 @@ fn are_options(words: &[u8]) -> bool {
     })
 }
 
-/// A key of Kubernetes wherever it stands: `/registry/pods/a/b`.
+/// Hides a Kubernetes key anywhere in a line: `/registry/pods/a/b`.
 pub(super) fn of_registry(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let before = found.start.checked_sub(1).and_then(|at| byte(cut.line, at));
     // `/var/lib/registry/docker` is a folder, `10.0.0.1/registry/etcd` an image.
@@ -282,7 +281,7 @@ pub(super) fn of_registry(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u
     of_sentence(cut, found.start, salt)
 }
 
-/// The name of a secret in a URL of Kubernetes: `/namespaces/prod/secrets/NAME`.
+/// Hides the name of a Secret in a Kubernetes URL: `/namespaces/prod/secrets/NAME`.
 pub(super) fn of_secret(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..found.start);
@@ -295,7 +294,7 @@ pub(super) fn of_secret(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]
     Some(end)
 }
 
-/// The key in the path of a v2 request: `/v2/keys/foo/bar?wait=true`. Values among the query go too.
+/// Hides the key in a v2 URL like `/v2/keys/foo/bar?wait=true`, and redacts values in its query.
 pub(super) fn of_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let from = found.end;
@@ -324,7 +323,7 @@ pub(super) fn of_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -
     }
 }
 
-/// Where the bytes that meet the test end; what was put in place of a name or value counts as such bytes.
+/// Skips bytes that satisfy `test`, as well as pseudonyms and redaction markers. Returns the offset after them.
 fn mark_or(line: &[u8], from: usize, test: impl Fn(u8) -> bool) -> usize {
     let mut at = from;
     loop {
@@ -343,7 +342,7 @@ fn is_url_end(byte: u8) -> bool {
     byte.is_ascii_whitespace() || matches!(byte, 0 | b'"' | b'\'' | b'\\' | b'<' | b'>' | b')' | b'`')
 }
 
-/// The path of a v2 request: `Path:"/1/foo"`, or `"path":"/foo"` beside a method.
+/// Hides the path of a v2 request: `Path:"/1/foo"`, or `"path":"/foo"` next to a method.
 pub(super) fn of_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -361,7 +360,7 @@ pub(super) fn of_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) 
         return Some(end);
     }
     let path = rest(line, from);
-    // `/0` is where etcd keeps its members, `/1` what the clients wrote.
+    // etcd stores its members under `/0` and client data under `/1`.
     let of_client = path.starts_with(b"/1/") || path.starts_with(b"/1[key ");
     let of_others = ["/0/", "/v2/", "/v3", "/health", "/metrics", "/version", "/debug", "/livez", "/readyz"];
     if of_others.iter().any(|other| path.starts_with(other.as_bytes())) {
@@ -377,7 +376,7 @@ pub(super) fn of_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) 
     Some(next)
 }
 
-/// A key that an error of v2 names in parentheses: `Key not found (/foo) [5]`; the values that were compared go whole.
+/// Hides the key in a v2 error like `Key not found (/foo) [5]`. Compared values are removed entirely.
 pub(super) fn of_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let (line, from) = (cut.line, found.end);
     let is_value =
@@ -394,7 +393,7 @@ pub(super) fn of_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8])
     Some(end)
 }
 
-/// The key of a role, as etcd up to 3.4 prints it: `role r's permission of key /foo is updated as READ`.
+/// Hides the key of a role permission, as etcd up to 3.4 prints it: `role r's permission of key /foo is updated as READ`.
 pub(super) fn of_role(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b" is updated as ").unwrap_or(here.len());
@@ -402,7 +401,7 @@ pub(super) fn of_role(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) 
     Some(end)
 }
 
-/// The same in JSON: `"cause":"/foo"`.
+/// Hides the key in a v2 error in JSON: `"cause":"/foo"`.
 pub(super) fn of_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let (_, behind) = shape::quote_at(line, found.end)?;
@@ -420,7 +419,7 @@ pub(super) fn of_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8])
     Some(next)
 }
 
-/// The keys of a lease: `attached keys([a b])`. Blanks part them and may be in them, so all get one pseudonym.
+/// Hides the keys of a lease: `attached keys([a b])`. Spaces separate the keys but may also occur in them, so the list gets one pseudonym.
 pub(super) fn of_lease(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b"])").unwrap_or(here.len());

@@ -1,4 +1,4 @@
-//! Secrets of well-known services, by how they begin: tokens, hashes of passwords, keys of clouds, cookies, logins of registries.
+//! Redacts secrets of well-known services by their prefix: tokens, password hashes, cloud keys, cookies and registry logins.
 
 use std::ops::Range;
 
@@ -9,31 +9,31 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// The shortest rest of a token behind the beginning that its service gives it.
+/// The minimum length of a token after its prefix.
 const SHORTEST: usize = 16;
-/// The shortest hash of a password: that of MD5 has 22 letters.
+/// The minimum length of a password hash. An MD5 hash has 22 characters.
 const SHORTEST_HASH: usize = 20;
 
-/// A token whose beginning says whose it is: it is spelled just so.
+/// Redacts a token that starts with the case-sensitive `prefix`.
 pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>, spelled: &[u8]) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.' | b'+' | b'=' | b'~'));
     let word = part(line, found.end..end);
-    // The point of a sentence is none of it.
+    // A trailing full stop is not part of the token.
     let end = end - word.iter().rev().take_while(|b| **b == b'.').count();
     let is_one = part(line, found.clone()) == spelled && !is_inside(line, found.start) && end - found.end.min(end) >= SHORTEST;
     let is_mixed = word.iter().any(|b| b.is_ascii_digit() || b.is_ascii_uppercase());
     (is_one && is_mixed).then(|| cut.remove(found.start..end, Kind::Token))
 }
 
-/// What stands behind the address of a webhook: whoever knows it can post.
+/// Redacts the path of a webhook URL, because anyone who knows it can post.
 pub(super) fn webhook(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'/' | b'-' | b'_'));
     (end - found.end >= SHORTEST).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
-/// A token of k3s and RKE2: `K10`, a hash, `::`, who may use it, and the secret.
+/// Redacts a k3s or RKE2 token: `K10`, a hash, `::`, the user and the secret.
 pub(super) fn k3s(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let hash = skip(line, found.end, |b| b.is_ascii_hexdigit());
@@ -41,7 +41,7 @@ pub(super) fn k3s(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> 
     is_one.then(|| cut.remove(found.start..shape::word_end(line, hash, true), Kind::Token))
 }
 
-/// A hash of a password, as crypt(3), bcrypt, Apache and LDAP write them.
+/// Redacts a password hash in the format of crypt(3), bcrypt, Apache or LDAP.
 pub(super) fn hash(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let is_of_hash = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'/' | b'$' | b'=' | b',' | b'+' | b'}');
@@ -50,7 +50,7 @@ pub(super) fn hash(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize>
     (last.len() >= SHORTEST_HASH).then(|| cut.remove(found.start..end, Kind::Password))
 }
 
-/// `AccountKey=…`, `SharedAccessKey=…`, `"private_key_id":"…"`.
+/// Redacts `AccountKey=…`, `SharedAccessKey=…` and `"private_key_id":"…"`.
 pub(super) fn key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let name = shape::name_around(cut.line, found);
     if name.end != found.end {
@@ -59,14 +59,14 @@ pub(super) fn key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> 
     secrets::take(cut, shape::value_of(cut.line, &name)?, Kind::Token)
 }
 
-/// The signature of a URL that grants access by itself: `&sig=…`.
+/// Redacts the signature of a pre-signed URL: `&sig=…`.
 pub(super) fn signature(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'%' | b'+' | b'/' | b'=' | b'-' | b'_'));
     (end - found.end >= SHORTEST).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
-/// `Cookie: NAME=VALUE; …`, `"Set-Cookie":["…"]`: the whole header.
+/// Redacts the whole value of `Cookie: NAME=VALUE; …` and `"Set-Cookie":["…"]`.
 pub(super) fn cookie(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -86,7 +86,7 @@ pub(super) fn cookie(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usiz
     }
 }
 
-/// `"auth":"BASE64"`, as Docker keeps the login of a registry.
+/// Redacts `"auth":"BASE64"`, in which Docker stores a registry login.
 pub(super) fn registry_login(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -100,7 +100,7 @@ pub(super) fn registry_login(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opt
     secrets::take(cut, place, Kind::Password)
 }
 
-/// Whether a letter or digit stands before a place.
+/// Whether a letter or digit precedes `at`.
 fn is_inside(line: &[u8], at: usize) -> bool {
     at.checked_sub(1).and_then(|before| byte(line, before)).is_some_and(|b| b.is_ascii_alphanumeric())
 }

@@ -1,4 +1,4 @@
-//! What never leaves a site: names of keys, values, passwords, tokens and private keys are taken out of every line.
+//! Removes data that must never leave a site from every line: key names, values, passwords, tokens and private keys.
 
 mod base64;
 mod commands;
@@ -35,10 +35,10 @@ use pem::Open;
 use pending::Pending;
 use split::{Piece, Torn};
 
-/// A line that was cut is looked through again until nothing more goes; a line that needs more is made up.
+/// A redacted line is scanned again until nothing changes, at most this many times. Only contrived lines need more.
 const MOST_LOOKS: usize = 8;
 
-/// What a word can be the beginning of.
+/// The kind of sensitive text that a trigger string may introduce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Trigger {
     Key,
@@ -95,7 +95,7 @@ enum Trigger {
     Audited,
 }
 
-/// The words that a line is searched for: letters of either case match. Where two begin at one place the first is taken.
+/// The strings that each line is searched for, ignoring ASCII case. If two match at the same position, the earlier entry wins.
 const TRIGGERS: &[(&str, Trigger)] = &[
     ("keys([", Trigger::KeysOfLease),
     ("permission of key ", Trigger::KeyOfRole),
@@ -259,7 +259,7 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("execve ", Trigger::Audited),
 ];
 
-/// How tokens begin that say whose they are, spelled just so. Each is from the documentation of the service that gives them out.
+/// The case-sensitive prefixes of well-known tokens. Each comes from the documentation of the service that issues them.
 const KNOWN: &[&str] = &[
     "glpat-",
     "glrt-",
@@ -282,7 +282,7 @@ const KNOWN: &[&str] = &[
     "AGE-SECRET-KEY-1",
 ];
 
-/// `None` only if it could not be built, which it can: the words are constants and few.
+/// The matcher for all triggers. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
     AhoCorasick::builder()
         .ascii_case_insensitive(true)
@@ -292,8 +292,7 @@ static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
         .ok()
 });
 
-/// Takes out of lines what never leaves a site. One serves a whole collection: a name has the same pseudonym in all its
-/// files, and in no other collection's.
+/// Redacts lines. One redactor serves a whole collection, so a key has the same pseudonym in all its files and a different one in any other collection.
 #[derive(Debug)]
 pub struct Redactor {
     salt: Vec<u8>,
@@ -304,13 +303,12 @@ pub struct Redactor {
 }
 
 impl Redactor {
-    /// Pseudonyms are the first ten hexadecimal digits of SHA-256 over the salt and the name.
+    /// Creates a redactor. A pseudonym is the first ten hexadecimal digits of the SHA-256 of `salt` and the key name.
     pub fn new(salt: &[u8]) -> Self {
         Self { salt: salt.to_vec(), counts: BTreeMap::new(), open: None, pending: None, torn: Torn::default() }
     }
 
-    /// A line without its end, redacted: borrowed where nothing had to go. What is not redacted stays as it is, byte for
-    /// byte, and JSON stays JSON. A redacted line comes back as it is.
+    /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes are preserved, and valid JSON stays valid. Redacting a line twice has no further effect.
     pub fn line<'a>(&mut self, line: &'a [u8]) -> Cow<'a, [u8]> {
         let Some(piece) = split::piece(line, !self.torn.is_empty()) else { return self.read(line, 0, None).0 };
         let (open, before) = (self.open, self.torn.before(&piece));
@@ -333,7 +331,7 @@ impl Redactor {
         Cow::Owned([&*header, shape::rest(&clean, seam)].concat())
     }
 
-    /// Keeps of a piece that goes on what the next one needs.
+    /// Saves the context that the next piece needs, if the line continues there.
     fn hold(
         &mut self,
         piece: &Piece<'_>,
@@ -346,13 +344,12 @@ impl Redactor {
         if piece.goes_on {
             let last = last.filter(|last| last.start >= text.start).map(|last| last.start - text.start..last.end - text.start);
             self.torn.keep(piece, shape::part(line, text), last, slashes);
-            // What is open is read again with the next piece.
+            // An open PEM block or pending secret is detected again with the next piece.
             (self.open, self.pending) = (open, None);
         }
     }
 
-    /// Reads a line of which a piece begins at the seam, and is torn at a place if it goes on. Gives what is left of all, where
-    /// the piece begins in it, and what was cut last.
+    /// Redacts a line in which the current piece starts at `seam` and, if the line continues, ends at `torn`. Returns the redacted line, the start of the piece in it, and the last span removed.
     fn read<'a>(&mut self, line: &'a [u8], seam: usize, torn: Option<usize>) -> (Cow<'a, [u8]>, usize, Option<Range<usize>>) {
         let mut counts = std::mem::take(&mut self.counts);
         let mut cut = Cut::behind(line, seam, &mut counts);
@@ -370,7 +367,7 @@ impl Redactor {
         }
         let (last, mut seam) = (cut.last(), cut.seam());
         let mut redacted = cut.finish();
-        // What was taken out can have hidden something from the first look.
+        // A redaction can reveal a secret that the previous pass missed.
         for _ in 0..MOST_LOOKS {
             let Cow::Owned(before) = &redacted else { break };
             let mut cut = Cut::behind(before, seam, &mut counts);
@@ -385,21 +382,21 @@ impl Redactor {
         (redacted, seam, last)
     }
 
-    /// Goes through a line from a place on. Gives whether a name was met that may have its secret on the next line.
+    /// Redacts a line starting at `from`. Returns whether it contains a name whose secret may follow on the next line.
     fn walk(&mut self, cut: &mut Cut<'_, '_>, from: usize) -> bool {
         let mut at = from;
         let mut names_a_secret = false;
         while let Some((trigger, found)) = next(cut.line, at) {
             names_a_secret |= matches!(trigger, Trigger::Password | Trigger::Token | Trigger::Named);
             let after = self.meet(cut, trigger, &found);
-            // A word that begins nothing can have the beginning of another in it.
+            // A trigger that matched nothing may overlap the start of another one.
             at = after.unwrap_or(0).max(found.start + 1);
         }
         commands::listed(cut);
         names_a_secret
     }
 
-    /// Judges a word in its place. Gives where to go on, if it was the beginning of something.
+    /// Runs the handler for a trigger. Returns the offset to resume at, or `None` if the trigger was a false match.
     fn meet(&mut self, cut: &mut Cut<'_, '_>, trigger: Trigger, found: &Range<usize>) -> Option<usize> {
         let salt = &self.salt;
         match trigger {
@@ -470,18 +467,18 @@ impl Redactor {
         }
     }
 
-    /// A new file begins: what was open at the end of the last one does not reach into it.
+    /// Resets the multi-line state, so that it does not carry over into the next file.
     pub fn begin(&mut self) {
         (self.open, self.pending, self.torn) = (None, None, Torn::default());
     }
 
-    /// How often something was taken out since the last call, by kind: `password`, `token`, `private key`, `key name`, `value`.
+    /// Returns and resets the number of redactions by kind: `password`, `token`, `private key`, `key name`, `value`, `user name`.
     pub fn take_counts(&mut self) -> BTreeMap<&'static str, u64> {
         std::mem::take(&mut self.counts)
     }
 }
 
-/// The next word of the table in a line, from a place on.
+/// Finds the next trigger at or after `from`.
 fn next(line: &[u8], from: usize) -> Option<(Trigger, Range<usize>)> {
     let found = SEARCH.as_ref()?.find(Input::new(line).range(from.min(line.len())..))?;
     let trigger = TRIGGERS.get(found.pattern().as_usize()).map_or(Trigger::Known, |(_, trigger)| *trigger);

@@ -1,4 +1,4 @@
-//! What may be read of a key's name, and the pseudonym of the rest.
+//! Replaces a key name with a pseudonym, keeping the prefix that is safe to show.
 
 use std::{borrow::Cow, fmt::Write as _, ops::Range};
 
@@ -10,20 +10,20 @@ use super::{
     shape::{byte, part, rest},
 };
 
-/// Where Kubernetes and OpenShift keep their resources.
+/// The key prefixes under which Kubernetes and OpenShift store their resources.
 const PREFIXES: [&str; 3] = ["/registry", "/kubernetes.io", "/openshift.io"];
-/// Keys that etcd's own health check and the compaction of kube-apiserver use: nobody's data.
+/// The keys of etcd's health check and of kube-apiserver's compaction. They are not user data.
 const OF_THE_SYSTEM: [&str; 2] = ["health", "compact_rev_key"];
-/// Hexadecimal digits of a pseudonym.
+/// The number of hexadecimal digits in a pseudonym.
 const DIGITS: usize = 10;
 
-/// Where the pseudonym ends that stands at a place.
+/// Returns the end of the pseudonym that starts at `at`, if there is one.
 pub(super) fn pseudonym_end(line: &[u8], at: usize) -> Option<usize> {
     let end = at + DIGITS + "[key ]".len();
     is_pseudonym(part(line, at..end)).then_some(end)
 }
 
-/// Hides what may not be read of a key.
+/// Replaces the sensitive part of the key at `span` with a pseudonym.
 pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
     let written = part(cut.line, span.clone());
     let decoded = base64::printable(written);
@@ -38,7 +38,7 @@ pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
     cut.replace(span, &with, Kind::KeyName);
 }
 
-/// How many bytes of a key may be read: up to the resource, or all.
+/// Returns the number of leading bytes of a key that are safe to show: up to the resource type, or the whole key.
 fn readable(name: &[u8]) -> usize {
     if without_nul(name).is_empty() || OF_THE_SYSTEM.iter().any(|key| key.as_bytes() == name) {
         return name.len();
@@ -66,7 +66,7 @@ fn readable(name: &[u8]) -> usize {
             return name.len();
         }
         kept += length + 1;
-        // A group goes before its resource: `/registry/cilium.io/ciliumendpoints/…`.
+        // An API group precedes its resource type: `/registry/cilium.io/ciliumendpoints/…`.
         if !word.contains(&b'.') {
             break;
         }
@@ -74,12 +74,12 @@ fn readable(name: &[u8]) -> usize {
     kept
 }
 
-/// A name of a resource or a group, as Kubernetes writes them.
+/// Whether a word is a valid Kubernetes resource type or API group.
 fn is_resource(word: &[u8]) -> bool {
     !word.is_empty() && word.iter().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'_'))
 }
 
-/// Without the zero bytes that end a range, as bytes or escaped.
+/// Strips the raw or escaped zero bytes at the end of a range.
 fn without_nul(mut name: &[u8]) -> &[u8] {
     loop {
         let cut = ["\0", "\\000", "\\x00", "\\u0000"].iter().find_map(|nul| name.strip_suffix(nul.as_bytes()));
@@ -101,7 +101,7 @@ fn is_pseudonym(text: &[u8]) -> bool {
     digits.is_some_and(|digits| digits.len() == DIGITS && digits.iter().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f')))
 }
 
-/// The same for the same key, however deep it was quoted.
+/// Returns the pseudonym of a key. It does not depend on how deeply the key was escaped.
 fn pseudonym(salt: &[u8], name: &[u8]) -> String {
     let digest = Sha256::new_with_prefix(salt).chain_update(unescaped(name)).finalize();
     let mut text = String::from("[key ");
@@ -113,10 +113,10 @@ fn pseudonym(salt: &[u8], name: &[u8]) -> String {
     text
 }
 
-/// A name without the escapes of Go, protobuf text and JSON.
+/// Removes the escapes of Go, protobuf text and JSON from a name.
 fn unescaped(name: &[u8]) -> Cow<'_, [u8]> {
     let mut name = Cow::Borrowed(name);
-    // As deep as a protobuf text in zap's JSON in journald's.
+    // Enough levels for protobuf text inside zap's JSON inside journald's JSON.
     for _ in 0..4 {
         if memchr::memchr(b'\\', &name).is_none() {
             break;

@@ -1,4 +1,4 @@
-//! Secrets in shells' and other programs' lines, and what somebody typed in the wrong place.
+//! Redacts secrets in the lines of shells and other programs, and passwords typed in the wrong place.
 
 use std::ops::Range;
 
@@ -8,29 +8,29 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// How far before an option its program is looked for.
+/// The maximum distance between an option and its program's name.
 const COMMAND: usize = 512;
-/// Ends of names that tell of a secret, beside those of passwords and tokens.
+/// Name suffixes that indicate a secret key.
 const KEYS: [&str; 4] = ["accesskey", "encryptionkey", "enckey", "customerkey"];
-/// The user whom etcd itself names: it is nobody's password.
+/// etcd's built-in user name, which is never a mistyped password.
 const ROOT: &[u8] = b"root";
 
-/// Whether a name ends with a short word for a password, or with one for a key that is a secret.
+/// Whether a name ends with an abbreviation for a password, or names a secret key.
 pub(super) fn is_secret_name(name: &[u8]) -> bool {
     let squeezed = squeeze(name);
     let is_word = ["pass", "phrase", "pw"].iter().any(|word| {
         let Some(at) = name.len().checked_sub(word.len()) else { return false };
         let (before, written) = (at.checked_sub(1).and_then(|at| byte(name, at)), rest(name, at));
-        // `bypass`, `compass`.
+        // The suffix must be a separate word, unlike in `bypass` or `compass`.
         let is_apart = before.is_none_or(|b| !b.is_ascii_alphanumeric()) || written.first().is_some_and(u8::is_ascii_uppercase);
         written.eq_ignore_ascii_case(word.as_bytes()) && is_apart && squeezed != "bypass"
     });
-    // Variables such as `BACKUP_KEY`; what is a file's path is told by its value.
+    // Variables such as `BACKUP_KEY`. File paths are excluded later, by their value.
     let is_variable = name.ends_with(b"_KEY") && !name.starts_with(b"ETCD") && !name.iter().any(u8::is_ascii_lowercase);
     is_word || is_variable || KEYS.iter().any(|key| squeezed.ends_with(key))
 }
 
-/// A setting with such a name, or of credentials and licenses.
+/// Redacts a setting with such a name, or one for credentials or a license.
 pub(super) fn named(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -49,7 +49,7 @@ pub(super) fn named(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         Place::List { .. } => (&b""[..], false),
     };
     let is_number = value.iter().all(u8::is_ascii_digit);
-    // The result of a test, and the name of a license.
+    // Keep a test result (`PASS:`) and the name of a license.
     if part(line, name.start..name.end + 1) == b"PASS:" || (is_license && !value.iter().all(u8::is_ascii_alphanumeric)) {
         return None;
     }
@@ -60,7 +60,7 @@ pub(super) fn named(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     secrets::take(cut, place, Kind::Password)
 }
 
-/// The value that a variable's name has beside it: `{name: DB_PASSWORD, value: x}`, `{Name:DB_PASSWORD,Value:x,ValueFrom:nil,}`.
+/// Redacts the value paired with a variable's name: `{name: DB_PASSWORD, value: x}`, `{Name:DB_PASSWORD,Value:x,ValueFrom:nil,}`.
 pub(super) fn beside(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..name.start).trim_ascii_end();
@@ -81,7 +81,7 @@ pub(super) fn beside(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize
     Some(cut.remove(from..from + end, Kind::Password))
 }
 
-/// A variable as Go prints it in a list: `{DB_PASSWORD x nil}`. Its name need not tell.
+/// Redacts a variable as Go prints it in a list, `{DB_PASSWORD x nil}`, even if its name does not suggest a secret.
 pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let from = found.start.saturating_sub(COMMAND);
@@ -94,7 +94,7 @@ pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
         .then(|| cut.remove(blank + 1..found.start, Kind::Password))
 }
 
-/// `-p PASSWORD`, and `-pPASSWORD` as MySQL takes it.
+/// Redacts `-p PASSWORD`, and MySQL's `-pPASSWORD`.
 pub(super) fn short(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, found.start.saturating_sub(COMMAND)..found.start);
@@ -110,7 +110,7 @@ pub(super) fn short(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         None => at..shape::word_end(line, at, true),
     };
     let word = part(line, span.clone());
-    // Elsewhere it is a port, a folder or a property.
+    // For other programs, the argument is usually a port, a folder or a property.
     let is_random = word.len() >= 8
         && word.iter().all(u8::is_ascii_alphanumeric)
         && word.iter().any(u8::is_ascii_digit)
@@ -120,7 +120,7 @@ pub(super) fn short(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     (!is_option && (is_known || (is_random && !is_folder))).then(|| cut.remove(span, Kind::Password))
 }
 
-/// `openssl enc -k PASSWORD`.
+/// Redacts the password in `openssl enc -k PASSWORD`.
 pub(super) fn passphrase(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let before = part(cut.line, found.start.saturating_sub(COMMAND)..found.start);
     memchr::memmem::find(before, b"openssl ")?;
@@ -131,7 +131,7 @@ pub(super) fn passphrase(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
     Some(cut.remove(span, Kind::Password))
 }
 
-/// `echo PASSWORD | cryptsetup open …`, if the word is none of a language.
+/// Redacts the argument in `echo PASSWORD | cryptsetup open …` if it looks random.
 pub(super) fn piped(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (span, next) = match shape::opening(line, found.end) {
@@ -148,7 +148,7 @@ pub(super) fn piped(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     (is_piped && looks_random(part(line, span.clone()))).then(|| cut.remove(span, Kind::Password))
 }
 
-/// A password behind the Chinese or Russian word for it.
+/// Redacts a password after the Chinese or Russian word for "password".
 pub(super) fn foreign(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let at = skip(line, found.end, shape::is_blank);
@@ -163,11 +163,11 @@ pub(super) fn foreign(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
         Some((quote, from)) => from..shape::quoted(line, quote, from).0,
         None => from..shape::word_end(line, from, true),
     };
-    // A sentence goes on in its own letters.
+    // Non-ASCII text is the rest of a sentence, not a password.
     part(line, span.clone()).is_ascii().then(|| cut.remove(span, Kind::Password))
 }
 
-/// The name of a user whom etcd refused: who types in a hurry puts the password there. The line stays.
+/// Redacts the name of a user that etcd refused, because people type the password there by mistake. The rest of the line is kept.
 pub(super) fn refused(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let span = if byte(line, found.end - 1) == Some(b' ') {

@@ -1,4 +1,4 @@
-//! Private keys: PEM blocks on one line or over many, and base64 of them.
+//! Redacts private keys: PEM blocks on one or many lines, and base64-encoded PEM blocks.
 
 use std::ops::Range;
 
@@ -7,22 +7,22 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// Longest label between `-----BEGIN ` and its dashes.
+/// The maximum length of the label between `-----BEGIN ` and the closing dashes.
 const LONGEST_LABEL: usize = 48;
-/// A block that is longer was never closed: a key of 16384 bits has 200 lines.
+/// A longer block is assumed to be unclosed: a key of 16384 bits has 200 lines.
 const MOST_LINES: u32 = 256;
-/// A run of this many letters of base64 is no word.
+/// A run of this many base64 characters cannot be an ordinary word.
 const LONG_RUN: usize = 40;
-/// What follows `-----BEGIN ` in base64, for certificates and public keys: `CERT`, `TRUSTED`, `PUBLIC`, `X509`.
+/// The base64 that follows `-----BEGIN ` in certificates and public keys: `CERT`, `TRUSTED`, `PUBLIC`, `X509`.
 const PUBLIC: [&str; 4] = ["BDRVJU", "BUUlVTVEVE", "BQVUJMSU", "BYNTA5"];
 
-/// A private key whose end was not seen yet.
+/// A private key block whose `END` line has not been seen yet.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Open {
     lines_left: u32,
 }
 
-/// The beginning of a block. Gives where to go on, and whether the block goes on behind this line.
+/// Redacts the start of a private key block. Returns the offset to resume at, and the open block if it continues after this line.
 pub(super) fn begin(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<(usize, Option<Open>)> {
     let line = cut.line;
     let from = found.end;
@@ -42,7 +42,7 @@ pub(super) fn begin(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<(usiz
     Some((end, ended.is_none().then_some(Open { lines_left: MOST_LINES })))
 }
 
-/// A line while a block is open: its part of the key goes without a trace. Gives whether the block is still open.
+/// Removes the key data from a line inside an open block, leaving no marker. Returns the offset to resume at, and the block if it is still open.
 pub(super) fn within(cut: &mut Cut<'_, '_>, open: Open) -> (usize, Option<Open>) {
     let line = cut.line;
     if let Some(dashes) = memchr::memmem::find(line, b"-----END ") {
@@ -58,7 +58,7 @@ pub(super) fn within(cut: &mut Cut<'_, '_>, open: Open) -> (usize, Option<Open>)
     (span.end, still)
 }
 
-/// What in a line is a part of a key.
+/// Returns the span of a line that holds key data.
 fn body(line: &[u8]) -> Option<Range<usize>> {
     let mut at = 0;
     let mut longest = 0..0;
@@ -72,7 +72,7 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
     if longest.len() >= LONG_RUN {
         return Some(longest);
     }
-    // The last, short line: alone, behind the header of a log, or in a field of docker's or journald's JSON.
+    // The short last line of a key: on its own, after a log header, or in a JSON field of Docker or journald.
     let is_whole = |span: &Range<usize>| !span.is_empty() && part(line, span.clone()).iter().all(|b| is_of_base64(*b));
     for field in ["\"log\":\"", "\"MESSAGE\":\""] {
         if let Some(found) = memchr::memmem::find(line, field.as_bytes()) {
@@ -93,7 +93,7 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
     (written.ends_with(b"=") || is_mixed).then_some(last)
 }
 
-/// Base64 of a whole PEM block that is no certificate.
+/// Redacts a base64-encoded PEM block unless it is a certificate or a public key.
 pub(super) fn encoded(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = found.start.checked_sub(1).and_then(|at| byte(line, at));
@@ -105,7 +105,7 @@ pub(super) fn encoded(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     Some(if is_public { end } else { cut.remove(found.start..end, Kind::PrivateKey) })
 }
 
-/// `client-key-data: …` of a kubeconfig.
+/// Redacts `client-key-data: …` in a kubeconfig.
 pub(super) fn key_data(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let name = shape::name_around(cut.line, found);
     let place = shape::value_of(cut.line, &name)?;
@@ -115,16 +115,16 @@ pub(super) fn key_data(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     }
 }
 
-/// Behind the label that closes a block, from its first dashes.
+/// Returns the offset after the `-----END` marker that starts at `dashes`.
 fn after_label(line: &[u8], dashes: usize) -> usize {
     let from = dashes + 5;
     let label = skip(part(line, 0..line.len().min(from + LONGEST_LABEL)), from, |b| b != b'-' && b != b'"' && b != b'\'');
     let end = skip(line, label, |b| b == b'-');
-    // A label that is cut off leaves its backslashes to the quote behind it.
+    // If the label is truncated, its trailing backslashes belong to the following quote.
     if end == label { before_quote(line, from, end) } else { end }
 }
 
-/// The place before the backslashes that belong to a quote.
+/// Returns the offset of the backslashes that escape the quote at `quote`.
 fn before_quote(line: &[u8], from: usize, quote: usize) -> usize {
     quote - part(line, from..quote).iter().rev().take_while(|b| **b == b'\\').count()
 }
@@ -133,7 +133,7 @@ fn is_of_base64(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/' | b'=')
 }
 
-/// `=` also parts a name from its value.
+/// Whether a byte is base64 other than `=`, which also separates a name from its value.
 fn is_of_base64_but_sign(byte: u8) -> bool {
     is_of_base64(byte) && byte != b'='
 }

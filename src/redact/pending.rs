@@ -1,4 +1,4 @@
-//! A secret whose name stands on the line before: lists of arguments and of an environment, one item a line.
+//! Redacts a secret whose name is on the previous line, as in argument and environment lists with one item per line.
 
 use super::{
     cut::{Cut, Kind},
@@ -6,18 +6,18 @@ use super::{
     shape::{self, part, rest, skip},
 };
 
-/// What the next line holds.
+/// The form of the secret expected on the next line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Pending {
     /// The argument of an option.
     Argument(Kind),
-    /// `value:`, below a `name:`.
+    /// A `value:` line that follows a `name:` line.
     Value,
-    /// A block of YAML: lines that begin with at least so many blanks.
+    /// A YAML block: all lines indented by at least this many blanks.
     Block(usize),
 }
 
-/// What the next line holds if this one ends with a secret's name: `- --password`, `"--token",`, `- name: DB_PASSWORD`.
+/// Returns the secret to expect next if this line ends with a secret's name: `- --password`, `"--token",`, `- name: DB_PASSWORD`.
 pub(super) fn of(line: &[u8]) -> Option<Pending> {
     if let Some(block) = block(line) {
         return Some(block);
@@ -41,7 +41,7 @@ pub(super) fn of(line: &[u8]) -> Option<Pending> {
     before.ends_with(b"name").then_some(Pending::Value)
 }
 
-/// The block that `password: |` opens.
+/// Detects a line like `password: |`, which opens a YAML block.
 fn block(line: &[u8]) -> Option<Pending> {
     let text = line.trim_ascii_end();
     let signs = text.iter().rev().take_while(|b| matches!(b, b'-' | b'+' | b'0'..=b'9')).count();
@@ -53,13 +53,13 @@ fn block(line: &[u8]) -> Option<Pending> {
     secrets::is_secret_name(rest(text, text.len() - name)).then_some(Pending::Block(blanks + 1))
 }
 
-/// What the line after this one holds, if more than one was waited for.
+/// Returns `pending` if it is a YAML block that may continue after this line.
 pub(super) fn still(line: &[u8], pending: Pending) -> Option<Pending> {
     let Pending::Block(least) = pending else { return None };
     (line.trim_ascii().is_empty() || skip(line, 0, shape::is_blank) >= least).then_some(pending)
 }
 
-/// Takes the secret out of the line that was waited for. Gives where to go on.
+/// Redacts the expected secret. Returns the offset to resume at.
 pub(super) fn take(cut: &mut Cut<'_, '_>, pending: Pending) -> usize {
     let line = cut.line;
     let at = skip(line, 0, shape::is_blank);
@@ -94,7 +94,7 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, pending: Pending) -> usize {
     }
 }
 
-/// Without what ends an item of a list.
+/// Strips the whitespace, commas, quotes and backslashes that end a list item.
 fn trim_end(text: &[u8]) -> &[u8] {
     let trailing = |b: &u8| b.is_ascii_whitespace() || matches!(b, b',' | b'"' | b'\'' | b'\\');
     let length = text.iter().rev().take_while(|b| trailing(b)).count();

@@ -1,4 +1,4 @@
-//! Passwords, tokens and values that stand behind their name: settings, options, fields of a request.
+//! Redacts passwords, tokens and values that follow their name in settings, options and request fields.
 
 use std::ops::Range;
 
@@ -10,15 +10,15 @@ use super::{
     tokens,
 };
 
-/// What is no secret though it stands behind a secret's name.
+/// Values that are not secret, even after a secret's name.
 const PLAIN: [&str; 16] =
     ["true", "false", "null", "nil", "<nil>", "none", "no", "yes", "~", "|", "|-", "|+", ">", ">-", ">+", "(null)"];
-/// Names of a value in the store: protobuf text, JSON, and requests of etcd 2.
+/// The names of fields that hold a stored value in protobuf text, JSON and etcd 2 requests.
 const VALUES: [&str; 6] = ["value", "Val", "PrevValue", "prevValue", "prev_value", "Value"];
-/// Longest word that is looked at for being a token.
+/// The maximum length examined when checking for a token.
 const LONGEST_TOKEN: usize = 512;
 
-/// A setting whose name tells of a password.
+/// Redacts a setting whose name suggests a password.
 pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -31,7 +31,7 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     if matches!(written, b"PWD" | b"OLDPWD") || (written.eq_ignore_ascii_case(b"pwd") && is_directory(&place)) {
         return None;
     }
-    // A path under `password-file`, the name under `secretName`.
+    // Keep the path in `password-file` and the name in `secretName`.
     let squeezed = squeeze(written);
     if (squeezed.ends_with("file") || squeezed.ends_with("path")) && is_directory(&place) || squeezed.ends_with("secretname") {
         return None;
@@ -39,7 +39,7 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     if is_source_or_type(line, &name) || written.eq_ignore_ascii_case(b"secrets") {
         return None;
     }
-    // `--password-stdin x`: only the option itself takes the next word.
+    // Only an option that ends with the secret's name takes the next word; `--password-stdin x` does not.
     let takes_next = ["password", "passwd", "passphrase", "pwd", "secret", "secretkey", "passwordcommand"]
         .iter()
         .any(|end| squeezed.ends_with(end));
@@ -49,7 +49,7 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     take(cut, commands::whole(line, place), Kind::Password)
 }
 
-/// `secret X`, `secret access key X`, where X is a secret key of AWS: forty letters of base64.
+/// Redacts `secret X` or `secret access key X` if X is an AWS secret key: 40 base64 characters.
 fn of_cloud(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     const LENGTH: usize = 40;
     let line = cut.line;
@@ -68,7 +68,7 @@ fn of_cloud(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     None
 }
 
-/// `the password is X`, where X is no word.
+/// Redacts `the password is X` if X looks random.
 fn told(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     const IS: &[u8] = b" is ";
     if !rest(cut.line, name.end).starts_with(IS) {
@@ -79,7 +79,7 @@ fn told(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     looks_random(part(cut.line, from..end)).then(|| cut.remove(from..end, Kind::Password))
 }
 
-/// A setting whose name ends with `token`, or is one of an API's key.
+/// Redacts a setting whose name ends with `token` or `apikey`.
 pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -89,7 +89,7 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         return None;
     }
     let Some(place) = shape::value_of(line, &name) else { return said(cut, name.end) };
-    // The name of a cluster, or where discovery gave it one the URL of that.
+    // The cluster token is only a name, unless discovery has set it to the discovery URL.
     if squeezed.ends_with("initialclustertoken") {
         let (Place::Text { span, .. } | Place::Word { span, .. } | Place::Rest { span }) = place else { return None };
         return tokens::of_url(cut, &span);
@@ -102,21 +102,20 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         }
         Place::List { .. } => (&b""[..], false),
     };
-    // etcd's own setting tells which kind of token, and where its keys lie.
+    // etcd's `--auth-token` holds only the token type and the paths of its keys.
     if squeezed.ends_with("authtoken") && (value.starts_with(b"simple") && value.len() == 6 || value.starts_with(b"jwt")) {
         return None;
     }
-    // The identifier behind the last `/` of a discovery URL goes elsewhere.
+    // The token at the end of a discovery URL has its own handler.
     if value.starts_with(b"http://") || value.starts_with(b"https://") {
         return None;
     }
-    // `unexpected token: x` is no secret.
-    // etcd says so of anything that a client sent, with its scheme if it had one.
+    // `unexpected token: x` is not a secret. But after `invalid auth token`, etcd prints whatever the client sent, including any scheme.
     if let Place::Word { span, .. } = &place
         && part(line, 0..name.start).ends_with(b"invalid auth ")
     {
         let is_scheme = [&b"bearer"[..], b"basic"].iter().any(|scheme| value.eq_ignore_ascii_case(scheme));
-        // The script of older releases left what follows a scheme.
+        // Scripts from older releases did not redact the text after the scheme.
         let before = mark_end(line, span.start).or(is_scheme.then_some(span.end));
         let login = before.map(|end| skip(line, end, shape::is_blank)).filter(|from| is_scheme || is_login(line, *from));
         let from = login.unwrap_or(span.start);
@@ -128,13 +127,13 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     take(cut, place, Kind::Token)
 }
 
-/// Whether a user and a password in base64 stand at a place.
+/// Whether a base64-encoded `user:password` starts at `from`.
 fn is_login(line: &[u8], from: usize) -> bool {
     let word = part(line, from..shape::word_end(line, from, true));
     base64::printable(word).is_some_and(|login| login.contains(&b':'))
 }
 
-/// A token that a sentence names: `token "abcdef.0123456789abcdef"`, `deleting token X for user Y`.
+/// Redacts a token in a message: `token "abcdef.0123456789abcdef"`, `deleting token X for user Y`.
 fn said(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
     let line = cut.line;
     // etcd 3.3 at level debug: `authorized root, token is X`.
@@ -150,7 +149,7 @@ fn said(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
     (at > from && (is_of_kube || is_simple)).then(|| cut.remove(at..at + word.len(), Kind::Token))
 }
 
-/// A header of HTTP, as it is sent or as Go prints it: the scheme stays.
+/// Redacts an HTTP `Authorization` header, as sent or as Go prints it. The scheme is kept.
 pub(super) fn authorization(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -176,13 +175,13 @@ pub(super) fn authorization(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opti
     (end > from && !matches!(byte(line, from), Some(b'{'))).then(|| cut.remove(from..end, Kind::Token))
 }
 
-/// `Bearer X` wherever it stands; the word has to look like no word.
+/// Redacts `Bearer X` anywhere in a line if X looks random.
 pub(super) fn bearer(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let end = shape::word_end(cut.line, found.end, true);
     looks_random(part(cut.line, found.end..end)).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
-/// A value of the store. In a list of an environment (`"name":"X","value":"…"`) the name decides.
+/// Redacts a stored value. In an environment list (`"name":"X","value":"…"`), redacts it only if the name suggests a secret.
 pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -199,7 +198,7 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         return is_form.then(|| shape::value_of(line, &name)).flatten().and_then(|place| take(cut, place, Kind::Value));
     }
     let is_quoted = shape::quote_at(line, name.end).is_some();
-    // YAML's `value: x` is anything.
+    // An unquoted YAML `value: x` need not be a stored value.
     if !is_quoted && shape::quote_at(line, name.end + 1).is_none() {
         return None;
     }
@@ -213,7 +212,7 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     }
 }
 
-/// `"variable-name":"ETCD_DISCOVERY_TOKEN","variable-value":"…"`: a variable that etcd knows.
+/// Redacts a secret in etcd's log of a recognised variable: `"variable-name":"ETCD_DISCOVERY_TOKEN","variable-value":"…"`.
 fn of_variable(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let variable = environment_name(part(cut.line, 0..name.start))?;
     let Place::Text { span, next } = shape::value_of(cut.line, name)? else { return None };
@@ -224,7 +223,7 @@ fn of_variable(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     is_discovery.then(|| tokens::of_url(cut, &span)).flatten()
 }
 
-/// The name in `"name":"X",` right before `"value"`.
+/// Returns X if `before` ends with `"name":"X",` and the opening quote of `"value"`.
 fn environment_name(before: &[u8]) -> Option<&[u8]> {
     let before = rest(before, before.len().saturating_sub(256));
     let open = |text| strip_quote(text);
@@ -236,14 +235,14 @@ fn environment_name(before: &[u8]) -> Option<&[u8]> {
     open(before)?.ends_with(b"name").then_some(name)
 }
 
-/// Without the quote at the end, and its backslashes.
+/// Strips a trailing quote and the backslashes that escape it.
 fn strip_quote(text: &[u8]) -> Option<&[u8]> {
     let text = text.strip_suffix(b"\"")?;
     let slashes = text.iter().rev().take_while(|b| **b == b'\\').count();
     text.get(..text.len() - slashes)
 }
 
-/// Whether what stands behind such a name is a secret.
+/// Whether `name` suggests that its value is a secret.
 pub(super) fn is_secret_name(name: &[u8]) -> bool {
     let squeezed = squeeze(name);
     let parts = ["password", "passwd", "passphrase", "secret", "pwd"];
@@ -253,7 +252,7 @@ pub(super) fn is_secret_name(name: &[u8]) -> bool {
         || others::is_secret_name(name)
 }
 
-/// Takes a secret out of its place.
+/// Redacts the value at `place` unless it is harmless. Returns the offset to resume at.
 pub(super) fn take(cut: &mut Cut<'_, '_>, place: Place, kind: Kind) -> Option<usize> {
     let line = cut.line;
     let is_plain = |span: &Range<usize>| {
@@ -296,7 +295,7 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, place: Place, kind: Kind) -> Option<us
     }
 }
 
-/// A name without its punctuation, in lower case.
+/// Returns a name in lower case without punctuation.
 pub(super) fn squeeze(name: &[u8]) -> String {
     name.iter().filter(|b| b.is_ascii_alphanumeric()).map(|b| char::from(b.to_ascii_lowercase())).collect()
 }
@@ -311,24 +310,24 @@ fn first_of(line: &[u8], place: &Place) -> Option<u8> {
     }
 }
 
-/// Whether a `:` or `=` follows a name, perhaps behind a quote.
+/// Whether a `:` or `=` follows a name, possibly after a quote.
 fn has_sign(line: &[u8], end: usize) -> bool {
     let at = skip(line, end, |b| shape::is_blank(b) || matches!(b, b'"' | b'\'' | b'\\'));
     matches!(byte(line, at), Some(b':' | b'='))
 }
 
-/// `secret.go:45]` names a line of source, `*v1.Secret: text` a type, `…/secrets": text` a path.
+/// Whether a name is part of a source location (`secret.go:45]`), a type (`*v1.Secret: text`) or a path (`…/secrets": text`).
 fn is_source_or_type(line: &[u8], name: &Range<usize>) -> bool {
     let written = part(line, name.clone());
     let is_source = [".go", ".rs", ".py", ".c", ".cc", ".h"].iter().any(|end| written.ends_with(end.as_bytes()));
     let before = name.start.checked_sub(1).and_then(|at| byte(line, at));
     let behind = skip(line, name.end, |b| matches!(b, b'"' | b'\\'));
-    // `map[/app/password:x]` is no sentence.
+    // In `map[/app/password:x]` a value follows the colon, not prose.
     let is_told = byte(line, behind) == Some(b':') && !byte(line, behind + 1).is_some_and(|b| b.is_ascii_alphanumeric());
     is_source || (matches!(before, Some(b'*' | b'/')) && is_told)
 }
 
-/// Whether a word is too long, or too mixed, for prose.
+/// Whether a word is too long, or mixes in digits, to be prose.
 pub(super) fn looks_random(word: &[u8]) -> bool {
     let of_token = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.' | b'+' | b'/' | b'=' | b'~' | b':');
     let has_digit = word.iter().any(u8::is_ascii_digit);

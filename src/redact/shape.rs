@@ -1,16 +1,16 @@
-//! The shapes of text that a value stands in: names, separators, and quotes at any depth of escaping.
+//! Scanning helpers that locate a value in a line: names, separators, and quotes at any depth of escaping.
 
 use std::ops::Range;
 
-/// Longest name that is looked at. The bound keeps a line of nothing but names linear.
+/// The maximum length of a name. The limit keeps the scan linear on a line that contains only names.
 const LONGEST_NAME: usize = 96;
-/// More backslashes before a quote are no nesting of real programs (six levels).
+/// The number of backslashes before a quote at six levels of nesting. Real programs do not nest deeper.
 const MOST_BACKSLASHES: usize = 63;
 
-/// Longest text in single quotes. The bound keeps a line of nothing but quotes linear.
+/// The maximum length of single-quoted text. The limit keeps the scan linear on a line that contains only quotes.
 const LONGEST_SINGLE: usize = 512;
 
-/// A quote and the backslashes before it: 0 as typed, 1 within a string of JSON, 3 within a string of that one.
+/// A quote character and the number of backslashes before it: 0 in plain text, 1 inside a JSON string, 3 inside a string nested in that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Quote {
     sign: u8,
@@ -18,53 +18,53 @@ pub(super) struct Quote {
 }
 
 impl Quote {
-    /// The sign itself.
+    /// Returns the quote character.
     pub(super) fn sign(self) -> u8 {
         self.sign
     }
 
-    /// Whether a value in these quotes can belong to a name in those: a quote less deep ends the text that the name is in.
+    /// Whether a value in this quote can belong to a name quoted with `name`. A less deeply escaped quote ends the string that contains the name.
     pub(super) fn is_within(self, name: Quote) -> bool {
         self.sign != name.sign || self.slashes >= name.slashes
     }
 }
 
-/// Where a name's value stands.
+/// The location and syntax of the value that follows a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// A text; what follows its closing quote begins at `next`.
+    /// A quoted string. `next` is the offset after its closing quote.
     Text { span: Range<usize>, next: usize },
-    /// A number or word of JSON without quotes, under a name quoted so.
+    /// An unquoted JSON number or literal. `name` is the quote around its field name.
     Naked { span: Range<usize>, name: Quote },
-    /// The strings of an array; the span begins behind its bracket.
+    /// An array of strings. `from` is the offset after its opening bracket.
     List { from: usize, name: Quote },
-    /// A word without quotes; `spaced` is whether a blank stood before it.
+    /// An unquoted word. `spaced` is whether a blank precedes it.
     Word { span: Range<usize>, spaced: bool },
-    /// All the rest of the line.
+    /// The rest of the line.
     Rest { span: Range<usize> },
 }
 
-/// A byte of a line.
+/// Returns the byte at `at`.
 pub(super) fn byte(line: &[u8], at: usize) -> Option<u8> {
     line.get(at).copied()
 }
 
-/// The part of a line, empty where there is none.
+/// Returns a span of a line, or an empty slice if it is out of bounds.
 pub(super) fn part(line: &[u8], span: Range<usize>) -> &[u8] {
     line.get(span).unwrap_or_default()
 }
 
-/// The rest of a line.
+/// Returns the line starting at `from`, or an empty slice if that is out of bounds.
 pub(super) fn rest(line: &[u8], from: usize) -> &[u8] {
     line.get(from..).unwrap_or_default()
 }
 
-/// Where the bytes that meet the test end.
+/// Returns the offset of the first byte at or after `from` that fails `test`.
 pub(super) fn skip(line: &[u8], from: usize, test: impl Fn(u8) -> bool) -> usize {
     from + rest(line, from).iter().take_while(|b| test(**b)).count()
 }
 
-/// Whether a byte is a blank on a line.
+/// Whether a byte is a space or a tab.
 pub(super) fn is_blank(byte: u8) -> bool {
     byte == b' ' || byte == b'\t'
 }
@@ -74,7 +74,7 @@ pub(super) fn is_of_name(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
 }
 
-/// The whole name that a trigger begins in; the sign behind it may be of the trigger and is not of the name.
+/// Returns the whole name in which a trigger starts. Punctuation at the end of the trigger is not included.
 pub(super) fn name_around(line: &[u8], found: &Range<usize>) -> Range<usize> {
     let before = part(line, found.start.saturating_sub(LONGEST_NAME)..found.start);
     let left = before.iter().rev().take_while(|b| is_of_name(**b)).count();
@@ -87,17 +87,17 @@ pub(super) fn name_around(line: &[u8], found: &Range<usize>) -> Range<usize> {
     start..found.start + right
 }
 
-/// Bytes of `u003c`.
+/// The length of `u003c`.
 const ESCAPE: usize = 5;
 
-/// The sign that Go's JSON escapes so, as docker's log driver does with all it takes in: `\u003ckey:` is `<key:`.
+/// Decodes the escapes that Go's JSON encoder, and so Docker's log driver, uses for `<`, `>` and `&`: `\u003ckey:` is `<key:`.
 fn escaped(text: &[u8]) -> Option<u8> {
     [(b"u003c", b'<'), (b"u003e", b'>'), (b"u0026", b'&')]
         .into_iter()
         .find_map(|(escape, sign)| text.starts_with(escape).then_some(sign))
 }
 
-/// The sign before a place, without blanks.
+/// Returns the last non-blank character before `at`, decoding Go's JSON escapes.
 pub(super) fn sign_before(line: &[u8], at: usize) -> Option<u8> {
     let before = part(line, 0..at).trim_ascii_end();
     let escape = before.len().checked_sub(ESCAPE + 1).map(|from| rest(before, from));
@@ -105,22 +105,22 @@ pub(super) fn sign_before(line: &[u8], at: usize) -> Option<u8> {
     sign.or_else(|| before.last().copied())
 }
 
-/// A quote that opens at a place, and where its content begins.
+/// Returns the quote that opens at `at` and the start of its content.
 pub(super) fn quote_at(line: &[u8], at: usize) -> Option<(Quote, usize)> {
     let end = skip(line, at, |b| b == b'\\');
     let sign = byte(line, end).filter(|b| matches!(b, b'"' | b'\''))?;
     let slashes = end - at;
     let quote = Quote { sign, slashes };
     let opens = match sign {
-        // A single quote is not escaped by anyone, and what it opens does not reach out of a string of JSON.
+        // Single quotes are never escaped, and their content does not extend beyond a JSON string.
         b'\'' => slashes == 0 && !leaves_json(line, end + 1),
-        // Escaping gives 1, 3, 7 …; another number is content that ends with backslashes, or a wrapper's own idea.
+        // Escaping gives 1, 3, 7 … backslashes. Other counts come from content that ends with backslashes or from a wrapper's own escaping.
         _ => slashes <= MOST_BACKSLASHES && ((slashes + 1).is_power_of_two() || !closes(line, quote, end + 1)),
     };
     opens.then_some((quote, end + 1))
 }
 
-/// Whether nothing but the punctuation of JSON lies between a quote and the next: then it closes a string.
+/// Whether a quote closes a string, which is assumed if only JSON punctuation and digits separate it from the next quote.
 fn closes(line: &[u8], quote: Quote, from: usize) -> bool {
     let (end, _) = quoted(line, quote, from);
     let between = part(line, from..end);
@@ -128,7 +128,7 @@ fn closes(line: &[u8], quote: Quote, from: usize) -> bool {
     matches!(between.first(), Some(b',' | b':' | b'}' | b']')) && between.iter().all(is_of_json)
 }
 
-/// Whether a string of JSON ends before the next single quote, or that one is too far away to belong here.
+/// Whether a JSON string ends before the next single quote, or that quote is too far away to be the closing one.
 fn leaves_json(line: &[u8], from: usize) -> bool {
     let near = part(line, from..line.len().min(from + LONGEST_SINGLE));
     let (end, _) = single(near, 0);
@@ -137,12 +137,12 @@ fn leaves_json(line: &[u8], from: usize) -> bool {
     part(near, 0..end).windows(2).any(ends_json) || (is_cut_off && (near.len() == LONGEST_SINGLE || near.ends_with(b"\"")))
 }
 
-/// A quote that opens a value behind a name without quotes. `"msg":"bad token:","took":"1s"` has one there that closes.
+/// Returns the quote that opens a value after an unquoted name. Rejects a closing quote, as in `"msg":"bad token:","took":"1s"`.
 pub(super) fn opening(line: &[u8], at: usize) -> Option<(Quote, usize)> {
     quote_at(line, at).filter(|(quote, from)| !closes(line, *quote, *from))
 }
 
-/// The quote that stands right before a place.
+/// Returns the quote directly before `at`.
 pub(super) fn quote_before(line: &[u8], at: usize) -> Option<Quote> {
     let quote = at.checked_sub(1)?;
     let sign = byte(line, quote).filter(|b| *b == b'"' || (*b == b'\'' && !leaves_json(line, at)))?;
@@ -151,8 +151,7 @@ pub(super) fn quote_before(line: &[u8], at: usize) -> Option<Quote> {
     Some(Quote { sign, slashes })
 }
 
-/// Where the content of a quote ends, and where the text behind its closing sign begins. A quote that is cut off ends where
-/// the quote around it ends, or with the line.
+/// Returns the end of the quoted content and the offset after the closing quote. An unclosed string ends with the enclosing string or the line.
 pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
     if quote.sign == b'\'' {
         return single(line, from);
@@ -166,7 +165,7 @@ pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
             at = sign;
             continue;
         }
-        // Content of depth n doubles the backslashes: what is left over tells whose quote this is.
+        // Each nesting level doubles the backslashes of the content, so the remainder shows which level this quote belongs to.
         let left_over = (sign - run) % (2 * (own + 1));
         if left_over == own {
             return (sign - own, sign + 1);
@@ -180,7 +179,7 @@ pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
     (line.len(), line.len())
 }
 
-/// Within single quotes; YAML doubles one that it means, and a shell leaves the quotes for it: `'it'\''s'`.
+/// Like `quoted`, for single quotes. Handles YAML's doubled quote and the shell's `'it'\''s'`.
 fn single(line: &[u8], from: usize) -> (usize, usize) {
     let mut at = from;
     while let Some(found) = memchr::memchr(b'\'', rest(line, at)) {
@@ -196,12 +195,12 @@ fn single(line: &[u8], from: usize) -> (usize, usize) {
     (line.len(), line.len())
 }
 
-/// Whether a quote stands at a place and ends a word: one inside a word is followed by more of it.
+/// Whether a quote at `at` ends a word. A quote followed by a letter or digit is part of the word.
 pub(super) fn ends_quoted(line: &[u8], at: usize) -> bool {
     matches!(byte(line, at), Some(b'"' | b'\'' | b'`')) && !byte(line, at + 1).is_some_and(|b| b.is_ascii_alphanumeric())
 }
 
-/// Where a word without quotes ends: at a blank, a quote, or where a list goes on with another name.
+/// Returns the end of an unquoted word: a blank, a quote or, with `in_list`, the separator before the next name.
 pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
     let mut at = from;
     while let Some(here) = byte(line, at) {
@@ -213,7 +212,7 @@ pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
         }
         at += 1;
     }
-    // Backslashes before a quote belong to the quote; brackets and commas belong to the sentence.
+    // Backslashes before a quote belong to the quote, and trailing brackets and commas to the surrounding text.
     let is_quote = matches!(byte(line, at), Some(b'"' | b'\''));
     let word = part(line, from..at);
     let of_quote = word.iter().rev().take_while(|b| is_quote && **b == b'\\').count();
@@ -222,13 +221,13 @@ pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
     at - of_quote - of_sentence
 }
 
-/// `name=` or `name:`, of a bounded length.
+/// Whether `name=` or `name:` starts at `at`.
 pub(super) fn begins_setting(line: &[u8], at: usize) -> bool {
     let length = rest(line, at).iter().take(LONGEST_NAME).take_while(|b| is_of_name(**b)).count();
     length > 0 && matches!(byte(line, at + length), Some(b'=' | b':'))
 }
 
-/// Where a string of JSON ends around a place in it, or the line.
+/// Returns the end of the JSON string that contains `from`, or the end of the line.
 pub(super) fn string_end(line: &[u8], from: usize) -> usize {
     let mut at = from;
     while let Some(found) = memchr::memchr(b'"', rest(line, at)) {
@@ -241,10 +240,10 @@ pub(super) fn string_end(line: &[u8], from: usize) -> usize {
     line.len()
 }
 
-/// Where the string that a place stands in ends, or the line. Signs that are quoted in the string do not end it.
+/// Returns the end of the string that contains `at`, or the end of the line. Escaped quotes do not end the string.
 pub(super) fn text_end(line: &[u8], at: usize) -> usize {
     let Some(sign) = memchr::memrchr(b'"', part(line, 0..at)) else { return line.len() };
-    // What stands behind a quote that closes is in no string, as far as can be told.
+    // Text after a closing quote is presumably outside any string.
     if matches!(byte(line, sign + 1), None | Some(b',' | b':' | b'}' | b']' | b' ')) {
         return if line.starts_with(b"{") { string_end(line, at) } else { line.len() };
     }
@@ -252,19 +251,19 @@ pub(super) fn text_end(line: &[u8], at: usize) -> usize {
     quoted(line, Quote { sign: b'"', slashes }, at).0
 }
 
-/// Whether nothing but list marks and the like stands before a name: then the value is the rest of the line.
+/// Whether only list markers, comment markers or keywords like `export` precede a name. The value is then the rest of the line.
 fn is_first(line: &[u8], name: usize) -> bool {
     let mut words = part(line, 0..name.min(LONGEST_NAME)).split(|b| b.is_ascii_whitespace()).filter(|word| !word.is_empty());
     name <= LONGEST_NAME
         && words.all(|word| matches!(word, b"-" | b"#" | b"//" | b";" | b"export" | b"set" | b"setenv" | b"ENV" | b"env"))
 }
 
-/// Whether etcd says a setting of its environment, which may have blanks in it.
+/// Whether the name is in etcd's message about an environment variable, whose value may contain spaces.
 fn is_of_environment(line: &[u8], name: usize) -> bool {
     part(line, 0..name).ends_with(b"environment variable ")
 }
 
-/// Where the value of a name stands: behind `:` or `=`, or as the next argument of an option.
+/// Locates the value of a name: after `:` or `=`, or in the argument that follows an option.
 pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<Place> {
     let lead = quote_before(line, name.start);
     let is_option = byte(line, name.start) == Some(b'-');
@@ -290,7 +289,7 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<Place> {
     }
     match byte(line, at) {
         None | Some(0) => None,
-        // A message of protobuf text, or a map.
+        // A protobuf text message or a map.
         Some(b'<' | b'{') if !spaced && byte(line, behind - 1) == Some(b':') => None,
         Some(_) => Some(match lead {
             // `"NAME=all of it"`
@@ -326,7 +325,7 @@ fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -
     }
 }
 
-/// The argument that follows an option after a blank.
+/// Locates the argument that follows an option after a blank.
 fn argument(line: &[u8], at: usize, lead: Option<Quote>) -> Option<Place> {
     if let Some((quote, from)) = opening(line, at) {
         return Some(text(line, quote, from));
@@ -343,7 +342,7 @@ fn text(line: &[u8], quote: Quote, from: usize) -> Place {
     Place::Text { span: from..end, next }
 }
 
-/// The end of the line, without blanks. NUL parts the variables of an environment.
+/// Returns the end of the line without trailing blanks, or the next NUL, which separates environment variables.
 fn line_end(line: &[u8], from: usize) -> usize {
     let all = rest(line, from);
     let all = part(all, 0..memchr::memchr(0, all).unwrap_or(all.len()));

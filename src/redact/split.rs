@@ -1,54 +1,53 @@
-//! Lines that a log driver cut into pieces. A piece is read behind the end of the one before it: the name of a secret can stand
-//! there, and the beginning of a key.
+//! Handles lines that a log driver split into pieces. Each piece is redacted together with the end of the previous one, which may contain the name of a secret or the start of a key.
 
 use std::ops::Range;
 
 use super::shape::{byte, part, rest, skip};
 
-/// Bytes of a piece that are kept for the next one.
+/// The number of bytes of a piece that are kept as context for the next one.
 const KEPT: usize = 4096;
-/// Bytes that are kept of a secret that goes on. What it is shows at its beginning.
+/// The number of bytes kept of a secret that continues in the next piece. Its start is enough to recognise it.
 const KEPT_OF_SECRET: usize = 64;
-/// Standard output and standard error come in turns, and so do units in a file of the whole system.
+/// The maximum number of unfinished lines. Standard output and standard error interleave, and so do units in a system-wide log.
 const MOST_HELD: usize = 8;
-/// After so many bytes journald cuts: since systemd 235, before it, and what docker hands on. Blanks at the end are gone.
+/// The lengths at which a journal line is split: since systemd 235, before 235, and by Docker. They are ranges because trailing blanks are stripped.
 const JOURNAL: [Range<usize>; 3] = [49_144..49_153, 2_040..2_049, 16_376..16_385];
-/// Longest header of a line in a journal.
+/// The maximum length of the header of a journal line.
 const HEADER: usize = 200;
 
 /// A piece of a line, or a whole one.
 pub(super) struct Piece<'l> {
-    /// The stream or the process that it is of.
+    /// The stream or process that wrote the piece.
     whose: &'l [u8],
-    /// What was written, without what the driver adds.
+    /// The span of the message, without the driver's framing.
     pub(super) text: Range<usize>,
-    /// Whether the driver cut here.
+    /// Whether the line continues in another piece.
     pub(super) goes_on: bool,
 }
 
-/// The ends of pieces that go on, by whose they are.
+/// The ends of unfinished lines, by source.
 #[derive(Debug, Default)]
 pub(super) struct Torn {
     held: Vec<(Vec<u8>, End)>,
 }
 
-/// What the next piece needs.
+/// The context that is carried over to the next piece.
 #[derive(Debug, Default)]
 pub(super) struct End {
-    /// What stands before it.
+    /// The text that precedes the next piece.
     pub(super) text: Vec<u8>,
-    /// Backslashes that belong to a quote or letter that the next piece begins with: they go to it.
+    /// The number of trailing backslashes. They escape the first character of the next piece, so they are moved there.
     pub(super) slashes: usize,
 }
 
 impl Torn {
-    /// The end of the piece before this one.
+    /// Removes and returns the context saved from the previous piece of the same source.
     pub(super) fn before(&mut self, piece: &Piece<'_>) -> Option<End> {
         let at = self.held.iter().position(|(whose, _)| whose == piece.whose)?;
         Some(self.held.swap_remove(at).1)
     }
 
-    /// Keeps what the next piece needs: the end of the text, or what stands before a secret that goes on, and its beginning.
+    /// Saves the context for the next piece: the end of the text or, if a secret continues, the text around the secret's start.
     pub(super) fn keep(&mut self, piece: &Piece<'_>, text: &[u8], last: Option<Range<usize>>, slashes: usize) {
         let open = last.filter(|secret| secret.end >= text.len()).map_or(text.len(), |secret| secret.start);
         let kept = part(text, open.saturating_sub(KEPT)..text.len().min(open + KEPT_OF_SECRET));
@@ -64,19 +63,19 @@ impl Torn {
     }
 }
 
-/// How many backslashes a text ends with.
+/// Returns the number of trailing backslashes.
 pub(super) fn slashes_at_end(text: &[u8]) -> usize {
     text.iter().rev().take_while(|b| **b == b'\\').count()
 }
 
-/// A line that may be one of several pieces.
+/// Parses a line as a piece. Returns `None` unless it continues or may complete an unfinished line (`is_awaited`).
 pub(super) fn piece(line: &[u8], is_awaited: bool) -> Option<Piece<'_>> {
     let piece = of_docker(line).or_else(|| of_cri(line));
     let is_long = || JOURNAL.iter().any(|length| line.len() >= length.start);
     piece.or_else(|| (is_awaited || is_long()).then(|| of_journal(line)).flatten()).filter(|piece| piece.goes_on || is_awaited)
 }
 
-/// `{"log":"text","stream":"stderr","time":"…"}`: only the last piece ends with a line end.
+/// Parses `{"log":"text","stream":"stderr","time":"…"}`. Only the last piece ends with a newline.
 fn of_docker(line: &[u8]) -> Option<Piece<'_>> {
     const BEGIN: &[u8] = b"{\"log\":\"";
     const STREAM: &[u8] = b"\",\"stream\":\"";
@@ -91,7 +90,7 @@ fn of_docker(line: &[u8]) -> Option<Piece<'_>> {
     Some(Piece { whose, text, goes_on: !is_last })
 }
 
-/// `2021-03-01T10:15:02.123456789Z stderr P text`: `P` goes on, `F` does not.
+/// Parses `2021-03-01T10:15:02.123456789Z stderr P text`. `P` marks a partial line, `F` the final piece.
 fn of_cri(line: &[u8]) -> Option<Piece<'_>> {
     if !line.first().is_some_and(u8::is_ascii_digit) {
         return None;
@@ -102,13 +101,13 @@ fn of_cri(line: &[u8]) -> Option<Piece<'_>> {
         return None;
     }
     let tag = byte(line, stream.end + 1).filter(|tag| matches!(tag, b'P' | b'F'))?;
-    // Tags may follow the first one behind colons.
+    // More tags may follow the first one, separated by colons.
     let blank = skip(line, stream.end + 2, |b| b != b' ');
     let from = (blank + 1).min(line.len());
     Some(Piece { whose: part(line, stream), text: from..line.len(), goes_on: tag == b'P' })
 }
 
-/// `2026-11-26T09:00:00+0000 db-1 etcd[9]: text`.
+/// Parses `2026-11-26T09:00:00+0000 db-1 etcd[9]: text`.
 fn of_journal(line: &[u8]) -> Option<Piece<'_>> {
     let colon = memchr::memmem::find(part(line, 0..line.len().min(HEADER)), b": ")?;
     let process = part(line, 0..colon).rsplit(|b| *b == b' ').next()?;

@@ -1,4 +1,4 @@
-//! Secrets that are known by their looks: user and password before a host, JSON web tokens, tokens of well-known services.
+//! Redacts secrets that are recognised by their form: credentials before a host, JSON web tokens and tokens of well-known services.
 
 use std::ops::Range;
 
@@ -8,10 +8,10 @@ use super::{
     shape::{self, Place, byte, part, rest, skip},
 };
 
-/// The shortest part of a JSON web token that is taken for one.
+/// The minimum length of the header and of the payload of a JSON web token.
 const SHORTEST_PART: usize = 8;
 
-/// `://user:password@host`: the user stays.
+/// Redacts the password in `://user:password@host`. The user name is kept.
 pub(super) fn user_info(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let from = found.end;
@@ -22,14 +22,14 @@ pub(super) fn user_info(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
     if let Some(host) = behind_slash(line, from + colon + 1, end) {
         return Some(cut.remove(from + colon + 1..host, Kind::Password));
     }
-    // A piece that ends here can go on with `@`; a port has digits alone.
+    // If the line is split here, `@` may follow in the next piece. A port would have only digits.
     let is_torn = cut.torn == Some(end) && !rest(authority, colon + 1).iter().all(u8::is_ascii_digit);
     let host = memchr::memrchr(b'@', authority).or(is_torn.then_some(authority.len()))?;
     let password = Some(colon).filter(|colon| *colon < host)? + 1;
     Some(cut.remove(from + password..from + host, Kind::Password))
 }
 
-/// Where a password ends that has a slash in it, `://user:pass/word@host`: no port stands before the slash.
+/// Returns the end of a password that contains a slash, as in `://user:pass/word@host`. Digits before the slash are a port instead.
 fn behind_slash(line: &[u8], password: usize, slash: usize) -> Option<usize> {
     const LONGEST: usize = 512;
     let is_port = part(line, password..slash).iter().all(u8::is_ascii_digit);
@@ -42,8 +42,7 @@ fn behind_slash(line: &[u8], password: usize, slash: usize) -> Option<usize> {
     (byte(line, end) == Some(b'@') && !goes_on).then_some(end)
 }
 
-/// `user:password@host:port` where it is no URL: in the target of etcd's client, which is
-/// `etcd-endpoints://0xc000/root:password@10.0.0.1:2379`, in a server's name, in the address of another database.
+/// Redacts `user:password@host:port` outside a URL's authority: in a server name, in the address of another database, or in the etcd client's target `etcd-endpoints://0xc000/root:password@10.0.0.1:2379`.
 pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     const LONGEST: usize = 512;
     let line = cut.line;
@@ -66,7 +65,7 @@ pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     let word = near.len() - near.iter().rev().take_while(|b| !ends(b)).count();
     let word = rest(near, word);
     let word = memchr::memmem::rfind(word, b"://").map_or(word, |scheme| rest(word, scheme + 3));
-    // One of a list.
+    // In a comma-separated list, use the last item.
     let word = memchr::memrchr(b',', word).map(|comma| rest(word, comma + 1)).filter(|one| one.contains(&b':')).unwrap_or(word);
     let colon = memchr::memchr(b':', word).filter(|colon| *colon > 0)?;
     let password = rest(word, colon + 1);
@@ -74,7 +73,7 @@ pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     (!is_port && !password.is_empty()).then(|| cut.remove(found.start - password.len()..found.start, Kind::Password))
 }
 
-/// Where a password begins in a part of a path, `/mnt/nas:password@host/etcd`.
+/// Returns the start of a password in a path component, as in `/mnt/nas:password@host/etcd`.
 fn in_path(line: &[u8], at: usize) -> Option<usize> {
     const LONGEST: usize = 128;
     let near = part(line, at.saturating_sub(LONGEST)..at);
@@ -87,7 +86,7 @@ fn in_path(line: &[u8], at: usize) -> Option<usize> {
     is_one.then_some(at - password.len())
 }
 
-/// `--user name:password`, `-u name:password`, `user add name:password`, `ETCDCTL_USER=name:password`: the name stays.
+/// Redacts the password in `--user name:password`, `-u name:password`, `user add name:password` and `ETCDCTL_USER=name:password`. The name is kept.
 pub(super) fn user_option(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (lead, value) = match byte(line, found.end)? {
@@ -112,7 +111,7 @@ pub(super) fn user_option(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     let colon = memchr::memchr(b':', both)?;
     let password = span.start + colon + 1..span.end;
     let is_number = |text: &[u8]| !text.is_empty() && text.iter().all(u8::is_ascii_digit);
-    // Numbers of a user and a group, as containers are started with; and a URL is none.
+    // Neither the `UID:GID` of a container nor a URL is a login.
     let is_ids = is_number(part(both, 0..colon)) && is_number(rest(both, colon + 1));
     let is_no_name = matches!(both.first(), Some(b':' | b'+' | b'-'));
     if is_no_name || is_ids || rest(both, colon).starts_with(b"://") || mark_end(line, password.start).is_some() {
@@ -124,7 +123,7 @@ pub(super) fn user_option(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     Some(cut.remove(span, Kind::Password))
 }
 
-/// A JSON web token.
+/// Redacts a JSON web token.
 pub(super) fn json_web_token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if !part(line, found.clone()).starts_with(b"eyJ") || continues_word(line, found.start) {
@@ -139,7 +138,7 @@ pub(super) fn json_web_token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opt
     Some(end)
 }
 
-/// An identifier of an access key of AWS: `AKIA` and sixteen capitals.
+/// Redacts an AWS access key ID: `AKIA` or `ASIA` followed by 16 capitals or digits.
 pub(super) fn access_key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let end = found.start + 20;
@@ -149,7 +148,7 @@ pub(super) fn access_key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
     (is_id && is_whole).then(|| cut.remove(found.start..end, Kind::Token))
 }
 
-/// A token of GitHub.
+/// Redacts a GitHub token.
 pub(super) fn code_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if continues_word(line, found.start) {
@@ -159,7 +158,7 @@ pub(super) fn code_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
     if end - found.end >= 20 { Some(cut.remove(found.start..end, Kind::Token)) } else { Some(end) }
 }
 
-/// The identifier of a cluster at a discovery service: whoever knows it can join.
+/// Redacts a cluster's discovery token, because anyone who knows it can join the cluster.
 pub(super) fn discovery(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if part(line, found.clone()).starts_with(b"://") {
@@ -190,13 +189,13 @@ pub(super) fn discovery(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
     }
 }
 
-/// The identifier in a URL, as a value of discovery or in the place of a cluster's name.
+/// Redacts the token in a discovery URL, which may also be used as the cluster token.
 pub(super) fn of_url(cut: &mut Cut<'_, '_>, span: &Range<usize>) -> Option<usize> {
     let scheme = memchr::memmem::find(part(cut.line, span.clone()), b"://")?;
     last_segment(cut, span.start + scheme + 3)
 }
 
-/// `"discovery-url":"https://discovery.etcd.io","path":"/TOKEN/_config/size"`: the path.
+/// Redacts the path in `"discovery-url":"https://discovery.etcd.io","path":"/TOKEN/_config/size"`.
 pub(super) fn discovery_path(cut: &mut Cut<'_, '_>, name: &Range<usize>, path: &Range<usize>) -> Option<usize> {
     const NEAR: usize = 512;
     let before = part(cut.line, name.start.saturating_sub(NEAR)..name.start);
@@ -206,7 +205,7 @@ pub(super) fn discovery_path(cut: &mut Cut<'_, '_>, name: &Range<usize>, path: &
     is_token.then(|| cut.remove(path.start + 1..path.end, Kind::Token))
 }
 
-/// Takes out what stands behind the host of a URL, but for its folders. A path below `/v2/keys` is a key, and goes as one.
+/// Redacts the last path segment of a URL. A path under `/v2/keys` is left to the handler for keys.
 fn last_segment(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
     let line = cut.line;
     let from = user_info(cut, &(from..from)).unwrap_or(from);
@@ -231,7 +230,7 @@ fn is_url_end(byte: u8) -> bool {
     byte.is_ascii_whitespace() || matches!(byte, 0 | b'"' | b'\'' | b'\\' | b'<' | b'>' | b')' | b'?' | b'#' | b'`')
 }
 
-/// Whether a letter or digit stands before a place.
+/// Whether a letter, digit or underscore precedes `at`.
 fn continues_word(line: &[u8], at: usize) -> bool {
     at.checked_sub(1).and_then(|before| byte(line, before)).is_some_and(|b| b.is_ascii_alphanumeric() || b == b'_')
 }

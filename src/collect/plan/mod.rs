@@ -1,4 +1,4 @@
-//! The plan: what will be run and read, as data. What `--dry-run` prints is what runs.
+//! The collection plan: the commands to run and the files to read, as data. `--dry-run` prints the same plan that a real run executes.
 
 mod host;
 pub(in crate::collect) mod reach;
@@ -18,34 +18,34 @@ use host::Host;
 pub(in crate::collect) use host::{CLIENTS, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
 use reach::Reach;
 
-/// What the caller wants.
+/// The caller's options for a plan.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// Client URLs, where given.
+    /// The client URLs, if given.
     pub endpoints: Option<Found>,
-    /// Certificate of the authority.
+    /// The path of the CA certificate.
     pub cacert: Option<Found>,
-    /// Certificate of the client.
+    /// The path of the client certificate.
     pub cert: Option<Found>,
-    /// Key of the client: its path.
+    /// The path of the client key.
     pub key: Option<Found>,
     /// Do not verify the server's certificate.
     pub insecure_skip_tls_verify: bool,
     /// Whether there is a user name and a password for etcdctl.
     pub has_login: bool,
-    /// Most time for a connection.
+    /// The timeout for a connection.
     pub dial_timeout: Duration,
-    /// Most time for a request.
+    /// The timeout for a request.
     pub command_timeout: Duration,
-    /// The data directory, where given.
+    /// The data directory, if given.
     pub data_dir: Option<String>,
-    /// Units of systemd in which etcd runs, where given.
+    /// The systemd units in which etcd runs, if given.
     pub units: Vec<String>,
     /// A folder of journal files to read in place of the host's journal.
     pub journal: Option<String>,
-    /// Files with etcd's log, where given.
+    /// etcd's log files, if given.
     pub log_files: Vec<String>,
-    /// Which part of the logs.
+    /// The time range of logs to collect.
     pub window: Window,
     /// Time between the two samples of metrics and counters.
     pub interval: Duration,
@@ -53,105 +53,105 @@ pub struct Options {
     pub deep: bool,
 }
 
-/// What to do for a row.
+/// The action of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Does {
     /// Run a program.
     Run {
-        /// Where it was found; `None` where it was not.
+        /// The path of the program, or `None` if it is not installed.
         file: Option<PathBuf>,
         /// Its name and its arguments.
         argv: Vec<String>,
-        /// Variables for it, beside the few that every program gets.
+        /// Environment variables in addition to the few that every program gets.
         env: BTreeMap<String, String>,
-        /// Whether it gets the user name and the password, by its environment.
+        /// Whether the user name and password are passed in its environment.
         login: bool,
     },
     /// Read files.
     Read(Vec<String>),
     /// Read log files one after the other, compressed ones too.
     Logs(Vec<String>),
-    /// Nothing can be done; why, and whether that is a gap or only does not apply here.
+    /// Do nothing, because the step is impossible or does not apply.
     Nothing {
-        /// Why, in words.
+        /// The reason, recorded in the manifest.
         why: Cow<'static, str>,
-        /// Whether it is missed.
+        /// Whether evidence is missing as a result. False if the step just does not apply here.
         missed: bool,
     },
 }
 
-/// When a step is run.
+/// The condition under which a step runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
-    /// In any case.
+    /// Unconditionally.
     Always,
     /// When the interval since the first sample is over.
     AfterInterval,
-    /// If etcd and etcdctl know API version 2: they are older than 3.4.
+    /// If etcd or etcdctl is older than 3.4, so that API version 2 is in use.
     Api2,
-    /// If etcd and etcdctl know API version 3: they are 3.0 or newer.
+    /// If etcd and etcdctl support API version 3: they are 3.0 or newer.
     Api3,
-    /// The same, if the member that is asked has a vote.
+    /// If API version 3 is supported and the queried member is not a learner.
     Voter,
-    /// If they can hash keys, which 3.3 was the first to do, and each database is small: the whole of it is read.
+    /// If etcd and etcdctl can hash keys (3.3 or newer) and every database is small, since hashing reads all of it.
     SmallDatabase,
-    /// If they can hash keys.
+    /// If etcd and etcdctl can hash keys.
     AnyDatabase,
-    /// If etcd has users, and none of them was named.
+    /// If etcd has users and no login was given.
     Users,
-    /// If no journal had a line of etcd.
+    /// If the journal contained no lines from etcd.
     NoJournal,
-    /// If nobody who was asked is a healthy voter.
+    /// If none of the queried members is a healthy voter.
     Unserved,
 }
 
 /// One row of the plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Where its output goes, below the node's folder.
+    /// The path of the output, relative to the node's folder.
     pub path: String,
     /// The kind of evidence: `etcdctl`, `metrics`, `http`, `journal`, `log`, `host`.
     pub kind: &'static str,
-    /// What is done.
+    /// The command to run or the files to read.
     pub does: Does,
-    /// When.
+    /// The condition for running the step.
     pub when: When,
-    /// How long it may take.
+    /// The timeout.
     pub time: Duration,
-    /// What of its output is kept.
+    /// The part of the output to keep.
     pub keep: Keep,
-    /// What makes an answer of what comes, as the table has it: `optional,exit=1+3`.
+    /// The comma-separated options from the plan table that control how the result is interpreted: `optional,exit=1+3`.
     pub how: String,
-    /// The node whose evidence it is, where that is not the host on which it is run.
+    /// The node that the evidence belongs to, if it is not the local host.
     pub node: Option<String>,
-    /// Why this user cannot do it, where that is known before: it is not tried then, for a try would leave its trace in etcd's log.
+    /// The reason why this user lacks permission, if known in advance. The step is then not tried, because the attempt would show up in etcd's log.
     pub denied: Option<String>,
 }
 
-/// All that will be run and read.
+/// All steps of a collection.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
     /// The steps, in the order in which they are run.
     pub steps: Vec<Step>,
-    /// What was found on the host and by whom, one sentence each.
+    /// The facts detected on the host and their sources, one sentence each.
     pub found: Vec<String>,
-    /// What names the other members.
+    /// The sources from which the other members are found.
     pub others: Others,
 }
 
 impl Plan {
-    /// Whether the etcd that is meant is seen on a host.
+    /// Whether the selected etcd has a process on this host.
     pub fn is_at_home(site: &Site, options: &Options) -> bool {
         let (site, _) = site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
         !site.processes.is_empty()
     }
 
-    /// Nothing on this host.
+    /// Returns an empty plan, for a host that only collects from other nodes.
     pub fn of_others() -> Self {
         Self { found: vec!["this host: no etcd runs here, so that only the others are asked".to_owned()], ..Self::default() }
     }
 
-    /// The plan for a host.
+    /// Builds the plan for a host.
     pub fn new(site: &Site, options: &Options) -> Self {
         let (site, others) = site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
         let site = &site;
@@ -186,15 +186,15 @@ impl Plan {
     }
 }
 
-/// Runs a program of the host.
+/// Returns the action that runs `argv` on this host.
 pub(in crate::collect) fn run(site: &Site, argv: Vec<String>) -> Does {
     let file = argv.first().and_then(|name| site.program(name));
     Does::Run { file, argv, env: BTreeMap::new(), login: false }
 }
 
-/// A name for a file: what is no plain character of a name becomes `_`.
+/// Converts text to a safe file name, replacing unsafe characters with `_`.
 pub(super) fn file_name(text: &str) -> String {
-    // User and password of a URL stand before its host.
+    // Drop the scheme and the credentials of a URL.
     let text = text.split_once("://").map_or(text, |(_, rest)| rest.rsplit('@').next().unwrap_or(rest));
     let plain = |c: char| if c.is_ascii_alphanumeric() || "-_.@".contains(c) { c } else { '_' };
     let name: String = text.chars().map(plain).take(64).collect();

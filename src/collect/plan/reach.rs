@@ -1,4 +1,4 @@
-//! How etcd is reached: its URLs, the certificates, and by which program: the host's own, or the one in etcd's container.
+//! Works out how to connect to etcd: its URLs, the certificates, and whether etcdctl runs on the host or in etcd's container.
 
 use std::collections::BTreeMap;
 
@@ -8,48 +8,47 @@ use crate::collect::{
     site::{Container, Engine, Found, Site},
 };
 
-/// Where RKE2 says how its `crictl` reaches containerd.
+/// RKE2's configuration file for `crictl`, which points it to containerd.
 pub(in crate::collect) const RKE2_CRICTL: &str = "/var/lib/rancher/rke2/agent/etc/crictl.yaml";
 
-/// How etcd is reached.
+/// The URLs, certificates and tools for connecting to etcd.
 pub(super) struct Reach {
     /// Client URLs.
     pub endpoints: Vec<String>,
     /// URLs that serve `/version` and `/health`.
     pub http: Vec<String>,
-    /// URLs at which metrics are.
+    /// URLs that serve `/metrics`.
     pub metrics: Vec<String>,
-    /// Certificates as the host's programs find them: authority, certificate, key.
+    /// The certificate paths as seen from the host.
     host: Files,
-    /// Certificates as etcdctl finds them, which may run in a container.
+    /// The certificate paths as seen by etcdctl, which may run in a container.
     ctl_files: Files,
-    /// The words that run a program in etcd's container, where the host has no etcdctl.
+    /// The command prefix that runs a program in etcd's container. Set only if the host has no etcdctl.
     inside: Option<(Vec<String>, Engine)>,
-    /// What has to be named before etcd may be asked at its client URLs: without it each try would be refused, and leave a line in its log that
-    /// looks like somebody's fault.
+    /// The reason not to query the client URLs, which names the flags that the user must supply. Each attempt would be refused and leave a misleading error in etcd's log.
     barred: Option<&'static str>,
-    /// Whether nothing on this host tells how etcd is reached.
+    /// Whether the endpoint is etcd's default because nothing on this host configures one.
     pub(super) is_guessed: bool,
-    /// The same where this user may not read the key.
+    /// The reason not to query etcd if this user cannot read the client key.
     denied: Option<String>,
 }
 
-/// Paths of authority, certificate and key.
+/// The paths of the CA certificate, the client certificate and the client key.
 type Files = [Option<String>; 3];
 
-/// What is said where a client needs a certificate and none was found.
+/// The reason recorded when etcd requires a client certificate and none was found.
 pub(in crate::collect) const NO_CERTIFICATE: &str =
     "etcd takes only clients with a certificate, and none for clients was found here: name one with --cert and --key";
 
-/// What is said where the certificate that was given is refused by etcd.
+/// The reason recorded when the given certificate is valid only for servers.
 pub(in crate::collect) const FOR_SERVERS: &str =
     "the certificate given with --cert is for servers only, and etcd refuses it: name one for clients with --cert and --key";
 
-/// What is said where nothing tells how an open port is to be asked.
+/// The reason recorded when the client port is open but may or may not use TLS.
 pub(in crate::collect) const NO_SCHEME: &str = "something listens on port 2379, and no process or file tells whether with TLS: name it with --endpoints http://127.0.0.1:2379, or with --endpoints https://127.0.0.1:2379, --cacert, --cert and --key";
 
 impl Reach {
-    /// Looks for all of it, and says what was found and where.
+    /// Detects the connection settings and appends each one, with its source, to `found`.
     pub(super) fn new(site: &Site, options: &Options, found: &mut Vec<String>) -> Self {
         let endpoints = endpoints(site, options);
         let mut note = |what: &str, it: &Found| found.push(format!("{what}: {} ({})", it.value, it.from));
@@ -61,7 +60,7 @@ impl Reach {
         let http = &apart.as_ref().unwrap_or(&endpoints).value;
         let has_tls = endpoints.value.contains("https://") || http.contains("https://");
         let raw = if has_tls { certificates(site, options) } else { Default::default() };
-        // With an authority for clients etcd wants their certificates, whatever it is told beside.
+        // With a trusted CA for clients, etcd requires client certificates regardless of its other settings.
         let is_set = |name: &str| site.setting(name).is_some_and(|found| found.value != "false");
         let wants_certificate = || is_set("trusted-ca-file") || is_set("client-cert-auth");
         let mut barred = (has_tls && raw[1].is_none() && wants_certificate()).then_some(NO_CERTIFICATE);
@@ -100,7 +99,7 @@ impl Reach {
         }
     }
 
-    /// Where etcd may not be asked, a step says so instead.
+    /// Marks a step as denied or impossible if etcd must not be queried.
     fn bar(&self, step: &mut Step) {
         step.denied.clone_from(&self.denied);
         if let Some(why) = self.barred.filter(|_| self.denied.is_none()) {
@@ -109,7 +108,7 @@ impl Reach {
     }
 }
 
-/// URLs of a list, as others are put behind them.
+/// Splits a list of URLs and strips trailing slashes, so that paths can be appended.
 fn urls(list: &str) -> Vec<String> {
     let urls = list.split(',').map(|url| url.trim().trim_end_matches('/').to_owned());
     urls.filter(|url| !url.is_empty()).collect()
@@ -119,26 +118,26 @@ fn flags<'n>(files: &Files, names: [&'n str; 3]) -> Vec<(&'n str, String)> {
     names.into_iter().zip(files).filter_map(|(flag, file)| Some((flag, file.clone()?))).collect()
 }
 
-/// What it listens on may be all addresses, which is none to ask.
+/// Replaces wildcard listen addresses, which cannot be connected to, with 127.0.0.1.
 pub(in crate::collect) fn local(urls: &str) -> String {
     urls.trim().replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//127.0.0.1:")
 }
 
-/// Who says the default URL.
+/// The source label of the default URL.
 const DEFAULT: &str = "etcd's default";
 
 /// etcd's port for clients.
 const DEFAULT_PORT: u16 = 2379;
 
-/// Client URLs: given, else those that the process advertises or listens on, else what files say of clients, else of etcd, else etcd's default.
+/// Returns the client URLs from the first source that has them: the options, the process, client configuration files, etcd's configuration files, etcd's default.
 fn endpoints(site: &Site, options: &Options) -> Found {
     let of_etcd = || ["advertise-client-urls", "listen-client-urls"].iter().find_map(|name| site.setting(name));
     let of_process = || of_etcd().filter(|found| found.from.starts_with("process "));
     let found = options.endpoints.clone().or_else(of_process).or_else(|| site.client("endpoints")).or_else(of_etcd);
     let mut found = found.unwrap_or_else(|| Found { value: "http://127.0.0.1:2379".into(), from: DEFAULT.into() });
-    // etcdctl takes `host:port` as well; curl does, too, but the report would not know the URL again.
+    // etcdctl and curl accept a bare `host:port`, but the report would not recognise it as the same URL.
     let has_tls = options.cacert.is_some() || options.cert.is_some();
-    // Where etcd's own settings tell that it speaks TLS there, plain HTTP would only be refused.
+    // If etcd's settings show TLS at this address, plain HTTP would be refused.
     let with_scheme = |url: &str| match url.split_once("://") {
         Some(("http", rest)) if site.has_tls_at(url) == Some(true) => format!("https://{rest}"),
         Some(_) => url.to_owned(),
@@ -150,11 +149,10 @@ fn endpoints(site: &Site, options: &Options) -> Found {
     found
 }
 
-/// The URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), as k3s, RKE2 and newer OpenShift and Talos set it. The client URLs then
-/// serve gRPC alone. Given endpoints that no process here serves may belong to another cluster, so this host's files do not count for them.
+/// Returns the URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), which k3s, RKE2 and newer OpenShift and Talos set. The client URLs then serve only gRPC. This host's files are ignored for given endpoints that no local process serves, since those may belong to another cluster.
 fn http_apart(site: &Site, options: &Options) -> Option<Found> {
     let found = site.setting("listen-client-http-urls").filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
-    // The server certificate names the advertised host, and need not name 127.0.0.1.
+    // The server certificate covers the advertised host, but not necessarily 127.0.0.1.
     let advertised = site.setting("advertise-client-urls").and_then(|found| urls(&found.value).into_iter().next());
     let host = format!("//{}:", advertised.as_deref().map_or("127.0.0.1", host_of));
     let list = urls(&found.value).into_iter().filter(|url| !url.starts_with("unix"));
@@ -162,12 +160,11 @@ fn http_apart(site: &Site, options: &Options) -> Option<Found> {
     Some(Found { value: list.join(","), ..found })
 }
 
-/// Authority, certificate and key: given, else those that the distribution made for clients, else those of the server itself, which the files' owner
-/// may use.
+/// Returns the CA certificate, client certificate and key. Prefers the given ones, then the distribution's client files, then the server's own, which the owner of those files can use.
 fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
     let [server_ca, server_cert, server_key] = ["trusted-ca-file", "cert-file", "key-file"].map(|name| site.setting(name));
     let [client_ca, client_cert, client_key] = ["cacert", "cert", "key"].map(|name| site.client(name));
-    // Files for clients of another etcd, of one that was here before say, have another authority.
+    // Client files for a different etcd, such as an earlier installation, have a different CA.
     let value = |it: &Option<Found>| it.as_ref().map(|it| it.value.clone());
     let is_of_this = client_ca.is_some() && (server_ca.is_none() || value(&server_ca) == value(&client_ca));
     let has_both = client_cert.is_some() && client_key.is_some();
@@ -175,7 +172,7 @@ fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
     let is_of_clients = |cert: &Found| !site.is_for_servers_only(&site.reached(cert.clone()).value);
     let (cert, key) = cert.filter(is_of_clients).map_or((None, None), |cert| (Some(cert), key));
     let cacert = options.cacert.clone().or(if is_of_this { client_ca } else { server_ca });
-    // A certificate goes with its key: one that is given is not mixed with another's.
+    // Never combine a given certificate or key with a detected one.
     if options.cert.is_some() || options.key.is_some() {
         return [cacert, options.cert.clone(), options.key.clone()];
     }
@@ -183,7 +180,7 @@ fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
 }
 
 impl Host<'_> {
-    /// Gets a URL: by curl, and where only wget is there, by that.
+    /// Sets a step to fetch `url` with curl, or with wget if curl is missing.
     pub(super) fn get(&self, step: &mut Step, url: &str) {
         let wget = self.site.program("curl").is_none().then(|| self.site.program("wget")).flatten();
         let argv = match wget {
@@ -191,7 +188,7 @@ impl Host<'_> {
             None => self.curl(url),
         };
         step.does = run(self.site, argv);
-        // Metrics may have a URL of their own that needs no certificate.
+        // Metrics may have a separate URL that needs no certificate.
         if url.starts_with("https://") || self.reach.endpoints.iter().any(|own| url.starts_with(own.as_str())) {
             self.reach.bar(step);
         }
@@ -199,7 +196,7 @@ impl Host<'_> {
 
     fn curl(&self, url: &str) -> Vec<String> {
         let mut argv: Vec<String> = ["curl", "-q", "-sS", "--noproxy", "*"].map(str::to_owned).to_vec();
-        // curl takes fractions from 7.32 on; CentOS 7 has 7.29.
+        // curl accepts fractional seconds only since 7.32; CentOS 7 has 7.29.
         argv.extend(["--connect-timeout".to_owned(), whole(self.options.dial_timeout)]);
         argv.extend(["--max-time".to_owned(), whole(self.options.command_timeout)]);
         if url.starts_with("https://") {
@@ -211,7 +208,7 @@ impl Host<'_> {
         argv
     }
 
-    /// Busybox's knows few flags, and of TLS none that names a file.
+    /// Returns the wget command line. BusyBox wget has few flags, and none for TLS files.
     fn wget(&self, url: &str, is_busybox: bool) -> Vec<String> {
         let mut argv: Vec<String> = vec!["wget".to_owned()];
         if is_busybox {
@@ -231,7 +228,7 @@ impl Host<'_> {
         argv
     }
 
-    /// Runs etcdctl, the host's or the container's; if it is to ask, with all that it needs for that in the words of its API.
+    /// Sets a step to run etcdctl on the host or in the container. For a query, adds the connection flags of its API version.
     pub(super) fn ask(&self, step: &mut Step, does: &str, question: Vec<String>) {
         let (asks, is_old) = (does != "etcdctl", does == "ask2");
         let members = self.reach.endpoints.first().filter(|_| does == "ask_members").map(|url| members_like(url));
@@ -241,7 +238,7 @@ impl Host<'_> {
         let has_login = asks && self.options.has_login;
         let mut env = BTreeMap::from([("ETCDCTL_API".to_owned(), if is_old { "2" } else { "3" }.to_owned())]);
         let Some((enter, engine)) = &self.reach.inside else {
-            // So the report knows how to say its commands.
+            // Record the name as the user has to type it, for the commands in the report.
             words.insert(0, self.site.typed("etcdctl"));
             step.does = Does::Run { file: self.site.program("etcdctl"), argv: words, env, login: has_login };
             if asks {
@@ -251,7 +248,7 @@ impl Host<'_> {
         };
         let mut argv = enter.clone();
         if *engine == Engine::Cri && argv.first().is_some_and(|program| program != "docker" && program != "nerdctl") {
-            // crictl passes no variables on. From 3.4 etcdctl takes API 3 by itself.
+            // crictl does not forward environment variables. Since 3.4, etcdctl defaults to API version 3.
             let not_passed = if has_login {
                 Some(("crictl passes no user name and password on", true))
             } else {
@@ -266,7 +263,7 @@ impl Host<'_> {
                 env.insert("CRI_CONFIG_FILE".to_owned(), RKE2_CRICTL.to_owned());
             }
         } else if let Some(exec) = argv.iter().position(|word| word == "exec") {
-            // By its name alone: the engine passes on what it was given itself, and nothing secret stands in its arguments.
+            // Pass only the variable names: the engine forwards the values from its own environment, so no secret appears in its arguments.
             let login = if is_old { "ETCDCTL_USERNAME" } else { "ETCDCTL_USER" };
             let names = std::iter::once("ETCDCTL_API").chain(has_login.then_some(login));
             let flags: Vec<String> = names.flat_map(|name| ["-e".to_owned(), name.to_owned()]).collect();
@@ -275,13 +272,13 @@ impl Host<'_> {
         let file = argv.first().and_then(|program| self.site.program(program));
         argv.extend(std::iter::once("etcdctl".to_owned()).chain(words));
         step.does = Does::Run { file, argv, env, login: has_login };
-        // In the container the key can be read.
+        // The key is readable inside the container.
         if asks && self.reach.denied.is_none() {
             self.reach.bar(step);
         }
     }
 
-    /// What etcdctl is told of whom to ask, how, and how long.
+    /// Returns the etcdctl flags for endpoints, certificates and timeouts.
     fn asking(&self, is_old: bool, whom: &str) -> Vec<String> {
         let (dial, command) = (self.options.dial_timeout, self.options.command_timeout);
         let files = if is_old { ["--ca-file", "--cert-file", "--key-file"] } else { ["--cacert", "--cert", "--key"] };
@@ -299,7 +296,7 @@ impl Host<'_> {
     }
 }
 
-/// Whole seconds, one at least.
+/// Formats a duration as whole seconds, at least 1.
 pub(in crate::collect) fn whole(time: std::time::Duration) -> String {
     time.as_secs().max(1).to_string()
 }

@@ -1,50 +1,49 @@
-//! How the table of what is collected becomes steps. A row is read as a shell reads it, for the printed script has the same table.
+//! Turns the plan table, `rows.txt`, into steps. Rows are split and expanded as in a shell, because the generated script uses the same table.
 
 use std::time::Duration;
 
 use super::{Does, Keep, Options, Step, When, file_name};
 
-/// What is collected, a row for each file.
+/// The plan table, with one row per collected file.
 const ROWS: &str = include_str!("rows.txt");
 
-/// The rows of a host. A script has no kubectl.
+/// Returns the table without the rows for pods, because the script does not use kubectl.
 pub(in crate::collect) fn of_hosts() -> &'static str {
     ROWS.split_once("\n# Pods of etcd").map_or(ROWS, |(rows, _)| rows)
 }
 
-/// A word of the plan that is known only when it runs: the lowest revision that a member told just before. Where none told one, it is left out.
+/// A placeholder argument, replaced at run time with the lowest revision that a member has just reported. It is dropped if no member reported one.
 pub(in crate::collect) const AT_REVISION: &str = "--rev=REVISION";
 
-/// A word of the plan that is known only when it runs, behind `http://` or `https://`: the client URLs of other members. Where it is part of a file's
-/// name, there is a row for each of them.
+/// A placeholder after `http://` or `https://`, replaced at run time with the client URLs of the other members. If it is part of a file name, each member gets its own row.
 pub(in crate::collect) const MEMBERS: &str = "MEMBERS";
 
-/// The word that stands for them, with the scheme of a URL of this host.
+/// Returns the `MEMBERS` placeholder with the scheme of the local `url`.
 pub(in crate::collect) fn members_like(url: &str) -> String {
     format!("{}://{MEMBERS}", url.split_once("://").map_or("http", |(scheme, _)| scheme))
 }
 
-/// What a line of another program must have in it to be of interest: lines about etcd, and what a kubelet says of its container.
+/// The filter for other programs' logs. It keeps lines about etcd, including the kubelet's lines about its container.
 pub(in crate::collect) const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
 
-/// What a line of the system's logger must have in it: etcd's own, those about it, and the kernel's.
+/// The filter for syslog files. It keeps lines from or about etcd, and those of the kernel and systemd.
 pub(in crate::collect) const OF_SYSTEM: &[&str] = &["etcd", ":2379", ":2380", "kernel", "systemd"];
 
-/// What the names in the table stand for at a site, and how its rows are done.
+/// Resolves the variables and actions of the plan table for a host or for pods.
 pub(in crate::collect) trait PlanValues {
-    /// The values of a name, in a row for `it`.
+    /// Returns the values of the variable `name` in the row for `item`.
     fn values(&self, name: &str, it: &str) -> Vec<String>;
-    /// Enters in a step for `it` what its row does, with these words.
+    /// Sets the action of the step for `item` from the row's action and its arguments, `words`.
     fn enter(&self, step: &mut Step, it: &str, does: &str, words: Vec<String>);
 }
 
-/// How long one answer of etcd may take, and one of etcdctl: that asks one endpoint after the other.
+/// Returns the timeouts for one HTTP request and for one etcdctl command, which queries the endpoints in turn.
 pub(in crate::collect) fn answer_times(options: &Options) -> [Duration; 2] {
     let time = options.command_timeout;
     [time + Duration::from_secs(2), time * 3 + Duration::from_secs(3)]
 }
 
-/// The steps of the rows whose names are known.
+/// Returns the steps for all rows whose variables have values.
 pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec<Step> {
     let mut steps = Vec::new();
     for row in ROWS.lines().filter(|row| !row.starts_with('#')) {
@@ -82,7 +81,7 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
     steps
 }
 
-/// A word with what its names stand for: one that is a name as a whole can become several words, or none.
+/// Expands the variables in a word. A word that is a single variable can expand to several words or none.
 fn filled(word: &str, values: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
     let mut parts = word.split('$');
     let mut text = parts.next().unwrap_or_default().to_owned();
@@ -133,13 +132,13 @@ fn keep_of(word: &str) -> Keep {
 }
 
 impl Step {
-    /// Whether it still has the word for other members.
+    /// Whether the step still contains the `MEMBERS` placeholder.
     pub(in crate::collect) fn is_for_members(&self) -> bool {
         self.path.contains(MEMBERS)
             || matches!(&self.does, Does::Run { argv, .. } if argv.iter().any(|word| word.contains(MEMBERS)))
     }
 
-    /// The step with these members in the place of the word for them; one for each of them, where its file is called after them.
+    /// Replaces the `MEMBERS` placeholder with `urls`. Returns one step per member if the placeholder is in the file name.
     pub(in crate::collect) fn for_members(&self, urls: &[String]) -> Vec<Self> {
         let one_for_all = if urls.is_empty() { Vec::new() } else { vec![urls.join(",")] };
         let each = if self.path.contains(MEMBERS) { urls } else { &one_for_all };
@@ -157,18 +156,18 @@ impl Step {
         each.iter().map(filled).collect()
     }
 
-    /// Whether its row says this.
+    /// Whether the step's options include `word`.
     pub(in crate::collect) fn is(&self, word: &str) -> bool {
         self.how.split(',').any(|it| it == word)
     }
 
-    /// What its row lists behind a name: `exit=1+3`.
+    /// Returns the values of an option like `exit=1+3`.
     pub(in crate::collect) fn listed(&self, name: &str) -> Vec<&str> {
         let list = self.how.split(',').find_map(|it| it.strip_prefix(name)?.strip_prefix('='));
         list.into_iter().flat_map(|list| list.split('+')).filter(|it| !it.is_empty()).collect()
     }
 
-    /// Words of which a line must have one to be kept; all are kept where there are none.
+    /// Returns the strings of which a line must contain one to be kept. An empty list keeps all lines.
     pub(in crate::collect) fn only(&self) -> &'static [&'static str] {
         match self.listed("about").first() {
             Some(&"etcd") => ABOUT_ETCD,

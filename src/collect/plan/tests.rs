@@ -1,4 +1,4 @@
-//! Plans for hosts that are made up: a folder for the root, with the tools in its `/usr/bin`.
+//! Tests plans on fake hosts: a temporary root folder with tools in its `/usr/bin`.
 
 use std::path::Path;
 
@@ -25,7 +25,7 @@ fn options() -> Options {
     Options { window, dial_timeout: seconds(2), command_timeout: seconds(5), ..Options::default() }
 }
 
-/// What a row runs or reads, as one would type it.
+/// Returns the command line or the file list of a row.
 fn does(plan: &Plan, path: &str) -> String {
     let Some(step) = plan.steps.iter().find(|step| step.path == path) else { return "no such row".to_owned() };
     match &step.does {
@@ -111,7 +111,7 @@ fn an_etcdctl_beside_etcds_own_program_is_found() {
     let host = Host::with(&["../../opt/etcd-v3.5.16/etcdctl"], &[("/proc/812/comm", "etcd\n"), ("/usr/bin/x", "")]);
     assert_eq!(does(&host.plan(&options()), "etcdctl/member-list.json"), "no such program");
     std::os::unix::fs::symlink("/opt/etcd-v3.5.16/etcd", host.0.path().join("proc/812/exe")).unwrap();
-    // The bundle has its whole path: a shell does not find it by itself.
+    // The bundle records the full path, because the program is not in `PATH`.
     let plan = host.plan(&options());
     assert!(does(&plan, "etcdctl/member-list.json").starts_with("ETCDCTL_API=3 /opt/etcd-v3.5.16/etcdctl --endpoints="));
 }
@@ -155,7 +155,7 @@ fn the_whole_of_a_database_is_read_only_where_it_is_small_or_it_was_asked_for() 
     assert_eq!(when(&Options { deep: true, ..options() }), Some(When::AnyDatabase));
 }
 
-/// What the program may start: each prints, and changes no file of the host and no key of etcd.
+/// Every planned command is read-only: it changes no file on the host and no key in etcd.
 #[test]
 fn no_row_writes_defragments_compacts_or_lists_keys() {
     let plan =

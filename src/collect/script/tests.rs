@@ -1,4 +1,4 @@
-//! The script plans the same rows as the program, on hosts that are made up.
+//! Tests on fake hosts that the script plans the same rows as the program.
 
 #![expect(clippy::disallowed_methods, reason = "shells are started on hosts that are made up")]
 
@@ -25,11 +25,11 @@ fn options() -> Options {
     }
 }
 
-/// What the script would run and read: what was found, and its rows.
+/// Runs the script in dry-run mode. Returns the facts that it detected and its planned rows.
 fn by_script(root: &Path, options: &Options) -> (Vec<String>, Vec<Value>) {
     let text = script(options, Duration::from_secs(180), Room::default());
     let own_root = format!("root='{}'", root.display());
-    // The tools of the made-up host are looked for, and those of this one are used.
+    // The script detects the fake host's tools but runs with the real ones.
     let tools = format!("folders='{}/usr/bin' LC_ALL=C", root.display());
     let text = text.replace("root=''", &own_root).replace("PATH=$folders LC_ALL=C", &tools);
     assert!(text.contains(&own_root) && text.contains(&tools), "the script has changed: mend this test");
@@ -43,7 +43,7 @@ fn by_script(root: &Path, options: &Options) -> (Vec<String>, Vec<Value>) {
     (found, rows)
 }
 
-/// A row as the script would print it.
+/// Returns a step's row as the script would print it.
 fn planned(step: &Step, node: &str) -> Value {
     let keep = match step.keep {
         Keep::Head(cap) => format!("head:{cap}"),

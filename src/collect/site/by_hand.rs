@@ -1,5 +1,4 @@
-//! An etcd that was started by hand and is gone: no process, no unit and no file of settings names its data directory and its log. They are known by
-//! what they hold.
+//! Finds the data directory and log of an etcd that was started by hand and no longer runs. No process, unit or configuration file names them, so they are recognised by their content.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: folders are looked at here to find what etcd left")]
 
@@ -7,26 +6,26 @@ use std::{fs, io::Read, path::Path, time::SystemTime};
 
 use super::files;
 
-/// File systems that a member is kept on. One of a network can hang whoever looks at it.
+/// The file systems to search. Network file systems are excluded, because accessing one can hang.
 pub(in crate::collect) const ON_DISKS: &[&str] =
     &["ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "overlay", "tmpfs"];
 
-/// Folders that are looked into beside the places where file systems begin.
+/// The folders to search in addition to mount points.
 pub(in crate::collect) const TOPS: &[&str] = &["/", "/var/lib", "/data", "/srv", "/opt", "/home", "/root", "/mnt"];
 
-/// Places where something else begins than a disk for data.
+/// Virtual file systems, which hold no data directories.
 const NOT_IN: &[&str] = &["/proc", "/sys", "/dev", "/run"];
 
-/// Most folders that are looked at.
+/// The maximum number of folders to examine.
 const MOST: usize = 4_000;
 
-/// What etcd's log has in its first lines, in any version and form, and hardly another.
+/// Strings that appear near the start of an etcd log in every version and format, and rarely in other logs.
 pub(in crate::collect) const SAYS: &[&str] = &["etcdmain", "etcdserver", "etcd-version"];
 
-/// How much of a file is looked at for it.
+/// The number of bytes searched for those markers.
 const HEAD: u64 = 16 * 1024;
 
-/// The data directory that was written to last, two folders at most below a disk's first or a usual one.
+/// Returns the most recently written data directory, at most two levels below a mount point or a search root.
 pub(super) fn data_dir(root: &Path) -> Option<String> {
     let mounts = files::text(&files::below(root, "/proc/self/mounts")).unwrap_or_default();
     let mounts = mounts.lines().filter_map(|line| {
@@ -46,7 +45,7 @@ pub(super) fn data_dir(root: &Path) -> Option<String> {
             found.push((at, folder));
         } else if deeper > 0 {
             let path = files::below(root, &folder);
-            // What is elsewhere is not even asked what it is: that can hang, too.
+            // Do not even `stat` excluded mounts: that can hang too.
             let is_other = |path: &String| is_no_place(path) || others.iter().any(|(place, _)| place == path);
             let inner = files::names(&path).into_iter().map(|name| format!("{folder}/{name}")).filter(|path| !is_other(path));
             open.extend(inner.filter(|path| is_folder(&files::below(root, path))).map(|path| (path, deeper - 1)));
@@ -55,7 +54,7 @@ pub(super) fn data_dir(root: &Path) -> Option<String> {
     found.into_iter().max().map(|(_, folder)| folder)
 }
 
-/// The log that lies beside a data directory or in it: the one that is called after it, else the one that was written last.
+/// Returns the etcd log next to or inside a data directory. Prefers one named after the directory, then the most recently written.
 pub(super) fn log(root: &Path, data_dir: &str) -> Option<String> {
     let data_dir = data_dir.trim_end_matches('/');
     let (above, own) = data_dir.rsplit_once('/')?;
@@ -75,7 +74,7 @@ fn is_no_place(path: &str) -> bool {
 }
 
 fn is_folder(path: &Path) -> bool {
-    // A link leads to what is looked at elsewhere.
+    // Do not follow links; their targets are reached by their real paths.
     fs::symlink_metadata(path).is_ok_and(|metadata| metadata.is_dir())
 }
 

@@ -1,15 +1,15 @@
-//! The container in which etcd runs, by the name of its control group, and how a program is run in it.
+//! Identifies etcd's container from its control group, and builds commands that run inside it.
 //!
-//! No engine is asked: the group's name holds the container's id, whichever engine made it.
+//! The container engine is not queried: every engine puts the container ID in the group's name.
 
-/// What runs a container.
+/// A container engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Engine {
-    /// containerd or CRI-O below a kubelet.
+    /// containerd or CRI-O, managed by a kubelet.
     Cri,
     /// Docker.
     Docker,
-    /// nerdctl, of containerd without a kubelet.
+    /// containerd with nerdctl, without a kubelet.
     Nerdctl,
     /// Podman.
     Podman,
@@ -18,16 +18,16 @@ pub enum Engine {
 /// A container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Container {
-    /// What runs it.
+    /// The engine that runs the container.
     pub engine: Engine,
-    /// Its id, shortened as the engines show it.
+    /// The short container ID, as the engines display it.
     pub id: String,
 }
 
-/// Digits of an id that the engines' own lists show; they take them for the whole.
+/// The length of the short ID that engines display and accept in place of the full one.
 const SHOWN: usize = 12;
 
-/// How the names of groups begin that engines make under systemd.
+/// The prefixes of the systemd scopes that each engine creates.
 const SCOPES: &[(&str, Engine)] = &[
     ("docker-", Engine::Docker),
     ("cri-containerd-", Engine::Cri),
@@ -37,13 +37,12 @@ const SCOPES: &[(&str, Engine)] = &[
 ];
 
 impl Container {
-    /// From the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`, `…:cri-containerd:ID`.
+    /// Parses the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`, `…:cri-containerd:ID`.
     pub(super) fn of(cgroup: &str) -> Option<Self> {
         cgroup.lines().filter_map(|line| line.splitn(3, ':').nth(2)).find_map(in_path)
     }
 
-    /// The words that run a program in it, by what is there to run them; the program and its arguments follow.
-    /// containerd's own `ctr` is left alone: it leaves a record behind where it is cut off.
+    /// Returns the command prefix that runs a program in the container, using the first installed tool. containerd's `ctr` is not used: it leaves a record behind when it is interrupted.
     pub(in crate::collect) fn entered_by(&self, is_there: impl Fn(&str) -> bool) -> Option<Vec<String>> {
         let words: &[&[&str]] = match self.engine {
             Engine::Cri => {
@@ -57,7 +56,7 @@ impl Container {
         Some(words.iter().map(|word| (*word).to_owned()).chain([self.id.clone()]).collect())
     }
 
-    /// The words that print its log, with times.
+    /// Returns the command that prints the container's log with timestamps.
     pub(in crate::collect) fn log_by(&self, is_there: impl Fn(&str) -> bool) -> Option<Vec<String>> {
         let mut words = self.entered_by(is_there)?;
         let exec = words.iter().position(|word| word == "exec")?;
@@ -66,7 +65,7 @@ impl Container {
     }
 }
 
-/// The innermost part of a group's path that names a container.
+/// Returns the container named by the innermost matching component of a cgroup path.
 fn in_path(path: &str) -> Option<Container> {
     let parts: Vec<&str> = path.split('/').collect();
     let is_of_kubelet = path.contains("kubepods");
@@ -91,7 +90,7 @@ fn in_path(path: &str) -> Option<Container> {
     })
 }
 
-/// 64 hexadecimal digits.
+/// Returns the short ID if `text` is a full ID of 64 hexadecimal digits.
 fn id(text: &str) -> Option<String> {
     let is_id = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
     is_id.then(|| text.chars().take(SHOWN).collect())

@@ -1,4 +1,4 @@
-//! Small files of the host, read whole and within bounds: settings, and what `/proc` shows.
+//! Reads small host files, such as settings and `/proc` entries, up to a size limit.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: files of the host are read here to find etcd")]
 
@@ -8,10 +8,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Most bytes of a file that are read.
 const MOST: u64 = 256 * 1024;
 
-/// A file's text, if it can be read; only plain files and those of `/proc`, for a pipe would never end.
+/// Returns the text of a readable file. Reads only regular files, which include those in `/proc`, because a pipe might never end.
 pub(super) fn text(path: &Path) -> Option<String> {
     if !fs::metadata(path).ok()?.is_file() {
         return None;
@@ -21,7 +20,7 @@ pub(super) fn text(path: &Path) -> Option<String> {
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-/// An absolute path below another root.
+/// Resolves an absolute path under `root`.
 pub(super) fn below(root: &Path, path: &str) -> PathBuf {
     root.join(path.trim_start_matches('/'))
 }
@@ -34,22 +33,22 @@ pub(super) fn names(folder: &Path) -> Vec<String> {
     names
 }
 
-/// Whether there is something at a path.
+/// Whether `path` exists.
 pub(super) fn exists(path: &Path) -> bool {
     fs::metadata(path).is_ok()
 }
 
-/// Whether a file can be opened: a key that cannot is of no use.
+/// Whether a file can be opened for reading.
 pub(super) fn can_read(path: &Path) -> bool {
     File::open(path).is_ok()
 }
 
-/// Whether a file is there and this user may not open it, as far as the system tells.
+/// Whether opening a file fails for lack of permission.
 pub(super) fn is_denied(path: &Path) -> bool {
     File::open(path).is_err_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied)
 }
 
-/// Whether a link is there and this user may not see where it leads.
+/// Whether reading a symbolic link fails for lack of permission.
 pub(super) fn is_hidden(link: &Path) -> bool {
     fs::read_link(link).is_err_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied)
 }

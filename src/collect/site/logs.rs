@@ -1,27 +1,27 @@
-//! Log files of a host: of containers, and of the system's logger where there is no journal.
+//! Finds a host's log files: container logs, and syslog files for hosts without a journal.
 
 use std::path::Path;
 
 use super::files;
 
-/// Where kubelets keep the logs of pods: a folder a pod, a folder a container, a file a start.
+/// The kubelet's log folder. It has a folder per pod, a subfolder per container and a file per start.
 pub(in crate::collect) const PODS: &str = "/var/log/pods";
 
-/// Files of the system's logger, with their older parts.
+/// The base names of syslog files.
 pub(in crate::collect) const SYSTEM: &[&str] = &["messages", "syslog", "daemon.log"];
 
-/// Files that etcd or its supervisor writes itself, by older set-ups and guides.
+/// The log files that etcd or its supervisor writes in older setups and guides.
 pub(in crate::collect) const OWN: &[&str] =
     &["/var/log/etcd.log", "/var/log/etcd/etcd.log", "/var/log/upstart/etcd.log", "/var/log/supervisor/etcd.log"];
 
-/// Most files of one kind, the newest of them.
+/// The maximum number of files of one kind. The newest are kept.
 pub(in crate::collect) const MOST: usize = 40;
 
-/// Logs of containers that are called so, oldest first, as far as their names tell: `/var/log/pods/kube-system_etcd-a_…/etcd/0.log.20261122-160000.gz`.
+/// Returns the logs of the containers called `name`, oldest first by file name: `/var/log/pods/kube-system_etcd-a_…/etcd/0.log.20261122-160000.gz`.
 pub(super) fn of_containers(root: &Path, name: &str) -> Vec<String> {
     let mut found = Vec::new();
     for pod in files::names(&files::below(root, PODS)) {
-        // `NAMESPACE_POD_UID`; a pod that belongs to a node is called `etcd-NODE`.
+        // The folder is `NAMESPACE_POD_UID`, and a static pod is called `etcd-NODE`.
         let is_of_it = pod.split('_').nth(1).is_some_and(|pod| pod == name || pod.starts_with(&format!("{name}-")));
         for container in files::names(&files::below(root, &format!("{PODS}/{pod}"))) {
             if is_of_it && container == name {
@@ -35,7 +35,7 @@ pub(super) fn of_containers(root: &Path, name: &str) -> Vec<String> {
     newest(found)
 }
 
-/// Files of the system's logger, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`, `syslog`.
+/// Returns the syslog files, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`, `syslog`.
 pub(super) fn of_system(root: &Path) -> Vec<String> {
     let names = files::names(&files::below(root, "/var/log"));
     let Some(base) = SYSTEM.iter().find(|base| names.iter().any(|name| name == *base)) else { return Vec::new() };
@@ -48,7 +48,7 @@ pub(super) fn of_system(root: &Path) -> Vec<String> {
     newest(found)
 }
 
-/// Files that hold what etcd writes: those into which its process prints, those that its settings name, and the usual ones.
+/// Returns etcd's log files: the targets of its redirected output, the files in its settings, and the usual ones.
 pub(super) fn of_etcd(root: &Path, printed_to: &[String], outputs: Option<&str>) -> Vec<String> {
     let named = outputs.unwrap_or_default().split(',').map(str::trim).filter(|name| name.starts_with('/')).map(str::to_owned);
     let usual = OWN.iter().map(|path| (*path).to_owned());
@@ -63,8 +63,7 @@ fn is_log(path: &str) -> bool {
     name.contains(".log") && !name.ends_with(".tmp")
 }
 
-/// Sorts a file before the one that goes on where it ends. Of a kubelet's the number counts the starts of the container, and parts have their date
-/// behind it; of a logger's a higher number is older, and a date is a date. What has neither is written now.
+/// Returns a key that sorts rotated logs oldest first. In kubelet logs the number counts container starts, and rotated parts have a date suffix. In syslog files a higher number is older, and dates sort chronologically. A file with neither is the current one.
 fn age(path: &str) -> (String, i64, String) {
     let (folder, name) = path.rsplit_once('/').unwrap_or_default();
     let name = name.strip_suffix(".gz").unwrap_or(name);

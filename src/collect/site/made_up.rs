@@ -1,4 +1,4 @@
-//! Hosts that tests make up.
+//! Fake hosts for tests.
 
 #![expect(clippy::disallowed_methods, reason = "hosts are made up here")]
 
@@ -7,7 +7,7 @@ use std::{
     os::unix::fs::{PermissionsExt, symlink},
 };
 
-/// A node that kubeadm made: etcd in a container, by its process, its certificates and its log.
+/// The files of a kubeadm node with etcd in a container: its process, certificates and log.
 pub(in crate::collect) const KUBEADM: &[(&str, &str)] = &[
     ("/proc/812/comm", "etcd\n"),
     (
@@ -30,7 +30,7 @@ pub(in crate::collect) const KUBEADM: &[(&str, &str)] = &[
     ("/var/lib/kubelet/config.yaml", ""),
 ];
 
-/// A folder for a host's root, with tools in its `/usr/bin`. `-> PATH` stands for a link.
+/// Creates a temporary root folder with `files`, and with `tools` in its `/usr/bin`. The content `-> PATH` creates a symbolic link.
 pub(in crate::collect) fn host(tools: &[&str], files: &[(&str, &str)]) -> tempfile::TempDir {
     let root = tempfile::tempdir().unwrap();
     let write = |path: &str, text: &str| {

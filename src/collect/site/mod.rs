@@ -1,4 +1,4 @@
-//! What is found on the host before anything is run: etcd's process, its settings and who says them, its logs, the tools, the host's name.
+//! Inspects the host before any command runs: etcd's process, its settings and their sources, its logs, the installed tools and the host name.
 
 mod by_hand;
 mod container;
@@ -25,15 +25,15 @@ pub(in crate::collect) use process::{FOR_CLIENTS, NO_MEMBERS, OF_CLIENTS, PATHS}
 #[cfg(test)]
 pub(in crate::collect) use purpose::FOR_SERVERS;
 
-/// Folders that every login's shell searches, whatever the `PATH` is with which the collection was started.
+/// The folders that every login shell searches. They are searched whatever the collector's own `PATH` is.
 pub(in crate::collect) const USUAL_FOLDERS: &[&str] =
     &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Folders that are searched after those: where distributions and hand-made installations put etcdctl and the tools of containers.
+/// Folders searched after `USUAL_FOLDERS`, where distributions and manual installations put etcdctl and container tools.
 pub(in crate::collect) const MORE_FOLDERS: &[&str] =
     &["/opt/bin", "/opt/etcd", "/opt/etcd/bin", "/opt/kubernetes/bin", "/snap/bin", "/var/lib/rancher/rke2/bin"];
 
-/// Where etcd keeps its data unless it is told otherwise by a packaged unit.
+/// The usual data directories of packaged installations.
 pub(in crate::collect) const DATA_DIRS: &[&str] = &[
     "/var/lib/rancher/rke2/server/db/etcd",
     "/var/lib/rancher/k3s/server/db/etcd",
@@ -41,11 +41,11 @@ pub(in crate::collect) const DATA_DIRS: &[&str] = &[
     "/var/lib/etcd",
 ];
 
-/// Supervisors of etcd whose own journal tells why it is started and stopped: of RKE2, of kubeadm and others.
+/// The marker folder and unit of each supervisor whose journal shows why etcd is started and stopped: RKE2's, and the kubelet for kubeadm and others.
 pub(in crate::collect) const SUPERVISORS: &[(&str, &str)] =
     &[("/var/lib/rancher/rke2/server", "rke2-server"), ("/var/lib/kubelet", "kubelet")];
 
-/// A setting, and who says it.
+/// The value of a setting and its source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     /// The value.
@@ -54,33 +54,33 @@ pub struct Found {
     pub from: String,
 }
 
-/// What is known of the host.
+/// The facts detected about the host.
 #[derive(Clone, Debug, Default)]
 pub struct Site {
-    /// What the host calls itself.
+    /// The host name.
     pub host: String,
-    /// etcd's processes, in the order of their numbers.
+    /// etcd's processes, sorted by PID.
     pub processes: Vec<Process>,
     /// The folders that are searched for programs.
     pub folders: Vec<PathBuf>,
-    /// How many of them, from the first on, a shell searches by itself.
+    /// The number of leading entries in `folders` that a shell searches by default.
     searched: usize,
-    /// What lies above all paths: `/`, but for tests.
+    /// The file system root: `/`, except in tests.
     root: PathBuf,
     server: Vec<Source>,
     client: Vec<Source>,
 }
 
 impl Site {
-    /// Looks around. `path` is the environment's `PATH`.
+    /// Inspects the host. `path` is the value of `PATH`.
     pub fn look(path: Option<&std::ffi::OsStr>) -> Self {
         Self::look_below(Path::new("/"), path)
     }
 
-    /// Looks around below a folder that stands for the host's root.
+    /// Inspects a host whose file system root is `root`.
     pub fn look_below(root: &Path, path: Option<&std::ffi::OsStr>) -> Self {
         let mut folders: Vec<PathBuf> = path.map(|path| std::env::split_paths(path).collect()).unwrap_or_default();
-        // A folder that is named relative to wherever one stands is no place to start programs from as root.
+        // Running programs from a relative folder is unsafe as root.
         folders.retain(|folder| folder.is_absolute());
         folders.extend(USUAL_FOLDERS.iter().map(|folder| files::below(root, folder)));
         let mut seen = std::collections::BTreeSet::new();
@@ -102,8 +102,7 @@ impl Site {
         }
     }
 
-    /// The host with only those of etcd's processes that serve these URLs, or without a wish the first one and what belongs to its cluster; and the
-    /// processes that are left out. Some hosts run two: for the API's objects and for its events, or one of a network plugin.
+    /// Returns the site with only the etcd processes that serve `endpoints`, and the PIDs of the others. Without endpoints, keeps the first process and those in its cluster. Some hosts run two clusters: for Kubernetes objects and for events, or one for a network plugin.
     pub fn serving(&self, endpoints: Option<&str>) -> (Self, Vec<u32>) {
         let token = |process: &Process| process.settings.get("initial-cluster").cloned();
         let first = self.processes.iter().find(|process| !process.is_apart);
@@ -123,7 +122,7 @@ impl Site {
         self.folders.iter().map(|folder| folder.join(name)).find(|path| is_program(path))
     }
 
-    /// A program as a shell here has to be told it: by its name where that is enough, else by its whole path.
+    /// Returns a program's name as it must be typed in a shell on this host: the bare name if that is found, otherwise the full path.
     pub fn typed(&self, name: &str) -> String {
         let is_found = self.folders.iter().take(self.searched).any(|folder| is_program(&folder.join(name)));
         let elsewhere = self.program(name).filter(|_| !is_found);
@@ -131,24 +130,23 @@ impl Site {
         path.map_or_else(|| name.to_owned(), |path| path.to_string_lossy().into_owned())
     }
 
-    /// A setting of etcd: of the process that runs, else by the first file that has one.
+    /// Returns an etcd setting from the running process, or else from the first file that has it.
     pub fn setting(&self, name: &str) -> Option<Found> {
         let of_process = self.processes.iter().find_map(|process| {
             let value = process.settings.get(name).filter(|value| !value.is_empty())?;
             Some(Found { value: value.clone(), from: format!("process {}", process.pid) })
         });
-        // Where the process tells its settings, what it does not tell was not set, whatever a file says that it may not have read.
+        // If the process's settings are visible, a missing one is unset. Ignore the files: the process may not have read them.
         let is_told = self.processes.iter().any(|process| !process.is_embedded && !process.settings.is_empty());
         of_process.or_else(|| if is_told { None } else { from(&self.server, name) })
     }
 
-    /// How a client reaches etcd here, by files: `endpoints`, `cacert`, `cert`, `key`.
+    /// Returns a client setting from the host's files: `endpoints`, `cacert`, `cert` or `key`.
     pub fn client(&self, name: &str) -> Option<Found> {
         from(&self.client, name)
     }
 
-    /// The data directory: of the process or of a file, else the first of the usual places with a member in it, else what an etcd left that nothing
-    /// describes; the latter only if no other etcd runs here, for it might be that one's.
+    /// Returns the data directory: the configured one, else the first usual location that contains a member, else one found by searching the disks. The search runs only if no other etcd runs here, since the result might belong to that one.
     pub fn data_dir(&self, is_alone: bool) -> Option<Found> {
         if let Some(found) = self.setting("data-dir") {
             return Some(self.reached(found));
@@ -163,7 +161,7 @@ impl Site {
         left.or_else(|| usual("").map(|dir| found(dir, "the usual place")))
     }
 
-    /// A path of etcd's as the host reaches it: in a container the same name can be elsewhere.
+    /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a container.
     pub fn reached(&self, found: Found) -> Found {
         let is_here = files::exists(&files::below(&self.root, &found.value));
         let inside = self.processes.iter().find_map(|process| process.root.as_ref()).map(|root| files::below(root, &found.value));
@@ -188,7 +186,7 @@ impl Site {
         }
     }
 
-    /// Units of what starts etcd, where it is no unit itself.
+    /// Returns the units of the supervisors that start etcd when it has no unit of its own.
     pub fn supervisors(&self) -> Vec<String> {
         let is_there = |(folder, _): &&(&str, &str)| files::below(&self.root, folder).is_dir();
         SUPERVISORS.iter().filter(is_there).map(|(_, unit)| (*unit).to_owned()).collect()
@@ -199,12 +197,12 @@ impl Site {
         self.processes.iter().find_map(|process| process.container.as_ref())
     }
 
-    /// Log files of containers that are called so, oldest first.
+    /// Returns the log files of the containers called `name`, oldest first.
     pub fn container_logs(&self, name: &str) -> Vec<String> {
         logs::of_containers(&self.root, name)
     }
 
-    /// Log files that etcd writes itself, or into which its output is led; of one that is gone the log beside its data.
+    /// Returns the log files that etcd writes or that its output is redirected to. If etcd is not running, falls back to a log next to its data directory.
     pub fn own_logs(&self, data_dir: Option<&str>) -> Vec<String> {
         let outputs = self.setting("log-outputs").or_else(|| self.setting("log-output")).map(|found| found.value);
         let printed_to = self.processes.first().map_or(&[][..], |process| &process.printed_to);
@@ -215,7 +213,7 @@ impl Site {
         data_dir.and_then(|dir| by_hand::log(&self.root, dir)).into_iter().collect()
     }
 
-    /// The number of a process of which this user may not see into which file it prints: it has neither unit nor container, and no file is known.
+    /// Returns the PID of an etcd process that has no unit or container and whose standard error this user may not inspect.
     pub fn prints_unseen(&self) -> Option<u32> {
         let process = self.processes.first().filter(|it| it.unit.is_none() && it.container.is_none() && !it.is_embedded)?;
         files::is_hidden(&files::below(&self.root, &format!("/proc/{}/fd/2", process.pid))).then_some(process.pid)
@@ -231,24 +229,24 @@ impl Site {
         purpose::is_for_servers_only(&files::text(&files::below(&self.root, certificate)).unwrap_or_default())
     }
 
-    /// Whether etcd speaks TLS at a URL, by the settings of its processes; `None` where they do not have it.
+    /// Whether etcd uses TLS at `url`, according to the settings of its processes. `None` if no process serves that URL.
     pub fn has_tls_at(&self, url: &str) -> Option<bool> {
         let schemes: Vec<bool> = self.processes.iter().flat_map(|process| process.schemes_at(url)).collect();
         (!schemes.is_empty()).then(|| !schemes.contains(&false))
     }
 
-    /// The URL for clients of the process that has this one for its peers: the ports are easily mixed up.
+    /// If `url` is the peer URL of a local process, returns that process's client URL. Users easily confuse the two ports.
     pub fn for_clients(&self, url: &str) -> Option<String> {
         self.processes.iter().find_map(|process| process.for_clients(url))
     }
 
-    /// Whether somebody listens at a port of this host who may speak TLS: anybody but an etcd that serves there by default.
+    /// Whether a local port has a listener that may use TLS: any listener except an etcd with default client settings.
     pub fn may_have_tls(&self, port: u16) -> bool {
         let sockets = self.sockets_at(port);
         !sockets.is_empty() && !self.processes.iter().any(|process| process.is_plain_at(&self.root, &sockets))
     }
 
-    /// The numbers of the sockets that listen at a port of this host.
+    /// Returns the inode numbers of the sockets that listen on a local port.
     fn sockets_at(&self, port: u16) -> Vec<String> {
         let tables = ["/proc/net/tcp", "/proc/net/tcp6"].map(|table| files::text(&files::below(&self.root, table)));
         let (end, listens) = (format!(":{port:04X}"), "0A");
@@ -260,7 +258,7 @@ impl Site {
         tables.iter().flatten().flat_map(|table| table.lines().filter_map(socket)).collect()
     }
 
-    /// What an API server of this host is told of etcd: by its process, its manifest, or the files of its unit.
+    /// Returns the `--etcd-servers` value of a local API server, from its process, its manifest or its unit files.
     pub fn etcds_of_api_server(&self) -> Option<String> {
         let texts = places::api_servers(&self.root);
         // `--etcd-servers-overrides` is another flag.
@@ -272,19 +270,19 @@ impl Site {
         urls.find(|urls| !urls.is_empty()).map(str::to_owned)
     }
 
-    /// The addresses of this host, by the kernel's table of routes: `32 host LOCAL` stands below each.
+    /// Returns this host's addresses from the kernel's routing table, where each is followed by a `/32 host LOCAL` line.
     pub fn addresses(&self) -> Vec<String> {
         let table = files::text(&files::below(&self.root, "/proc/net/fib_trie")).unwrap_or_default();
         let below = table.lines().zip(table.lines().skip(1)).filter(|(_, next)| next.trim_end().ends_with("/32 host LOCAL"));
         below.filter_map(|(line, _)| line.split_whitespace().last().map(str::to_owned)).collect()
     }
 
-    /// Files of the system's logger, oldest first.
+    /// Returns the syslog files, oldest first.
     pub fn system_logs(&self) -> Vec<String> {
         logs::of_system(&self.root)
     }
 
-    /// Whether a program is one of busybox's, which takes fewer flags.
+    /// Whether a program is a BusyBox applet, which accepts fewer flags.
     pub fn is_busybox(&self, program: &Path) -> bool {
         fs::canonicalize(program).is_ok_and(|at| at.file_name().is_some_and(|name| name.to_string_lossy().starts_with("busybox")))
     }

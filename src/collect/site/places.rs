@@ -1,5 +1,4 @@
-//! Where settings of etcd stand on a host where its process is not seen, or does not say all: units, files of variables, manifests, the files of
-//! Kubernetes' distributions; and the certificates that these make for a client.
+//! Finds etcd's settings in files, for when its process is not visible or does not show them all: units, environment files, manifests and the files of Kubernetes distributions. Also finds the client certificates that those distributions create.
 
 use std::path::Path;
 
@@ -8,10 +7,10 @@ use super::{
     settings::{self, Settings},
 };
 
-/// A file's path on the host, and the settings that it says.
+/// The path of a file on the host, and the settings in it.
 pub(super) type Source = (String, Settings);
 
-/// Folders of systemd's units, the administrator's first.
+/// The folders of systemd units, the administrator's first.
 pub(in crate::collect) const UNIT_FOLDERS: &[&str] = &[
     "/etc/systemd/system",
     "/run/systemd/system",
@@ -20,7 +19,7 @@ pub(in crate::collect) const UNIT_FOLDERS: &[&str] = &[
     "/lib/systemd/system",
 ];
 
-/// Files of variables: of packages, of kubespray, and of the many guides that unpack etcd into `/opt`.
+/// The environment files of packages, of kubespray, and of the many guides that unpack etcd into `/opt`.
 pub(in crate::collect) const VARIABLES: &[&str] = &[
     "/etc/etcd.env",
     "/etc/etcd/etcd.conf",
@@ -35,7 +34,7 @@ pub(in crate::collect) const VARIABLES: &[&str] = &[
     "/opt/kubernetes/cfg/etcd.conf",
 ];
 
-/// etcd's own YAML: what packages take for `--config-file`, and what k3s and RKE2 write.
+/// The paths of etcd's YAML configuration, as packages pass to `--config-file` and as k3s and RKE2 write it.
 pub(in crate::collect) const YAML: &[&str] = &[
     "/etc/etcd/etcd.conf.yml",
     "/etc/etcd/etcd.conf.yaml",
@@ -48,10 +47,10 @@ pub(in crate::collect) const YAML: &[&str] = &[
     "/var/lib/rancher/k3s/server/db/etcd/config",
 ];
 
-/// Folders of the manifests of static pods: kubeadm's, RKE2's.
+/// The folders of static pod manifests in kubeadm and RKE2.
 pub(in crate::collect) const MANIFESTS: &[&str] = &["/etc/kubernetes/manifests", "/var/lib/rancher/rke2/agent/pod-manifests"];
 
-/// Files of Patroni.
+/// Patroni's configuration files.
 pub(in crate::collect) const PATRONI: &[&str] = &[
     "/etc/patroni.yml",
     "/etc/patroni.yaml",
@@ -60,7 +59,7 @@ pub(in crate::collect) const PATRONI: &[&str] = &[
     "/etc/patroni/patroni.yaml",
 ];
 
-/// Sets of files with which clients of a distribution reach etcd: authority, certificate, key.
+/// The CA certificate, client certificate and key that each distribution creates for etcd clients.
 pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
     [
         "/etc/kubernetes/pki/etcd/ca.crt",
@@ -79,7 +78,7 @@ pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
     ],
 ];
 
-/// What tells an API server where etcd is, beside its manifest and its unit: files of variables.
+/// The environment files of an API server, which may list its etcd servers.
 pub(in crate::collect) const API_SERVERS: &[&str] = &[
     "/etc/kubernetes/apiserver",
     "/etc/kubernetes/kube-apiserver",
@@ -87,7 +86,7 @@ pub(in crate::collect) const API_SERVERS: &[&str] = &[
     "/opt/kubernetes/cfg/kube-apiserver",
 ];
 
-/// What says of an API server where etcd is: its process, its manifest, its unit, its files of variables.
+/// Returns the texts that may list an API server's etcd servers: its command line, manifest, unit and environment files.
 pub(super) fn api_servers(root: &Path) -> Vec<String> {
     let proc = files::below(root, "/proc");
     let is_it = |pid: &String| text(root, &format!("/proc/{pid}/comm")).trim() == "kube-apiserver";
@@ -99,7 +98,7 @@ pub(super) fn api_servers(root: &Path) -> Vec<String> {
     paths.iter().map(|path| text(root, path)).collect()
 }
 
-/// What files say of etcd itself, the surest first: its unit with the files that it names, the usual files, manifests.
+/// Returns etcd's own settings from files, most reliable first: its unit and the files that it references, the usual files, then manifests.
 pub(super) fn of_server(root: &Path) -> Vec<Source> {
     let variables = |path: &str| of_variables(root, path, "ETCD_");
     let mut sources = Vec::new();
@@ -111,16 +110,16 @@ pub(super) fn of_server(root: &Path) -> Vec<Source> {
     sources.extend(VARIABLES.iter().map(|path| variables(path)));
     sources.extend(YAML.iter().map(|path| ((*path).to_owned(), settings::of_yaml(&text(root, path)))));
     sources.extend(manifests(root).into_iter().map(|path| (path.clone(), settings::of_manifest(&text(root, &path)))));
-    // The first of each file counts: a unit may name a file that is among the usual ones.
+    // Keep the first occurrence of each file: a unit may reference one of the usual files.
     let mut seen = std::collections::BTreeSet::new();
     sources.retain(|(from, settings)| !settings.is_empty() && seen.insert(from.clone()));
     sources
 }
 
-/// What files say of how a client reaches etcd, by the names of etcdctl's flags: `endpoints`, `cacert`, `cert`, `key`.
+/// Returns the client settings from files, keyed by etcdctl flag: `endpoints`, `cacert`, `cert`, `key`.
 pub(super) fn of_client(root: &Path) -> Vec<Source> {
     let variables = VARIABLES.iter().map(|path| of_variables(root, path, "ETCDCTL_"));
-    // Without rights the folder cannot be looked into; then they are no use either.
+    // Without permission for the folder the files appear missing, and they would be unusable anyway.
     let sets = CLIENT_FILES.iter().filter(|set| set.iter().all(|path| files::exists(&files::below(root, path))));
     let sets = sets.map(|set| {
         let named = ["cacert", "cert", "key"].into_iter().zip(set).map(|(name, path)| (name.to_owned(), (*path).to_owned()));
@@ -138,7 +137,7 @@ fn of_variables(root: &Path, path: &str, prefix: &str) -> Source {
     (path.to_owned(), settings::of_variables(text(root, path).lines(), prefix))
 }
 
-/// The unit in which etcd runs by the files of units, where its process is not there to say: `etcd.service`, or another that is called after it.
+/// Returns etcd's unit from the unit files, for when it has no process: `etcd.service`, or another whose name starts with `etcd`.
 pub(super) fn unit(root: &Path) -> Option<String> {
     let mut names: Vec<String> =
         units(root).into_iter().filter_map(|(path, _)| path.rsplit('/').next().map(str::to_owned)).collect();
@@ -146,7 +145,7 @@ pub(super) fn unit(root: &Path) -> Option<String> {
     names.iter().find(|name| *name == "etcd.service").or_else(|| names.first()).cloned()
 }
 
-/// Units of etcd, and additions to them.
+/// Returns the path and text of etcd's units and their drop-in files.
 fn units(root: &Path) -> Vec<(String, String)> {
     let mut units = Vec::new();
     for folder in UNIT_FOLDERS {
@@ -157,7 +156,7 @@ fn units(root: &Path) -> Vec<(String, String)> {
                 units.push(path);
             } else if is_etcd && name.ends_with(".service.d") {
                 let more = files::names(&files::below(root, &path)).into_iter().filter(|name| name.ends_with(".conf"));
-                // What is added goes before what it is added to.
+                // Drop-ins take precedence over their unit.
                 units.splice(0..0, more.map(|name| format!("{path}/{name}")));
             }
         }
@@ -166,7 +165,7 @@ fn units(root: &Path) -> Vec<(String, String)> {
     texts.filter(|(_, text)| !text.is_empty()).collect()
 }
 
-/// Manifests of etcd.
+/// Returns the paths of etcd's static pod manifests.
 fn manifests(root: &Path) -> Vec<String> {
     let in_folder = |folder: &&str| {
         let names = files::names(&files::below(root, folder)).into_iter();

@@ -1,4 +1,4 @@
-//! etcd's process as `/proc` shows it: its settings, its unit, its control groups, the container in which it runs.
+//! Reads etcd's process from `/proc`: its settings, unit, control groups and container.
 
 #![expect(clippy::disallowed_methods, reason = "this is the door: /proc is read here to find etcd")]
 
@@ -11,45 +11,44 @@ use std::{
 
 use super::{container::Container, files, settings};
 
-/// Programs that have etcd within them, by the name of their process, and the unit in which they run by default.
-/// `k3s server` names itself `k3s-server`; RKE2's supervisor starts etcd as a static pod.
+/// The process name and default unit of programs that embed etcd. `k3s server` renames itself to `k3s-server`. RKE2 is not listed: its supervisor starts etcd as a static pod.
 const EMBED: &[(&str, &str)] = &[("k3s-server", "k3s"), ("k3s", "k3s")];
 
-/// What etcd's program can be beside a member.
+/// The etcd subcommands that do not run a member.
 pub(in crate::collect) const NO_MEMBERS: &[&str] = &["grpc-proxy", "gateway"];
 
 /// etcd's process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Process {
-    /// Its number.
+    /// The process ID.
     pub pid: u32,
-    /// Its settings by the name of the flag, without dashes: from the command line, else its environment, else its configuration file.
+    /// The settings from its command line, environment and configuration file, keyed by flag name without dashes.
     pub(super) settings: BTreeMap<String, String>,
-    /// The unit of systemd in which it runs.
+    /// The systemd unit in which it runs.
     pub unit: Option<String>,
-    /// The file in which its control group counts what a quota denied it.
+    /// The path of its control group's `cpu.stat`, which counts CPU throttling.
     pub cpu_stat: Option<String>,
     /// The container in which it runs.
     pub container: Option<Container>,
-    /// Whether it has a network of its own and no container that is known: its addresses mean other machines here, or none.
+    /// Whether it runs in a separate network namespace outside any known container. Its addresses would then reach other machines, or none, from the host.
     pub(super) is_apart: bool,
-    /// Its own root, where its paths lead elsewhere than the host's.
+    /// Its root directory, if that differs from the host's.
     pub(super) root: Option<PathBuf>,
-    /// Files into which whoever started it leads what it prints: `nohup etcd >etcd.log 2>&1 &`.
+    /// The files that its output is redirected to, as in `nohup etcd >etcd.log 2>&1 &`.
     pub(super) printed_to: Vec<String>,
-    /// Whether nothing that it was told names a URL or a certificate for clients, and all of that could be read: then it serves them without TLS.
+    /// Whether all its settings could be read and none sets a client URL or certificate. It then serves clients without TLS.
     is_by_default: bool,
-    /// Whether it is a program that has etcd within it, as k3s has.
+    /// Whether it is a program that embeds etcd, such as k3s.
     pub is_embedded: bool,
-    /// The folder in which its program lies, where other programs of it may be started: etcdctl often lies beside etcd.
+    /// The folder of its executable, if programs there are safe to run. etcdctl is often installed next to etcd.
     pub(super) folder: Option<PathBuf>,
 }
 
-/// Settings that are paths: a relative one is below the folder in which etcd was started.
+/// The settings that are paths. A relative path is resolved against etcd's working directory.
 pub(in crate::collect) const PATHS: &[&str] =
     &["config-file", "data-dir", "cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-trusted-ca-file"];
 
-/// Settings that name a URL or a certificate for clients, those of etcd 2 among them.
+/// The settings for client URLs and certificates, including those of etcd 2.
 pub(in crate::collect) const FOR_CLIENTS: &[&str] = &[
     "listen-client-urls",
     "advertise-client-urls",
@@ -62,14 +61,14 @@ pub(in crate::collect) const FOR_CLIENTS: &[&str] = &[
     "bind-addr",
 ];
 
-/// What stands in a configuration file that may name any of them, in whatever form.
+/// A substring which shows that a configuration file may contain client settings, in any syntax.
 pub(in crate::collect) const OF_CLIENTS: &str = "client-";
 
-/// Where etcd listens for clients unless it is told otherwise.
+/// etcd's default listen URL for clients.
 const DEFAULT_CLIENT_URL: &str = "http://localhost:2379";
 
 impl Process {
-    /// Whether it serves clients by etcd's default, without TLS, and nobody else listens there: `sockets` are all that do, by their numbers.
+    /// Whether this process has default client settings, so no TLS, and owns all `sockets`: the inode numbers of the port's listeners.
     pub(super) fn is_plain_at(&self, root: &Path, sockets: &[String]) -> bool {
         if !self.is_by_default {
             return false;
@@ -80,12 +79,12 @@ impl Process {
         sockets.iter().all(|socket| own.contains(Path::new(&format!("socket:[{socket}]"))))
     }
 
-    /// Whether it serves one of these URLs, as far as its settings tell: its own URL, or its port where it listens on all addresses or a name is asked.
+    /// Whether its settings match one of these URLs: exactly, or by port if it listens on all addresses or a host name is used.
     pub(super) fn serves(&self, endpoints: &str) -> bool {
         endpoints.split(',').any(|asked| !self.schemes_at(asked.trim()).is_empty())
     }
 
-    /// Its URL for clients, where the URL that is asked is the one for its peers.
+    /// Returns its client URL if `asked` is its peer URL.
     pub(super) fn for_clients(&self, asked: &str) -> Option<String> {
         let urls = |name: &str| self.settings.get(name).into_iter().flat_map(|urls| urls.split(',')).map(str::trim);
         let mut peers = urls("listen-peer-urls").chain(urls("initial-advertise-peer-urls"));
@@ -94,7 +93,7 @@ impl Process {
         clients.next().filter(|_| is_for_peers).map(str::to_owned)
     }
 
-    /// Whether it speaks TLS at a URL, by each of its settings that have this one.
+    /// Returns, for each of its client URLs that matches `asked`, whether that URL uses TLS.
     pub(super) fn schemes_at(&self, asked: &str) -> Vec<bool> {
         let told = ["listen-client-urls", "advertise-client-urls"].iter().filter_map(|name| self.settings.get(*name));
         let mut own: Vec<&str> = told.flat_map(|urls| urls.split(',')).map(str::trim).collect();
@@ -106,7 +105,7 @@ impl Process {
     }
 }
 
-/// Whether the URL that is asked can be one that a process listens on.
+/// Whether the URL `asked` may refer to the listen URL `own`.
 fn is_one(own: &str, asked: &str) -> bool {
     let (Some((own, own_port)), Some((asked, port))) = (host_and_port(own), host_and_port(asked)) else { return false };
     let is_here = |host: &str| matches!(host, "localhost" | "127.0.0.1" | "::1");
@@ -124,7 +123,7 @@ fn host_and_port(url: &str) -> Option<(&str, &str)> {
     Some((host.trim_start_matches('[').trim_end_matches(']'), port))
 }
 
-/// Processes that are called etcd, in the order of their numbers; where there is none, those that have etcd within them.
+/// Returns the processes named `etcd`, sorted by PID. If there are none, returns the processes that embed etcd.
 pub(super) fn all(root: &Path) -> Vec<Process> {
     let proc = root.join("proc");
     let entries = fs::read_dir(&proc).into_iter().flatten().flatten();
@@ -152,7 +151,7 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
     let groups = files::text(&folder.join("cgroup")).unwrap_or_default();
     let embeds = EMBED.iter().find(|(program, _)| *program == name);
     let own_root = folder.join("root");
-    // A process of the host has the host's root. The link itself reads `/` in every namespace; and without rights it leads nowhere.
+    // Compare device and inode with the host's root: the link itself reads `/` in every namespace, and cannot be followed without permission.
     let same = |a: &fs::Metadata, b: &fs::Metadata| (a.dev(), a.ino()) == (b.dev(), b.ino());
     let is_elsewhere = fs::metadata(&own_root).ok().zip(fs::metadata(root).ok()).is_some_and(|(own, host)| !same(&own, &host));
     let is_elsewhere = is_elsewhere || Container::of(&groups).is_some();
@@ -174,7 +173,7 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
         process.unit = process.unit.or_else(|| Some(format!("{unit}.service")));
         return Some(process);
     }
-    // The command line goes before the environment, as with etcd itself; with a configuration file it heeds nothing else.
+    // As in etcd, the command line overrides the environment, and a configuration file overrides both.
     let environment = files::text(&folder.join("environ"));
     is_read &= environment.is_some();
     process.settings = settings::of_variables(environment.unwrap_or_default().split('\0'), "ETCD_");
@@ -192,7 +191,7 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
     }
     let is_told = |name: &&str| process.settings.get(*name).is_some_and(|value| !value.is_empty());
     process.is_by_default = is_read && !FOR_CLIENTS.iter().any(is_told);
-    // Without a data directory etcd takes NAME.etcd.
+    // The default data directory is `NAME.etcd`.
     let name = process.settings.get("name").cloned().unwrap_or_else(|| "default".to_owned());
     process.settings.entry("data-dir".to_owned()).or_insert_with(|| format!("{name}.etcd"));
     let paths = process.settings.iter_mut().filter(|(name, value)| PATHS.contains(&name.as_str()) && !value.is_empty());
@@ -200,19 +199,19 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
     Some(process)
 }
 
-/// Whether a process is in another network namespace than this one, as far as rights tell.
+/// Whether a process is in a different network namespace from this one. False if permissions hide that.
 fn is_apart(root: &Path, folder: &Path) -> bool {
     let network = |of: &Path| fs::read_link(of.join("ns/net")).ok();
     network(folder).zip(network(&root.join("proc/self"))).is_some_and(|(its, own)| its != own)
 }
 
-/// Whether a process is a zombie: it has ended, and whoever started it has not asked how. `1234 (etcd) Z 1 …`
+/// Whether a process is a zombie, by its state in `stat`: `1234 (etcd) Z 1 …`.
 fn has_ended(folder: &Path) -> bool {
     let stat = files::text(&folder.join("stat")).unwrap_or_default();
     stat.rsplit(") ").next().is_some_and(|rest| rest.starts_with(['Z', 'X']))
 }
 
-/// Root's programs and one's own are trusted. Another user could have put anything beside his, for root to start.
+/// Returns the folder of the executable if the process belongs to root or the current user. Another user could plant a program there for root to run.
 fn folder_of_program(folder: &Path) -> Option<PathBuf> {
     let owner = fs::metadata(folder).ok()?.uid();
     let is_trusted = owner == 0 || owner == rustix::process::geteuid().as_raw();
@@ -220,14 +219,14 @@ fn folder_of_program(folder: &Path) -> Option<PathBuf> {
     program.parent().map(Path::to_owned)
 }
 
-/// Where its errors and its output go, if that can be a file: a pipe, a socket or a terminal has no such name.
+/// Returns the paths that standard error and standard output point to. Pipes and sockets have no path.
 fn printed_to(folder: &Path) -> Vec<String> {
     let targets =
         ["fd/2", "fd/1"].iter().filter_map(|fd| fs::read_link(folder.join(fd)).ok()?.into_os_string().into_string().ok());
     targets.filter(|path| path.starts_with('/') && !path.contains(char::is_whitespace)).collect()
 }
 
-/// `--name=value`, `--name value`, `-name value`.
+/// Parses flags in the forms `--name=value`, `--name value` and `-name value`.
 pub(super) fn flags<'w>(words: impl Iterator<Item = &'w str>) -> BTreeMap<String, String> {
     let mut words = words.peekable();
     let mut flags = BTreeMap::new();
@@ -242,13 +241,13 @@ pub(super) fn flags<'w>(words: impl Iterator<Item = &'w str>) -> BTreeMap<String
     flags
 }
 
-/// `1:name=systemd:/system.slice/etcd.service`, or `0::/…` where there is one hierarchy.
+/// Returns the unit from a cgroup line: `1:name=systemd:/system.slice/etcd.service`, or `0::/…` with cgroup v2.
 fn unit_in(cgroup: &str) -> Option<String> {
     let last = cgroup.lines().filter_map(|line| line.rsplit('/').next()).find(|name| name.ends_with(".service"))?;
     Some(last.to_owned())
 }
 
-/// `4:cpu,cpuacct:/system.slice/etcd.service` has a hierarchy of its own for processors; else the one that `0::/…` names has them.
+/// Returns the path of `cpu.stat`: in the CPU hierarchy of cgroup v1 (`4:cpu,cpuacct:/system.slice/etcd.service`), else in the unified one (`0::/…`).
 fn cpu_stat_in(cgroup: &str) -> Option<String> {
     let parts = || cgroup.lines().filter_map(|line| line.splitn(3, ':').collect::<Vec<_>>().try_into().ok());
     let own = parts().find(|[_, names, _]: &[&str; 3]| names.split(',').any(|name| name == "cpu"));
@@ -258,7 +257,7 @@ fn cpu_stat_in(cgroup: &str) -> Option<String> {
             parts().find(|[number, names, _]| *number == "0" && names.is_empty()).map(|[_, _, path]| ("/sys/fs/cgroup", path))?
         }
     };
-    // A path out of this namespace's root says nothing about where the files are.
+    // A path outside this namespace's root cannot be resolved.
     (!path.contains("..")).then(|| format!("{top}{}/cpu.stat", path.trim_end_matches('/')))
 }
 

@@ -1,21 +1,21 @@
-//! What a certificate may be shown for: some authorities issue certificates for servers only, and etcd refuses these of a client.
+//! Checks the extended key usage of a certificate. Some CAs issue server-only certificates, which etcd rejects from a client.
 
 use mail_parser::decoders::base64::base64_decode;
 
-/// The extension that names the purposes, 2.5.29.37, as DER writes its identifier. Without it a certificate is good for all.
+/// The DER-encoded OID of the extended key usage extension, 2.5.29.37. A certificate without it is valid for every purpose.
 const PURPOSES: &[u8] = &[0x06, 0x03, 0x55, 0x1d, 0x25];
 
-/// Clients, 1.3.6.1.5.5.7.3.2, and any purpose, 2.5.29.37.0.
+/// The OIDs for client authentication, 1.3.6.1.5.5.7.3.2, and for any purpose, 2.5.29.37.0.
 const OF_CLIENTS: [&[u8]; 2] =
     [&[0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x02], &[0x06, 0x04, 0x55, 0x1d, 0x25, 0x00]];
 
-/// Whether the first certificate of a PEM file names its purposes, and clients are not among them.
+/// Whether the first certificate in a PEM file has an extended key usage that excludes clients.
 pub(super) fn is_for_servers_only(pem: &str) -> bool {
     let body = pem.split("-----BEGIN CERTIFICATE-----").nth(1).and_then(|rest| rest.split("-----END").next());
     let der = base64_decode(body.unwrap_or_default().as_bytes()).unwrap_or_default();
     let Some(at) = memchr::memmem::find(&der, PURPOSES) else { return false };
     let rest = der.get(at + PURPOSES.len()..).unwrap_or_default();
-    // It may be marked as critical; then a string of bytes holds the list.
+    // An optional `critical` flag precedes the octet string that holds the list.
     let rest = rest.strip_prefix(&[0x01, 0x01, 0xff]).unwrap_or(rest);
     let Some([0x04, length]) = rest.get(..2) else { return false };
     let list = rest.get(2..).unwrap_or_default();
@@ -23,7 +23,7 @@ pub(super) fn is_for_servers_only(pem: &str) -> bool {
     !OF_CLIENTS.iter().any(|purpose| memchr::memmem::find(list, purpose).is_some())
 }
 
-/// A certificate for servers only, made by openssl for tests.
+/// A server-only test certificate, generated with openssl.
 #[cfg(test)]
 pub(in crate::collect) const FOR_SERVERS: &str = "-----BEGIN CERTIFICATE-----\n\
     MIIBiDCCAS6gAwIBAgIUFy/Ooht7GMhjODOSSepClhRAT9MwCgYIKoZIzj0EAwIw\n\
@@ -41,7 +41,7 @@ pub(in crate::collect) const FOR_SERVERS: &str = "-----BEGIN CERTIFICATE-----\n\
 mod tests {
     use super::*;
 
-    /// Made by openssl for these tests: a name and purposes, no more.
+    /// Minimal certificates generated with openssl, each paired with whether it is server-only.
     const CERTIFICATES: &[(&str, bool)] = &[
         (FOR_SERVERS, true),
         (

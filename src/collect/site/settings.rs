@@ -1,15 +1,15 @@
-//! etcd's settings as files on a host say them: variables, units of systemd, manifests of static pods, etcd's own YAML, Patroni's.
+//! Parses etcd's settings from environment files, systemd units, static pod manifests, etcd's YAML and Patroni's YAML.
 //!
-//! Only scalars and short lists are wanted, and out of files that may be broken; so lines are read, not documents.
+//! The parsers work line by line, because only scalars and short lists are needed and the files may be malformed.
 
 use std::collections::BTreeMap;
 
 use super::process::flags;
 
-/// Settings by the name of the flag, without dashes.
+/// Settings keyed by flag name, without the leading dashes.
 pub(super) type Settings = BTreeMap<String, String>;
 
-/// Variables that begin with a prefix: `ETCD_DATA_DIR` is `data-dir`. Lines of an environment file, or of an environment.
+/// Parses the variables that start with `prefix` from an environment or an environment file. `ETCD_DATA_DIR` becomes `data-dir`.
 pub(super) fn of_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &str) -> Settings {
     let pairs = lines.filter_map(|line| {
         let line = line.trim();
@@ -21,7 +21,7 @@ pub(super) fn of_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &st
     pairs.filter(|(name, value)| !name.is_empty() && !value.is_empty()).collect()
 }
 
-/// What a unit says: the flags behind `ExecStart=`, the variables of `Environment=`, and the files that `EnvironmentFile=` names.
+/// Parses a unit. Returns the settings from `ExecStart=` and `Environment=`, and the paths from `EnvironmentFile=`.
 pub(super) fn of_unit(text: &str) -> (Settings, Vec<String>) {
     let joined = text.replace("\\\r\n", " ").replace("\\\n", " ");
     let (mut settings, mut files, mut start) = (Settings::new(), Vec::new(), Settings::new());
@@ -38,26 +38,26 @@ pub(super) fn of_unit(text: &str) -> (Settings, Vec<String>) {
             files.push(unquoted(file.trim_start_matches('-')).to_owned());
         }
     }
-    // `${ETCD_NAME}` is a variable that stands elsewhere.
+    // Skip values like `${ETCD_NAME}`, which are defined elsewhere.
     start.retain(|_, value| !value.contains('$'));
     settings.extend(start);
     (settings, files)
 }
 
-/// The flags in a manifest: items `- --name=value`.
+/// Parses the `- --name=value` items of a pod manifest.
 pub(super) fn of_manifest(text: &str) -> Settings {
     let items = text.lines().filter_map(|line| line.trim().strip_prefix("- ")).map(|item| unquoted(item.trim()));
     flags(items.filter(|item| item.starts_with("--") && item.contains('=')))
 }
 
-/// Sections of etcd's configuration file with certificates, and what stands before their names among the flags.
+/// The certificate sections of etcd's configuration file, and the prefix of the corresponding flags.
 const SECTIONS: &[(&str, &str)] = &[("client-transport-security", ""), ("peer-transport-security", "peer-")];
 
-/// etcd's configuration file by the names of the flags: `name: value`, lists in either form, and the certificates of clients and of peers.
+/// Parses etcd's configuration file into flag names: `name: value`, inline and block lists, and the client and peer certificates.
 pub(super) fn of_yaml(text: &str) -> Settings {
     let (mut settings, mut section, mut open) = (Settings::new(), String::new(), None::<String>);
     for line in text.lines() {
-        // A list goes on below its name, indented or not.
+        // List items follow their key, with or without indentation.
         if let (Some(item), Some(name)) = (line.trim().strip_prefix("- "), &open) {
             let value = settings.entry(name.clone()).or_default();
             value.push_str(if value.is_empty() { "" } else { "," });
@@ -83,7 +83,7 @@ pub(super) fn of_yaml(text: &str) -> Settings {
     settings
 }
 
-/// What Patroni's configuration says of the etcd that it uses, as settings of etcdctl: `endpoints`, `cacert`, `cert`, `key`.
+/// Parses the etcd section of Patroni's configuration into etcdctl settings: `endpoints`, `cacert`, `cert`, `key`.
 pub(super) fn of_patroni(text: &str) -> Settings {
     let (mut settings, mut section, mut hosts, mut in_hosts) = (Settings::new(), String::new(), Vec::new(), false);
     for line in text.lines() {
@@ -121,18 +121,18 @@ fn without_comment(line: &str) -> &str {
     line.split(" #").next().unwrap_or(line).trim_end()
 }
 
-/// `name: value`, whether it is indented, without quotes and comments.
+/// Parses `name: value`. Returns whether the line is indented, the name, and the value without quotes or a comment.
 fn scalar(line: &str) -> Option<(bool, &str, &str)> {
     let text = without_comment(line);
     let is_nested = text.starts_with([' ', '\t']);
     let (name, value) = text.trim().split_once(':')?;
     let value = value.trim();
-    // `http://…` is no name.
+    // A URL like `http://…` is not a key.
     let is_name = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     (is_name && !value.starts_with("//")).then(|| (is_nested, name, unquoted(value)))
 }
 
-/// Without a pair of quotes around it.
+/// Strips one pair of surrounding quotes.
 fn unquoted(text: &str) -> &str {
     let text = text.trim();
     let inner = |sign: char| text.strip_prefix(sign).and_then(|text| text.strip_suffix(sign));

@@ -1,4 +1,4 @@
-//! What is found on hosts that are made up.
+//! Tests the detection of etcd on fake hosts.
 
 #![expect(clippy::disallowed_methods, reason = "hosts are made up here")]
 
