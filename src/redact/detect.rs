@@ -1,4 +1,4 @@
-//! A second pair of eyes: recognises secrets by other means than those that took them out. What it finds must not leave.
+//! A second check that detects secrets independently of the redactor. Anything it finds must not leave the site.
 
 mod der;
 mod echoed;
@@ -12,10 +12,10 @@ use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
 
-/// Looks at a place of a line, behind its trigger or from its beginning on.
+/// Confirms a match, given the line and the start and end of the trigger.
 type Check = fn(&[u8], usize, usize) -> bool;
 
-/// A word that a line is searched for in either case, the detector's name as the operator is told it, and what decides.
+/// A case-insensitive trigger string, the name reported to the operator, and the check that confirms a match.
 struct Detector {
     trigger: &'static str,
     name: &'static str,
@@ -29,7 +29,7 @@ macro_rules! detectors {
     };
 }
 
-/// Forms of tokens come from the documentation of those who give them out; lengths are at the lower end.
+/// The token formats come from the documentation of their issuers. The lengths are lower bounds.
 const DETECTORS: &[Detector] = detectors![
     "-----begin " "private key" der::is_private_label,
     "ls0tls1crudjti" "private key in base64" der::is_private_pem_in_base64,
@@ -123,12 +123,12 @@ const DETECTORS: &[Detector] = detectors![
     "credential" "credential by its name" settings::is_secret,
 ];
 
-/// `None` only if it could not be built, which it can: the words are constants and few.
+/// The matcher for all triggers. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
     AhoCorasick::builder().ascii_case_insensitive(true).build(DETECTORS.iter().map(|detector| detector.trigger)).ok()
 });
 
-/// The name of the detector that recognises a secret in a line.
+/// Returns the name of the first detector that finds a secret in `line`.
 pub fn recognise(line: &[u8]) -> Option<&'static str> {
     SEARCH.as_ref()?.find_overlapping_iter(line).find_map(|found| {
         let detector = DETECTORS.get(found.pattern().as_usize())?;

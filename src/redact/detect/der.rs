@@ -1,11 +1,11 @@
-//! Private keys by their form: labels of PEM, and the first bytes of what is in base64.
+//! Detects private keys by their PEM label or by the first bytes of their base64.
 
-/// Longest label between `-----BEGIN ` and its dashes.
+/// The maximum length of the label between `-----BEGIN ` and the closing dashes.
 const LONGEST_LABEL: usize = 48;
-/// Shortest run of base64 that can be a key.
+/// The minimum length of a key in base64.
 const SHORTEST: usize = 40;
 
-/// `-----BEGIN RSA PRIVATE KEY-----`, but no certificate.
+/// Matches a label like `-----BEGIN RSA PRIVATE KEY-----`, but not a certificate's.
 pub(super) fn is_private_label(line: &[u8], _: usize, end: usize) -> bool {
     let rest = line.get(end..).unwrap_or_default();
     let label = rest.get(..rest.len().min(LONGEST_LABEL)).unwrap_or_default();
@@ -13,14 +13,13 @@ pub(super) fn is_private_label(line: &[u8], _: usize, end: usize) -> bool {
     memchr::memmem::find(label, b"PRIVATE").is_some()
 }
 
-/// Base64 of such a block.
+/// Matches a base64-encoded PEM block of a private key.
 pub(super) fn is_private_pem_in_base64(line: &[u8], at: usize, _: usize) -> bool {
     let text = line.get(at..line.len().min(at + 80)).unwrap_or_default();
     memchr::memmem::find(&decoded(text), b"PRIVATE").is_some()
 }
 
-/// Base64 of DER that begins as keys of PKCS#1, PKCS#8 and SEC 1 and as stores of PKCS#12 do: a sequence whose first element is a small
-/// number, the version. A certificate's first element is a sequence.
+/// Matches base64 of DER that starts like a PKCS#1, PKCS#8 or SEC 1 key or a PKCS#12 store: a sequence whose first element is a small integer, the version. A certificate's first element is another sequence.
 pub(super) fn is_key(line: &[u8], at: usize, _: usize) -> bool {
     let is_inside = at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(|b| value(*b).is_some());
     let run = line.get(at..).unwrap_or_default().iter().take(SHORTEST).take_while(|b| value(**b).is_some()).count();
@@ -49,7 +48,7 @@ fn value(letter: u8) -> Option<u8> {
     }
 }
 
-/// The bytes of base64, up to what is none.
+/// Decodes base64 up to the first invalid character.
 pub(super) fn decoded(text: &[u8]) -> Vec<u8> {
     let values: Vec<u8> = text.iter().map_while(|b| value(*b)).collect();
     let mut out = Vec::with_capacity(values.len());

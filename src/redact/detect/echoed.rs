@@ -1,18 +1,17 @@
-//! What etcd says again of its surroundings, and the tokens of discovery.
+//! Detects secrets in input that etcd echoes, and discovery tokens.
 
 use super::settings::{is_given, is_mixed};
 
-/// How far from a trigger its secret is looked for.
+/// The maximum distance between a trigger and its secret.
 const NEAR: usize = 400;
-/// The shortest identifier of a cluster at a discovery service.
+/// The minimum length of a discovery token.
 const SHORTEST_TOKEN: usize = 16;
 
 fn near(line: &[u8], from: usize) -> &[u8] {
     line.get(from..line.len().min(from + NEAR)).unwrap_or_default()
 }
 
-/// `NAME=VALUE` behind the words for a variable that etcd does not know. One sign is no secret: etcdctl 3.6 says so of the
-/// `ETCDCTL_API=3` of a collection.
+/// Matches `NAME=VALUE` in the message about an unknown variable. A one-character value is not a secret: etcdctl 3.6 prints that message for the collector's own `ETCDCTL_API=3`.
 pub(super) fn is_variable(line: &[u8], _: usize, end: usize) -> bool {
     let rest = near(line, end);
     let is_before = |b: &&u8| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'"' | b'\\' | b':' | b' ');
@@ -22,37 +21,37 @@ pub(super) fn is_variable(line: &[u8], _: usize, end: usize) -> bool {
     rest.get(sign) == Some(&b'=') && value.iter().take_while(|b| !is_end(b)).count() > 1
 }
 
-/// `http2: Framer … DATA … data="…"`.
+/// Matches `http2: Framer … DATA … data="…"`.
 pub(super) fn is_frame(line: &[u8], at: usize, end: usize) -> bool {
     let before = line.get(at.saturating_sub(NEAR)..at).unwrap_or_default();
     memchr::memmem::find(before, b"http2: ").is_some() && matches!(line.get(end), Some(b'"' | b'\\'))
 }
 
-/// ` a1="…"` in what the kernel's audit says of a command.
+/// Matches ` a1="…"` in a kernel audit record.
 pub(super) fn is_audited(line: &[u8], _: usize, end: usize) -> bool {
     let rest = near(line, end);
     memchr::memmem::find(rest, b" a1=").is_some_and(|at| rest.get(at + 4).is_some_and(|b| *b != b'['))
 }
 
-/// A word as no language has it.
+/// Whether a word is long and mixes letters and digits, unlike ordinary words.
 fn is_odd(word: &[u8]) -> bool {
     let is_plain = |b: &u8| b.is_ascii_graphic() && !matches!(b, b'/' | b'=' | b'.');
     word.len() >= 8 && is_mixed(word) && is_given(word) && word.iter().all(is_plain)
 }
 
-/// `'WORD' is not a valid flag`.
+/// Matches `'WORD' is not a valid flag`.
 pub(super) fn is_no_flag(line: &[u8], at: usize, _: usize) -> bool {
     let before = line.get(at.saturating_sub(NEAR)..at).unwrap_or_default();
     before.strip_suffix(b"' ").and_then(|before| before.rsplit(|b| *b == b'\'').next()).is_some_and(is_odd)
 }
 
-/// `invalid boolean value "WORD"`, `unknown token type: WORD`, `"unknown token type","type":"WORD"`.
+/// Matches `invalid boolean value "WORD"`, `unknown token type: WORD` and `"unknown token type","type":"WORD"`.
 pub(super) fn is_no_value(line: &[u8], _: usize, end: usize) -> bool {
     let mut words = near(line, end).split(|b| b.is_ascii_whitespace() || matches!(b, b'"' | b'\\' | b',' | b':'));
     words.find(|word| !word.is_empty() && *word != b"type").is_some_and(is_odd)
 }
 
-/// A URL right behind the name, with an identifier in its path.
+/// Matches a URL that directly follows the trigger and has a token in its path.
 pub(super) fn is_discovery(line: &[u8], _: usize, end: usize) -> bool {
     const LONGEST_NAME: usize = 24;
     let rest = near(line, end);
@@ -70,13 +69,13 @@ fn is_identifier(word: &[u8]) -> bool {
     word.len() >= SHORTEST_TOKEN && is_mixed(word) && word.iter().all(u8::is_ascii_alphanumeric)
 }
 
-/// `/TOKEN/_config/size`.
+/// Matches `/TOKEN/_config/size`.
 pub(super) fn is_token_before(line: &[u8], at: usize) -> bool {
     let before = line.get(at.saturating_sub(NEAR)..at).unwrap_or_default();
     before.rsplit(|b| *b == b'/').next().is_some_and(is_identifier)
 }
 
-/// `/mnt/name:PASSWORD@host/etcd`.
+/// Matches `/mnt/name:PASSWORD@host/etcd`.
 pub(super) fn is_in_path(line: &[u8], at: usize, end: usize) -> bool {
     let before = line.get(at.saturating_sub(NEAR)..at).unwrap_or_default();
     let Some(slash) = memchr::memrchr(b'/', before) else { return false };

@@ -1,8 +1,8 @@
-//! Secrets behind their name: settings, headers, and what stands before the host of a URL.
+//! Detects secrets that follow their name in settings and headers, and credentials in URLs.
 
 use super::der::decoded;
 
-/// Parts of names that make a secret's name another's: `password-file`, `secretName`, `token-ttl`.
+/// Suffixes which show that a setting is not the secret itself: `password-file`, `secretName`, `token-ttl`.
 const OTHERS: &[&str] = &[
     "file",
     "path",
@@ -32,11 +32,11 @@ const OTHERS: &[&str] = &[
     "helper",
     "hash",
 ];
-/// What stands for a secret that is not there.
+/// Words that are used in place of a real secret.
 const PLACEHOLDERS: &[&str] =
     &["redacted", "removed", "hidden", "masked", "changeme", "example", "password", "passwd", "secret", "none"];
 
-/// The value behind a name: past the rest of the name, quotes, blanks and one sign. `None` where it is no setting.
+/// Parses a setting from the end of a trigger. Returns the rest of its name, its value, and the separator, or `"` if the value is quoted.
 fn value(line: &[u8], end: usize) -> Option<(&[u8], &[u8], u8)> {
     let rest = line.get(end..)?;
     let is_of_name = |b: &&u8| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'-' | b'.');
@@ -58,7 +58,7 @@ fn value(line: &[u8], end: usize) -> Option<(&[u8], &[u8], u8)> {
     Some((suffix, value, if quoted > 0 { b'"' } else { sign }))
 }
 
-/// The argument of an option that ends here: `--auth-password VALUE`.
+/// Like `value`, for the argument of an option that ends at `end`: `--auth-password VALUE`.
 fn argument(line: &[u8], end: usize) -> Option<(&[u8], &[u8], u8)> {
     let before = line.get(..end)?;
     let word = before.iter().rev().take_while(|b| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_')).count();
@@ -68,7 +68,7 @@ fn argument(line: &[u8], end: usize) -> Option<(&[u8], &[u8], u8)> {
     is_option.then_some((&[], value, b'='))
 }
 
-/// `--user NAME:PASSWORD`, `--user=NAME:PASSWORD`, `ETCDCTL_USER=NAME:PASSWORD`.
+/// Matches `--user NAME:PASSWORD`, `--user=NAME:PASSWORD` and `ETCDCTL_USER=NAME:PASSWORD`.
 pub(super) fn is_login(line: &[u8], _: usize, end: usize) -> bool {
     let Some(rest) = line.get(end..).and_then(|rest| rest.strip_prefix(b"=").or_else(|| rest.strip_prefix(b" "))) else {
         return false;
@@ -77,12 +77,12 @@ pub(super) fn is_login(line: &[u8], _: usize, end: usize) -> bool {
     let word = rest.split(|b| b.is_ascii_whitespace() || matches!(b, b'"' | b'\'' | b'\\')).next().unwrap_or_default();
     let Some(colon) = memchr::memchr(b':', word) else { return false };
     let (name, password) = (word.get(..colon).unwrap_or_default(), word.get(colon + 1..).unwrap_or_default());
-    // Numbers of a user and a group are none.
+    // `UID:GID` is not a login.
     let is_ids = password.iter().all(u8::is_ascii_digit);
     !name.is_empty() && password.len() >= 4 && !is_ids && is_given(password)
 }
 
-/// Whether a value is there at all, and no mark, path, variable or word for nothing.
+/// Whether a value is non-empty and is not a marker, path, URL, variable or placeholder.
 pub(super) fn is_given(value: &[u8]) -> bool {
     let lower = value.to_ascii_lowercase();
     let is_placeholder = PLACEHOLDERS.iter().any(|word| memchr::memmem::find(&lower, word.as_bytes()).is_some());
@@ -93,7 +93,7 @@ pub(super) fn is_given(value: &[u8]) -> bool {
     !marks && !is_placeholder && !is_one && !lower.starts_with(b"http")
 }
 
-/// Bits a letter: of a word of a language between 2 and 3, of letters by chance from 3.5 on for twenty of them.
+/// Returns the entropy in bits per character: 2 to 3 for an ordinary word, 3.5 or more for 20 random characters.
 fn entropy(text: &[u8]) -> f64 {
     let mut counts = std::collections::BTreeMap::<u8, u32>::new();
     text.iter().for_each(|b| *counts.entry(*b).or_default() += 1);
@@ -101,7 +101,7 @@ fn entropy(text: &[u8]) -> f64 {
     counts.values().map(|count| f64::from(*count) / all).map(|share| -share * share.log2()).sum()
 }
 
-/// Letters and digits, mixed as no word is.
+/// Whether `text` contains both letters and digits.
 pub(super) fn is_mixed(text: &[u8]) -> bool {
     text.iter().any(u8::is_ascii_digit) && text.iter().any(u8::is_ascii_alphabetic)
 }
@@ -111,15 +111,15 @@ fn is_others(suffix: &[u8]) -> bool {
     OTHERS.iter().any(|other| if other.len() <= 2 { suffix == *other } else { suffix.contains(other) })
 }
 
-/// A password, short and simple as those that people choose.
+/// Matches a password, even a short and simple one as people choose them.
 pub(super) fn is_password(line: &[u8], end: usize) -> bool {
     let Some((suffix, value, sign)) = value(line, end).or_else(|| argument(line, end)) else { return false };
-    // Prose goes on with a word: `password: authentication failed`.
+    // A lower-case word after a colon is prose: `password: authentication failed`.
     let is_word = value.iter().all(u8::is_ascii_lowercase);
     !is_others(suffix) && is_given(value) && value.len() >= 4 && !(is_word && sign == b':')
 }
 
-/// A long value as by chance behind a name that tells of a secret.
+/// Matches a long, random-looking value after a name that suggests a secret.
 pub(super) fn is_secret(line: &[u8], at: usize, end: usize) -> bool {
     let Some((suffix, value, _)) = value(line, end) else { return false };
     // `initial-cluster-token` is a cluster's name.
@@ -135,19 +135,19 @@ pub(super) fn is_secret(line: &[u8], at: usize, end: usize) -> bool {
         && entropy(value) >= 3.2
 }
 
-/// A setting with a value of at least so many bytes.
+/// Matches a setting with a value of at least `min_len` bytes.
 pub(super) fn is_setting(line: &[u8], end: usize, least: usize) -> bool {
     value(line, end).is_some_and(|(_, value, _)| is_given(value) && value.len() >= least)
 }
 
-/// A word as by chance.
+/// Matches a random-looking word of at least `min_len` bytes.
 pub(super) fn is_random(line: &[u8], from: usize, least: usize) -> bool {
     let length = super::tokens::run(line, from);
     let word = line.get(from..from + length).unwrap_or_default();
     word.len() >= least && is_mixed(word) && entropy(word) >= 3.2
 }
 
-/// `Authorization: SCHEME VALUE`, in any quotes.
+/// Matches `Authorization: SCHEME VALUE` with any quoting.
 pub(super) fn is_authorization(line: &[u8], _: usize, end: usize) -> bool {
     let Some(behind) = line.get(end..line.len().min(end + 600)) else { return false };
     let is_mark = |b: &u8| matches!(b, b'"' | b'\'' | b'\\' | b':' | b'=' | b' ' | b'[');
@@ -161,7 +161,7 @@ pub(super) fn is_authorization(line: &[u8], _: usize, end: usize) -> bool {
     has_sign && known && value.len() >= 6 && is_given(value)
 }
 
-/// A header `Cookie: NAME=VALUE`.
+/// Matches the header `Cookie: NAME=VALUE`.
 pub(super) fn is_cookie(line: &[u8], _: usize, end: usize) -> bool {
     let Some(behind) = line.get(end..line.len().min(end + 256)) else { return false };
     let marks = behind.iter().take_while(|b| matches!(b, b'"' | b'\'' | b'\\' | b':' | b' ' | b'[')).count();
@@ -172,7 +172,7 @@ pub(super) fn is_cookie(line: &[u8], _: usize, end: usize) -> bool {
     has_sign && value.len() >= 8 && is_given(value)
 }
 
-/// `"auth":"BASE64"` with user and password in it, as Docker keeps them.
+/// Matches `"auth":"BASE64"` that encodes a user and a password, as Docker stores them.
 pub(super) fn is_registry_login(line: &[u8], _: usize, end: usize) -> bool {
     let Some((suffix, value, _)) = value(line, end) else { return false };
     let plain = decoded(value);
@@ -182,7 +182,7 @@ pub(super) fn is_registry_login(line: &[u8], _: usize, end: usize) -> bool {
         && memchr::memchr(b':', &plain).is_some_and(|at| at > 0 && at + 1 < plain.len())
 }
 
-/// `sig=` among the parameters of a URL.
+/// Matches the URL parameter `sig=`.
 pub(super) fn is_signature(line: &[u8], at: usize, end: usize) -> bool {
     let before = at.checked_sub(1).and_then(|at| line.get(at)).copied();
     let is_of_value = |b: &&u8| b.is_ascii_alphanumeric() || matches!(b, b'%' | b'+' | b'/' | b'=' | b'-' | b'_');
@@ -190,7 +190,7 @@ pub(super) fn is_signature(line: &[u8], at: usize, end: usize) -> bool {
     matches!(before, Some(b'?' | b'&' | b';')) && length >= 30
 }
 
-/// `://USER:PASSWORD@`.
+/// Matches `://USER:PASSWORD@`.
 pub(super) fn has_user_info(line: &[u8], _: usize, end: usize) -> bool {
     let ends = |b: &u8| b.is_ascii_whitespace() || matches!(b, b'/' | b'"' | b'\'' | b'\\' | b'?' | b'#' | b'<' | b'>' | b'`');
     let rest = line.get(end..).unwrap_or_default();
@@ -200,7 +200,7 @@ pub(super) fn has_user_info(line: &[u8], _: usize, end: usize) -> bool {
     password.len() > 1 && is_given(password) || has_slash_in_password(rest, authority.len())
 }
 
-/// `USER:PASS/WORD@`: no port stands before the slash.
+/// Matches `USER:PASS/WORD@`, unless the text before the slash is a port.
 fn has_slash_in_password(rest: &[u8], slash: usize) -> bool {
     let ends =
         |b: &u8| b.is_ascii_whitespace() || matches!(b, b'"' | b'\'' | b'\\' | b'?' | b'#' | b'<' | b'>' | b'`' | b',' | b'[');

@@ -1,36 +1,36 @@
-//! Tokens and hashes by their form alone.
+//! Detects tokens and hashes by their format.
 
 use super::der::decoded;
 
-/// How many bytes from here on can be of a token.
+/// Returns the number of consecutive token characters starting at `from`.
 pub(super) fn run(line: &[u8], from: usize) -> usize {
     let is_of_token = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'/' | b'+' | b'=' | b'.');
     line.get(from..).unwrap_or_default().iter().take(512).take_while(|b| is_of_token(b)).count()
 }
 
-/// Whether a trigger is spelled just so.
+/// Whether `word` occurs at `at` with exactly this case.
 pub(super) fn spelled(line: &[u8], at: usize, word: &[u8]) -> bool {
     line.get(at..).is_some_and(|rest| rest.starts_with(word))
 }
 
-/// Whether a letter or digit stands before a place.
+/// Whether a letter or digit precedes `at`.
 fn is_inside(line: &[u8], at: usize) -> bool {
     at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(u8::is_ascii_alphanumeric)
 }
 
-/// So many letters and digits at least behind a beginning that stands for a service. Among them is a digit or a capital.
+/// Whether at least `min_len` token characters, including a digit or a capital, follow a service's prefix.
 pub(super) fn is_token(line: &[u8], at: usize, end: usize, least: usize) -> bool {
     let text = line.get(end..end + run(line, end)).unwrap_or_default();
     text.len() >= least && !is_inside(line, at) && text.iter().any(|b| b.is_ascii_digit() || b.is_ascii_uppercase())
 }
 
-/// Just so many capitals and digits.
+/// Whether exactly `count` capitals and digits follow the trigger.
 pub(super) fn is_capitals(line: &[u8], at: usize, end: usize, count: usize) -> bool {
     let run = line.get(end..).unwrap_or_default().iter().take_while(|b| b.is_ascii_uppercase() || b.is_ascii_digit()).count();
     run == count && !is_inside(line, at) && !line.get(end + run).is_some_and(u8::is_ascii_alphanumeric)
 }
 
-/// `eyJ…`: two parts at least, and the first is JSON with an algorithm.
+/// Matches `eyJ…` with at least two parts, of which the first is JSON with an `alg` field.
 pub(super) fn is_json_web_token(line: &[u8], at: usize, _: usize) -> bool {
     let word = line.get(at..at + run(line, at)).unwrap_or_default();
     let mut parts = word.split(|b| *b == b'.');
@@ -53,7 +53,7 @@ pub(super) fn is_json_web_token(line: &[u8], at: usize, _: usize) -> bool {
     json.starts_with(b"{\"") && memchr::memmem::find(&json, b"\"alg\"").is_some() && body >= 8
 }
 
-/// A word of forty letters behind a secret's name, mixed as no sum in hexadecimal digits is.
+/// Matches a word of 40 characters after a secret's name. It must have mixed case and digits, which excludes hexadecimal checksums.
 pub(super) fn is_secret_key(line: &[u8], _: usize, end: usize) -> bool {
     let near = line.get(end..line.len().min(end + 64)).unwrap_or_default();
     near.split(|b| !b.is_ascii_alphanumeric() && !matches!(b, b'+' | b'/')).take(4).any(|word| {
@@ -62,14 +62,14 @@ pub(super) fn is_secret_key(line: &[u8], _: usize, end: usize) -> bool {
     })
 }
 
-/// `K10` and a hash of 64 digits, `::`, and the secret.
+/// Matches `K10`, a hash (normally 64 digits) and `::`, which precede the secret of a k3s token.
 pub(super) fn is_k3s(line: &[u8], at: usize, end: usize) -> bool {
     let rest = line.get(end..).unwrap_or_default();
     let digits = rest.iter().take_while(|b| b.is_ascii_hexdigit()).count();
     digits >= 32 && !is_inside(line, at) && rest.get(digits..).is_some_and(|rest| rest.starts_with(b"::"))
 }
 
-/// `abcdef.0123456789abcdef` behind its name, or etcd's simple token: sixteen letters, a point, a number.
+/// Matches a bootstrap token like `abcdef.0123456789abcdef` after its name, or etcd's simple token: 16 letters, a dot and a number.
 pub(super) fn is_bootstrap(line: &[u8], _: usize, end: usize) -> bool {
     let near = line.get(end..line.len().min(end + 96)).unwrap_or_default();
     near.split(|b| !b.is_ascii_alphanumeric() && *b != b'.').any(|word| {
@@ -88,7 +88,7 @@ pub(super) fn is_bootstrap(line: &[u8], _: usize, end: usize) -> bool {
     })
 }
 
-/// `$2a$10$…`, `$6$salt$…`: at least twenty letters behind the last sign.
+/// Matches `$2a$10$…` or `$6$salt$…` with at least 20 characters after the last `$`.
 pub(super) fn is_hash(line: &[u8], at: usize, _: usize) -> bool {
     let is_of_hash = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'/' | b'$' | b'=' | b',' | b'+');
     let word: Vec<u8> = line.get(at..).unwrap_or_default().iter().take(256).take_while(|b| is_of_hash(b)).copied().collect();

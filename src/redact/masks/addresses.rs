@@ -1,4 +1,4 @@
-//! Addresses of IPv4 and IPv6 in a line, and pseudonyms for them that keep whose subnet they share.
+//! Finds IPv4 and IPv6 addresses in a line and gives them pseudonyms that preserve shared subnets.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -6,14 +6,14 @@ use std::{
     ops::Range,
 };
 
-/// Most addresses that get a pseudonym of their own: scanners of the internet leave many in a log.
+/// The maximum number of addresses with their own pseudonym. Internet scanners leave many addresses in a log.
 const MOST: usize = 32_000;
-/// What stands for all further ones.
+/// The pseudonyms shared by all addresses beyond that limit.
 const FURTHER: [IpAddr; 2] =
     [IpAddr::V4(Ipv4Addr::new(255, 255, 255, 254)), IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0xffff, 0, 0, 0, 0, 1))];
-/// The first octets of pseudonyms: 240.0.0.0/4 is reserved (RFC 1112, 4). Of 255 only what is no netmask is used.
+/// The first octets of pseudonyms: 240.0.0.0/4 is reserved (RFC 1112, section 4). Under 255, only addresses that are not netmasks are used.
 const FIRST: std::ops::RangeInclusive<u8> = 240..=254;
-/// Where further networks of eight bits go, if there are more than those.
+/// The first octet for further /8 networks once `FIRST_OCTETS` is used up.
 const OVERFLOW: u8 = 255;
 
 /// The table of addresses.
@@ -22,11 +22,11 @@ pub(super) struct Addresses {
     given: BTreeMap<IpAddr, IpAddr>,
     back: BTreeMap<IpAddr, IpAddr>,
     new: BTreeSet<IpAddr>,
-    /// Pseudonymous octets below a real prefix of one to three octets.
+    /// For each real prefix of up to three octets, the mapping of the next octet.
     octets: BTreeMap<Vec<u8>, BTreeMap<u8, u8>>,
-    /// Pseudonymous pairs of octets of networks of 24 bits beyond the first ones.
+    /// The second and third octet for each /24 network under `OVERFLOW`.
     beyond: BTreeMap<[u8; 3], (u8, u8)>,
-    /// Pseudonymous groups below a real prefix: none, 48 bits, 64 bits.
+    /// For each real IPv6 prefix of 0, 48 or 64 bits, the mapping of the following groups.
     groups: BTreeMap<Vec<u16>, BTreeMap<Vec<u16>, u16>>,
 }
 
@@ -41,7 +41,7 @@ impl Addresses {
         });
     }
 
-    /// Gives pseudonyms in the order in which the addresses sort as text.
+    /// Assigns pseudonyms in the text order of the addresses.
     pub(super) fn settle(&mut self) {
         let mut new: Vec<(String, IpAddr)> = std::mem::take(&mut self.new).into_iter().map(|a| (a.to_string(), a)).collect();
         new.sort();
@@ -59,12 +59,12 @@ impl Addresses {
         self.back.insert(with, address);
     }
 
-    /// The pairs, for the map.
+    /// Returns each real address with its pseudonym.
     pub(super) fn pairs(&self) -> impl Iterator<Item = (&IpAddr, &IpAddr)> {
         self.given.iter()
     }
 
-    /// Takes over a pair of a map that was written before. Gives whether it can be one.
+    /// Adds a pair from a saved map. Returns false if the pseudonym is taken or of another IP version.
     pub(super) fn restore(&mut self, address: IpAddr, with: IpAddr) -> bool {
         if self.back.contains_key(&with) {
             return false;
@@ -110,8 +110,7 @@ impl Addresses {
         Ipv4Addr::new(first, second, third, fourth)
     }
 
-    /// The pseudonymous octet for one below a prefix. 0 and 255 stay: they are the network and all of its hosts. Three digits each, as long as
-    /// there are some left, so that numbers and texts sort alike.
+    /// Returns the pseudonym of an octet after `prefix`. 0 and 255, the network and broadcast addresses, are kept. Three-digit values are used first, so that numeric and text order agree.
     fn octet(&mut self, below: Vec<u8>, octet: u8) -> u8 {
         let known = self.octets.entry(below).or_default();
         if let Some(with) = known.get(&octet) {
@@ -140,7 +139,7 @@ impl Addresses {
         Ipv6Addr::new(0x2001, 0xdb8, site, net, 0, 0, 0, host)
     }
 
-    /// Hands over where addresses stand, with their pseudonyms.
+    /// Calls `take` with the span and pseudonym of each address in a line.
     pub(super) fn find(&self, line: &[u8], mut take: impl FnMut(Range<usize>, String)) {
         find(line, |span, address, form| {
             let known = plain(address);
@@ -151,7 +150,7 @@ impl Addresses {
         });
     }
 
-    /// The other way round.
+    /// Calls `take` with the span and real address of each pseudonym in a line.
     pub(super) fn find_back(&self, line: &[u8], mut take: impl FnMut(Range<usize>, String)) {
         find(line, |span, address, form| {
             if let Some(real) = self.back.get(&plain(address)) {
@@ -161,12 +160,12 @@ impl Addresses {
     }
 }
 
-/// The octets before a place.
+/// Returns the first `length` octets.
 fn prefix(octets: &[u8; 4], length: usize) -> Vec<u8> {
     octets.iter().take(length).copied().collect()
 }
 
-/// An address of IPv4 that is written as one of IPv6 is that one.
+/// Converts an IPv4-mapped IPv6 address to IPv4.
 fn plain(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V6(v6) => v6.to_ipv4_mapped().map_or(address, IpAddr::V4),
@@ -174,7 +173,7 @@ fn plain(address: IpAddr) -> IpAddr {
     }
 }
 
-/// Addresses that tell nothing of a site, and those that look like pseudonyms.
+/// Whether an address reveals nothing about a site or already looks like a pseudonym.
 fn stays(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(address) => {
@@ -194,9 +193,9 @@ fn stays(address: IpAddr) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Form {
     Plain,
-    /// `ip-10-0-0-1`, as clouds call their hosts.
+    /// `ip-10-0-0-1`, as in the host names of cloud providers.
     Dashes,
-    /// `0A000001`, as chronyc writes its source beside the address.
+    /// `0A000001`, as chronyc prints its reference ID next to the address.
     Hex,
 }
 
@@ -211,7 +210,7 @@ impl Form {
     }
 }
 
-/// Finds addresses that stand as words.
+/// Finds addresses that occur as whole words.
 fn find(line: &[u8], mut take: impl FnMut(Range<usize>, IpAddr, Form)) {
     let is_of_run = |b: u8| b.is_ascii_hexdigit() || matches!(b, b'.' | b':');
     let mut at = 0;
@@ -240,7 +239,7 @@ fn find(line: &[u8], mut take: impl FnMut(Range<usize>, IpAddr, Form)) {
     }
 }
 
-/// `Reference ID    : 0A000035 (10.0.0.53)`: the number is the address.
+/// Finds the hexadecimal form of the address in `Reference ID    : 0A000035 (10.0.0.53)`.
 fn reference(line: &[u8]) -> Option<(Range<usize>, IpAddr)> {
     let text = std::str::from_utf8(line.strip_prefix(b"Reference ID")?).ok()?;
     let (before, behind) = text.split_once(':')?;
@@ -250,7 +249,7 @@ fn reference(line: &[u8]) -> Option<(Range<usize>, IpAddr)> {
     (u32::from_str_radix(hex, 16) == Ok(address.to_bits())).then(|| (from..from + hex.len(), IpAddr::V4(address)))
 }
 
-/// Looks through a run of digits, letters of hexadecimal numbers, points and colons.
+/// Finds addresses in a run of hexadecimal digits, dots and colons.
 fn in_run(line: &[u8], begin: usize, run: &[u8], take: &mut impl FnMut(Range<usize>, IpAddr, Form)) {
     let count = |sign: u8| run.iter().filter(|b| **b == sign).count();
     let before = begin.checked_sub(1).and_then(|at| line.get(at)).copied();
@@ -273,7 +272,7 @@ fn in_run(line: &[u8], begin: usize, run: &[u8], take: &mut impl FnMut(Range<usi
         at += word.len() + 1;
         let end = word.iter().rev().take_while(|b| **b == b'.').count();
         let text = word.get(..word.len() - end).unwrap_or_default();
-        // A run ends before a letter, and begins behind one: there it is a version, or part of a name.
+        // Next to a letter, the digits are a version or part of a name.
         let edges = [span.start.checked_sub(1).and_then(|at| line.get(at)).copied(), line.get(span.end - end).copied()];
         if edges.iter().any(|edge| is_letter(*edge)) {
             continue;

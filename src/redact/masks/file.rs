@@ -1,4 +1,4 @@
-//! The map as a file: JSON with the real name of everything that was replaced, so that only who has it can turn a report back.
+//! The pseudonym map as a JSON file. It lists the real names, so only its owner can unmask a report.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Masks, words};
 
-/// What the file says of itself.
+/// The format identifier in the file.
 const FORMAT: &str = "etcd-triage/map/1";
 
 #[derive(Serialize, Deserialize)]
@@ -22,22 +22,22 @@ struct Map {
     names: BTreeMap<String, String>,
 }
 
-/// Why a file is no map that can be used.
+/// A failure to read a pseudonym map.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MapError {
-    /// It is something else.
+    /// The file is not a pseudonym map in a known format.
     #[error("is no map of pseudonyms: {0}")]
     Other(String),
-    /// Two names have one pseudonym, or a pseudonym is none.
+    /// A pseudonym is malformed or is used for two names.
     #[error("is no map of pseudonyms: \"{0}\" is none, or stands for two")]
     Ambiguous(String),
 }
 
 impl Masks {
-    /// The map as text: real name, then pseudonym.
+    /// Serializes the map as JSON, from real name to pseudonym.
     ///
     /// # Errors
-    /// None that is known; the map holds nothing that JSON cannot say.
+    /// Not expected to fail, because the map contains only strings.
     pub fn to_text(&self) -> Result<String, serde_json::Error> {
         let map = Map {
             format: FORMAT.to_owned(),
@@ -52,7 +52,7 @@ impl Masks {
     /// Reads a map that was written before.
     ///
     /// # Errors
-    /// When it is something else, or damaged.
+    /// Fails if `text` is not a pseudonym map or is damaged.
     pub fn read(text: &str) -> Result<Self, MapError> {
         let map: Map = serde_json::from_str(text).map_err(|error| MapError::Other(error.to_string()))?;
         if map.format != FORMAT {

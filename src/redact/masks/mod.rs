@@ -1,4 +1,4 @@
-//! Constant pseudonyms for addresses, hosts and members: one table for a collection, which stays with the customer.
+//! Stable pseudonyms for addresses, hosts and members. A collection has one table of them, which stays with the customer.
 
 mod addresses;
 mod file;
@@ -20,22 +20,22 @@ use addresses::Addresses;
 pub use file::MapError;
 use places::Place;
 
-/// Most hosts, domains and members, each, that get a pseudonym: a name beyond stands as it is, and no cluster has as many.
+/// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay unmasked; no cluster has that many.
 const MOST: usize = 4096;
 
-/// What can be replaced.
+/// A kind of identifier that can be masked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Hide {
-    /// Addresses of IPv4 and IPv6.
+    /// IPv4 and IPv6 addresses.
     Addresses,
-    /// Names of hosts, and the domains behind them.
+    /// Host names and their domains.
     Hosts,
     /// Names of etcd's members.
     Names,
 }
 
 impl Hide {
-    /// As the manifest counts it.
+    /// Returns the name under which the manifest counts this kind.
     fn counted(self) -> &'static str {
         match self {
             Self::Addresses => "address",
@@ -45,14 +45,16 @@ impl Hide {
     }
 }
 
-/// The table of pseudonyms. It is filled in two steps: all lines are learnt from, then what was learnt is settled; then lines are masked.
+/// The table of pseudonyms. Pass every line to `learn`, call `assign_pseudonyms`, then `mask` the lines.
 ///
-/// - A host is `host-1`, its domain `site-1.example`, a member `member-1`. Where a member is called as its host, all members are, whose hosts may be unknown:
-///   else they would sort otherwise.
-/// - An address of IPv4 becomes one of 240.0.0.0/4, which nobody uses; two that share 8, 16 or 24 bits still do. One of IPv6 becomes one of
-///   2001:db8::/32 (RFC 3849); two that share 48 or 64 bits still do. Loopback, link-local, multicast and unspecified addresses stay.
-/// - Pseudonyms sort as the names do for which they stand, as far as these were learnt together: so a report has its rows in the same order.
-/// - What looks like a pseudonym stays. So masking a second time, by whatever table, changes nothing.
+/// - A host becomes `host-1`, its domain `site-1.example`, a member `member-1`. If any member is named
+///   after its host, all members get host pseudonyms, even if their hosts are unknown, so that they
+///   keep their sort order.
+/// - An IPv4 address maps into the unused range 240.0.0.0/4, preserving shared prefixes of 8, 16 or 24
+///   bits. An IPv6 address maps into 2001:db8::/32 (RFC 3849), preserving shared prefixes of 48 or 64
+///   bits. Loopback, link-local, multicast and unspecified addresses are kept.
+/// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row order.
+/// - Text that looks like a pseudonym is kept, so masking again, with any table, changes nothing.
 #[derive(Clone, Debug, Default)]
 pub struct Masks {
     hides: BTreeSet<Hide>,
@@ -60,7 +62,7 @@ pub struct Masks {
     hosts: BTreeMap<String, String>,
     domains: BTreeMap<String, String>,
     names: BTreeMap<String, String>,
-    /// What looks like a pseudonym and stands in the evidence already: such a one is given to nobody.
+    /// Strings in the evidence that already look like pseudonyms. They are never assigned.
     taken: BTreeSet<String>,
     new_hosts: BTreeSet<String>,
     new_domains: BTreeSet<String>,
@@ -68,23 +70,23 @@ pub struct Masks {
     search: Option<Search>,
 }
 
-/// The names that are replaced wherever they stand as a word.
+/// The matcher for the names that are replaced wherever they occur as a word.
 #[derive(Clone, Debug)]
 struct Search {
     words: AhoCorasick,
     with: Vec<(String, Hide)>,
 }
 
-/// A part of a line, and what comes in its place.
+/// A span of a line, its replacement and its kind.
 type Swap = (Range<usize>, String, Hide);
 
 impl Masks {
-    /// A table without entries.
+    /// Creates an empty table that masks the given kinds.
     pub fn new(hides: impl IntoIterator<Item = Hide>) -> Self {
         Self { hides: hides.into_iter().collect(), ..Self::default() }
     }
 
-    /// The same table with other kinds to replace.
+    /// Changes the kinds that the table masks.
     #[must_use]
     pub fn hiding(mut self, hides: impl IntoIterator<Item = Hide>) -> Self {
         self.hides = hides.into_iter().collect();
@@ -92,12 +94,12 @@ impl Masks {
         self
     }
 
-    /// Learns the name of a host that is known from elsewhere.
+    /// Learns a host name that does not come from a line of evidence.
     pub fn learn_host(&mut self, name: &str) {
         self.learn_name(name.as_bytes(), Place::Host);
     }
 
-    /// Learns the names and addresses in a line of evidence, without its end.
+    /// Learns the names and addresses in a line of evidence, given without its newline.
     pub fn learn(&mut self, line: &[u8]) {
         if self.hides.contains(&Hide::Addresses) {
             self.addresses.learn(line);
@@ -133,7 +135,7 @@ impl Masks {
         }
     }
 
-    /// Gives pseudonyms to all that was learnt.
+    /// Assigns pseudonyms to everything learnt so far.
     pub fn settle(&mut self) {
         self.addresses.settle();
         let taken = std::mem::take(&mut self.taken);
@@ -150,7 +152,7 @@ impl Masks {
         self.search = self.search();
     }
 
-    /// Whether a member's name is a host's, or is made of one and of words that tell nothing: then it gets its pseudonym from there.
+    /// Whether a member's name is a host name, possibly combined with generic words. Masking the host then covers it.
     fn is_told_by_hosts(&self, name: &str) -> bool {
         let lower = name.to_ascii_lowercase();
         if self.hosts.contains_key(&lower) {
@@ -175,7 +177,7 @@ impl Masks {
             free.map(|(name, with)| (name.clone(), (with.clone(), hide))).collect::<Vec<_>>()
         };
         let hosts = of(&self.hosts, Hide::Hosts);
-        // A domain of one word stands only behind a host.
+        // A single-label domain is replaced only after a host name.
         let domains = of(&self.domains, Hide::Hosts).into_iter().filter(|(name, _)| name.contains('.'));
         let (words, with): (Vec<_>, Vec<_>) = hosts
             .into_iter()
@@ -187,7 +189,7 @@ impl Masks {
         Some(Search { words, with })
     }
 
-    /// A line with pseudonyms: borrowed where it has nothing to replace. What was replaced is counted by kind.
+    /// Masks a line, and borrows it if nothing changes. Adds the replacements to `counts` by kind.
     pub fn mask<'a>(&self, line: &'a [u8], counts: &mut BTreeMap<String, u64>) -> Cow<'a, [u8]> {
         let mut swaps: Vec<Swap> = Vec::new();
         if self.hides.contains(&Hide::Addresses) {
@@ -208,12 +210,12 @@ impl Masks {
         swap(line, swaps)
     }
 
-    /// The pseudonym of a host's name, or the name.
+    /// Returns the pseudonym of a host name, or the name itself if it has none.
     pub fn host(&self, name: &str) -> String {
         self.name(name, Place::Host).map_or_else(|| name.to_owned(), |(with, _)| with)
     }
 
-    /// The pseudonym of a name in a place that holds one.
+    /// Returns the pseudonym of a name that was found in a host or member position.
     fn name(&self, name: &str, place: Place) -> Option<(String, Hide)> {
         if place == Place::Member
             && let Some(with) = self.names.get(name)
@@ -231,7 +233,7 @@ impl Masks {
         }
     }
 
-    /// Names that stand as a word, wherever that is.
+    /// Adds replacements for known names that occur as a word anywhere in the line.
     fn words(&self, line: &[u8], swaps: &mut Vec<Swap>) {
         let Some(search) = &self.search else { return };
         for found in search.words.find_overlapping_iter(line) {
@@ -247,7 +249,7 @@ impl Masks {
         }
     }
 
-    /// A domain of one word behind a host: `.lan`.
+    /// Returns the end and the pseudonym of a single-label domain like `.lan` at `at`.
     fn short_domain(&self, line: &[u8], at: usize) -> Option<(usize, &str)> {
         let behind = line.get(at..)?.strip_prefix(b".")?;
         let length = behind.iter().take_while(|b| words::is_of_name(**b)).count();
@@ -255,7 +257,7 @@ impl Masks {
         self.domains.get(&word).map(|domain| (at + 1 + length, domain.as_str()))
     }
 
-    /// Text of a report with the real names again.
+    /// Restores the real names and addresses in a line of a report.
     pub fn unmask<'a>(&self, line: &'a [u8]) -> Cow<'a, [u8]> {
         let mut swaps: Vec<Swap> = Vec::new();
         self.addresses.find_back(line, |span, with| swaps.push((span, with, Hide::Addresses)));
@@ -271,7 +273,7 @@ impl Masks {
     }
 }
 
-/// Numbers the new names in their order, behind those that have a number already.
+/// Numbers the new names in sort order, continuing after the existing ones.
 fn number(
     table: &mut BTreeMap<String, String>,
     mut new: BTreeSet<String>,
@@ -279,7 +281,7 @@ fn number(
     taken: &BTreeSet<String>,
 ) {
     new.retain(|real| !table.contains_key(real));
-    // Of equal width, so that they sort as they are counted.
+    // Pad to equal width, so that text order matches numeric order.
     let width = (table.len() + new.len()).to_string().len();
     let used: BTreeSet<String> = table.values().cloned().collect();
     let mut numbers = (table.len() + 1..).map(|n| name(format!("{n:0width$}")));
@@ -289,7 +291,7 @@ fn number(
     }
 }
 
-/// A line with its swaps made: of two that overlap the one that begins first, then the longer one.
+/// Applies replacements to a line. Of two that overlap, the earlier one wins, then the longer one.
 fn swap(line: &[u8], mut swaps: Vec<Swap>) -> Cow<'_, [u8]> {
     if swaps.is_empty() {
         return Cow::Borrowed(line);

@@ -1,4 +1,4 @@
-//! Places in a line where the name of a host or of a member stands, whatever it is: URLs, lookups, certificates, etcd's own settings.
+//! Finds the positions in a line that hold a host or member name: URLs, DNS lookups, certificates and etcd's settings.
 
 use std::{ops::Range, sync::LazyLock};
 
@@ -6,14 +6,14 @@ use aho_corasick::AhoCorasick;
 
 use super::words::is_of_name;
 
-/// What stands in a place.
+/// The kind of name at a position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     Host,
     Member,
 }
 
-/// What leads to a place.
+/// The kind of text that introduces a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lead {
     /// `://HOST`, and `NAME=http://` before it.
@@ -24,7 +24,7 @@ enum Lead {
     Host,
     /// `Node:  HOST/ADDRESS`, as kubectl describes a pod.
     Node,
-    /// `CN = HOST` of a certificate, where it is more than a word: authorities and clients have names there too.
+    /// `CN = HOST` in a certificate, but only with a dot in it: CAs and clients have names there too.
     Subject,
     /// `"server-name":"HOST"`, `ServerName "HOST"`.
     QuotedHost,
@@ -36,7 +36,7 @@ enum Lead {
     Port,
     /// `--name NAME`, `name = NAME`, `"name":"NAME"`, `Name:NAME`, ` name=NAME`.
     Name,
-    /// `, started, NAME,`, `| started | NAME |`, and with the lines that etcdctl draws from 3.6 on.
+    /// `, started, NAME,` or `| started | NAME |`, also with the box-drawing characters of etcdctl 3.6 and later.
     Listed,
     /// `member NAME has already been bootstrapped`.
     Member,
@@ -68,11 +68,11 @@ const LEADS: &[(&str, Lead)] = &[
     ("member ", Lead::Member),
 ];
 
-/// `None` only if it could not be built, which it can: the words are constants and few.
+/// The matcher for `LEADS`. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> =
     LazyLock::new(|| AhoCorasick::builder().ascii_case_insensitive(true).build(LEADS.iter().map(|(word, _)| word)).ok());
 
-/// How the names of settings end that have URLs: what stands before their `=` is no member.
+/// The suffixes of settings that take URLs. Such a name before `=` is not a member name.
 const SETTINGS: &[&str] = &[
     "urls",
     "url",
@@ -93,10 +93,9 @@ const SETTINGS: &[&str] = &[
     "uri",
 ];
 
-/// Longest name that is looked at.
 const LONGEST: usize = 253;
 
-/// The places of a line.
+/// Returns the span and kind of each host or member name in a line.
 pub(super) fn of(line: &[u8]) -> Vec<(Range<usize>, Place)> {
     let mut places = Vec::new();
     places.extend(logged_by(line).map(|span| (span, Place::Host)));
@@ -110,7 +109,7 @@ pub(super) fn of(line: &[u8]) -> Vec<(Range<usize>, Place)> {
             }
         };
         match lead {
-            // gRPC has URLs of its own, whose hosts are made up: `endpoint://client-…/`.
+            // gRPC's own URLs have synthetic hosts: `endpoint://client-…/`.
             Lead::Url if !is_http(line, start) => {}
             Lead::Url => {
                 add(host_of_url(line, end), Place::Host);
@@ -172,7 +171,7 @@ fn until(line: &[u8], from: usize, ends: impl Fn(u8) -> bool) -> Range<usize> {
     from..from + rest(line, from).iter().take(LONGEST + 1).take_while(|b| !ends(**b)).count()
 }
 
-/// The name that begins here, without the point of a sentence.
+/// Returns the name that starts at `from`, without trailing dots or dashes.
 fn word(line: &[u8], from: usize) -> Range<usize> {
     let span = until(line, from, |b| !is_of_name(b));
     let points = line.get(span.clone()).unwrap_or_default().iter().rev().take_while(|b| matches!(b, b'.' | b'-')).count();
@@ -184,7 +183,7 @@ fn word_before(line: &[u8], end: usize) -> Range<usize> {
     end - before.iter().rev().take_while(|b| is_of_name(**b)).count()..end
 }
 
-/// The host behind `://`, past user and password. One in brackets is an address.
+/// Returns the host after `://` and any credentials. The span is empty for a bracketed address.
 fn host_of_url(line: &[u8], from: usize) -> Range<usize> {
     let ends = |b: u8| b.is_ascii_whitespace() || matches!(b, b'/' | b'"' | b'\'' | b'\\' | b'<' | b'>' | b'`' | b',');
     let authority = until(line, from, ends);
@@ -192,13 +191,13 @@ fn host_of_url(line: &[u8], from: usize) -> Range<usize> {
     word(line, user.map_or(from, |at| from + at + 1))
 }
 
-/// Whether `http` or `https` stands before `://`.
+/// Whether `http` or `https` precedes `://`.
 fn is_http(line: &[u8], colon: usize) -> bool {
     let scheme = line.get(colon.saturating_sub(5)..colon).unwrap_or_default().to_ascii_lowercase();
     scheme.ends_with(b"http") || scheme == b"https"
 }
 
-/// `NAME=` before `http://`. What follows the name of a setting is no member's.
+/// Returns NAME in `NAME=http://`, unless it is the name of a setting.
 fn member_before(line: &[u8], colon: usize) -> Range<usize> {
     let none = colon..colon;
     let length = if line.get(..colon).is_some_and(|text| text.ends_with(b"s")) { 5 } else { 4 };
@@ -209,7 +208,7 @@ fn member_before(line: &[u8], colon: usize) -> Range<usize> {
     if is_setting { none } else { span }
 }
 
-/// Where a text in quotes stands behind a name and its sign, however deep it is quoted.
+/// Returns the quoted text after a name and its separator, at any depth of escaping.
 fn in_quotes(line: &[u8], from: usize) -> Range<usize> {
     let marks = rest(line, from).iter().take(12).take_while(|b| matches!(b, b'"' | b'\\' | b':' | b' ' | b'=')).count();
     let begin = from + marks;
@@ -219,7 +218,7 @@ fn in_quotes(line: &[u8], from: usize) -> Range<usize> {
     }
 }
 
-/// The texts of a list in brackets.
+/// Calls `add` with each name in a bracketed list.
 fn list(line: &[u8], from: usize, mut add: impl FnMut(Range<usize>)) {
     let all = until_bracket(line, from);
     let mut at = from;
@@ -235,7 +234,7 @@ fn until_bracket(line: &[u8], from: usize) -> usize {
     from + memchr::memchr(b']', near).unwrap_or(0)
 }
 
-/// Go's words for a certificate of other hosts.
+/// Calls `add` with each host in Go's error `certificate is valid for HOST, HOST, not HOST`.
 fn valid_for(line: &[u8], from: usize, mut add: impl FnMut(Range<usize>)) {
     let mut at = from;
     loop {
@@ -256,7 +255,7 @@ fn valid_for(line: &[u8], from: usize, mut add: impl FnMut(Range<usize>)) {
     }
 }
 
-/// What stands behind `name` where it is etcd's own setting.
+/// Returns the value after `name` if that is etcd's member name setting.
 fn member_of_setting(line: &[u8], start: usize, end: usize) -> Range<usize> {
     let none = end..end;
     let before = line.get(start.saturating_sub(24)..start).unwrap_or_default();
@@ -293,11 +292,11 @@ fn has(line: &[u8], word: &[u8]) -> bool {
     memchr::memmem::find(line, word).is_some()
 }
 
-/// The host that a line begins with. In the header of syslog or of `journalctl -o short-iso` it stands behind the date, before `PROGRAM[NUMBER]:`.
+/// Returns the host at the start of a line. In syslog and `journalctl -o short-iso` it is between the date and `PROGRAM[NUMBER]:`.
 fn logged_by(line: &[u8]) -> Option<Range<usize>> {
     let head = line.get(..line.len().min(2 * LONGEST)).unwrap_or_default();
     if head.starts_with(b"host: ") {
-        // So a manifest says what the host calls itself.
+        // A manifest records the host name in this form.
         return Some(word(line, 6));
     }
     let first = word(head, 0);

@@ -1,4 +1,4 @@
-//! Pseudonyms: what they are for, what stays, and that they can be turned back.
+//! Tests which text gets a pseudonym, which is kept, and that masking can be reversed.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use super::{Hide, Masks};
 
 const ALL: [Hide; 3] = [Hide::Addresses, Hide::Hosts, Hide::Names];
 
-/// A table that has seen these lines.
+/// Returns a table that has learnt these lines.
 fn learnt(lines: &str, hides: &[Hide]) -> Masks {
     let mut masks = Masks::new(hides.iter().copied());
     lines.lines().for_each(|line| masks.learn(line.as_bytes()));
@@ -14,7 +14,7 @@ fn learnt(lines: &str, hides: &[Hide]) -> Masks {
     masks
 }
 
-/// The lines with pseudonyms. A second pass changes nothing, neither by this table nor by one that is made anew, and all can be turned back.
+/// Masks lines. Asserts that a second pass changes nothing, with this table or a new one, and that unmasking restores them.
 fn masked(masks: &Masks, lines: &str) -> String {
     let with = |masks: &Masks, lines: &str| {
         let mask = |line: &str| String::from_utf8(masks.mask(line.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap();

@@ -1,10 +1,10 @@
-//! Words that name no host though they stand where one does, and how a name stands as a word in a line.
+//! Lists words that look like host names but are generic, and finds names as whole words in a line.
 
 use std::{ops::Range, sync::LazyLock};
 
 use aho_corasick::AhoCorasick;
 
-/// Words of etcd and of those around it. A host or member that is called so is replaced only where a name stands, or half of a log would go.
+/// Words that are common in the logs of etcd and related programs. A host or member with such a name is masked only in name positions; otherwise half of a log would be replaced.
 const ORDINARY: &str = "admin agent alpha api apiserver app auth backup base beta boot bootstrap cache client cloud cluster compute control \
     controller controlplane core coreos data database debian default dev disk docker etc etcd etcdctl etcdmain etcdserver \
     event events example external file follower front gateway grpc head health host http https infra ingress internal \
@@ -14,20 +14,20 @@ const ORDINARY: &str = "admin agent alpha api apiserver app auth backup base bet
     snapshot stage staging standby start started state status storage store system systemd test three true two ubuntu \
     unknown user var worker zone";
 
-/// Hosts and domains of the public, and names that every site has: they tell nothing of this one. `MEMBERS` stands in the manifest for other members.
+/// Public hosts and domains, and names that every site has. They reveal nothing about the site. `MEMBERS` is the manifest's placeholder for other members.
 const PUBLIC: &str = "members localhost localhost.localdomain localdomain kubernetes kubernetes.default kubernetes.default.svc \
     kubernetes.default.svc.cluster.local etcd.io k8s.io kubernetes.io github.com githubusercontent.com golang.org \
     google.golang.org go.dev coreos.com quay.io gcr.io docker.io docker.com redhat.com freedesktop.org systemd.io \
     ubuntu.com debian.org centos.org kernel.org ntp.org prometheus.io grafana.com rancher.io rancher.com k3s.io rke2.io \
     openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
 
-/// How pseudonyms begin; digits follow.
+/// The prefixes of pseudonyms, which are followed by digits.
 const BEGINNINGS: [&str; 3] = ["host-", "site-", "member-"];
 
-/// How a domain's ends.
+/// The suffix of a domain's pseudonym.
 const OF_SITE: &str = ".example";
 
-/// `None` only if it could not be built, which it can: the words are constants and few.
+/// The matcher for the prefixes. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| AhoCorasick::new(BEGINNINGS).ok());
 
 /// Whether a byte can be in a name.
@@ -40,17 +40,17 @@ pub(super) fn is_label(label: &str) -> bool {
     !label.is_empty() && label.len() <= 63 && label.bytes().any(|b| b.is_ascii_alphabetic())
 }
 
-/// Whether a word is a number that a program gave, as etcd's identifiers of members are: sixteen digits, or fewer without the zeros before them.
+/// Whether a word is a generated hexadecimal ID, like etcd's member IDs: 16 digits, or fewer without leading zeros.
 pub(super) fn is_number(word: &str) -> bool {
     word.len() >= 12 && word.bytes().all(|b| b.is_ascii_hexdigit()) && word.bytes().any(|b| b.is_ascii_digit())
 }
 
-/// Whether a member can be called so and needs a pseudonym.
+/// Whether `name` is a member name that needs a pseudonym.
 pub(super) fn is_member(name: &str) -> bool {
     !is_pseudonym(name) && !is_number(name)
 }
 
-/// Whether a host's name is one of the site's own: no address, no pseudonym, nobody's public host.
+/// Whether a host name is specific to the site: not an address, a pseudonym or a public host.
 pub(super) fn is_of_site(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let is_public = |public: &str| lower.strip_suffix(public).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'));
@@ -64,7 +64,7 @@ pub(super) fn is_of_site(name: &str) -> bool {
         && !PUBLIC.split(' ').any(is_public)
 }
 
-/// `host-1`, `member-03`, `site-1.example`.
+/// Whether a name has the form `host-1`, `member-03` or `site-1.example`.
 pub(super) fn is_pseudonym(name: &str) -> bool {
     BEGINNINGS.iter().any(|beginning| {
         let number = name.strip_prefix(beginning).map(|rest| rest.strip_suffix(OF_SITE).unwrap_or(rest));
@@ -72,12 +72,12 @@ pub(super) fn is_pseudonym(name: &str) -> bool {
     })
 }
 
-/// Hands over what looks like a pseudonym in a line.
+/// Calls `take` with each string in a line that looks like a pseudonym.
 pub(super) fn pseudonyms(line: &[u8], mut take: impl FnMut(String)) {
     pseudonym_spans(line, |span| take(String::from_utf8_lossy(line.get(span).unwrap_or_default()).into_owned()));
 }
 
-/// Where a line has what looks like a pseudonym.
+/// Calls `take` with the span of each string that looks like a pseudonym.
 pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
     let Some(search) = &*SEARCH else { return };
     for found in search.find_iter(line) {
@@ -96,7 +96,7 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
     }
 }
 
-/// Whether a name is replaced wherever it stands as a word: it is long enough, and no ordinary word.
+/// Whether a name is long and distinctive enough to be replaced wherever it occurs as a word.
 pub(super) fn is_free(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let is_plain = lower.bytes().all(|b| b.is_ascii_alphabetic());
@@ -107,23 +107,23 @@ pub(super) fn is_free(name: &str) -> bool {
         && !tells_nothing(&lower)
 }
 
-/// Whether each part of a name is an ordinary word: `etcd-server`.
+/// Whether every part of a name is a generic word, as in `etcd-server`.
 pub(super) fn tells_nothing(name: &str) -> bool {
     let mut parts = name.split(['-', '_', '.']).filter(|part| !part.is_empty());
-    // `etcd2` and `etcd3` are kinds of storage to Kubernetes.
+    // `etcd2` and `etcd3` are the names of Kubernetes storage backends.
     parts.all(|part| {
         ORDINARY.split(' ').any(|word| word == part) || matches!(part, "etcd2" | "etcd3" | "k8s" | "v2" | "v3" | "k3s" | "rke2")
     })
 }
 
-/// Whether a name stands as a word of its own. A program's name before its number in a log is none: `db[17]:`.
+/// Whether a span is a whole word. A program name before its PID, as in `db[17]:`, does not count.
 pub(super) fn is_word(line: &[u8], span: &Range<usize>) -> bool {
     let behind = line.get(span.end).copied();
     let is_program = behind == Some(b'[') && line.get(span.end + 1).is_some_and(u8::is_ascii_digit);
     is_edge_before(line, span.start) && !behind.is_some_and(|b| b.is_ascii_alphanumeric()) && !is_program
 }
 
-/// Whether a word can begin here. In a string of JSON `\n` before a word is no letter.
+/// Whether a word can start at `at`. The `n` of an escaped `\n` in JSON is not a letter.
 fn is_edge_before(line: &[u8], at: usize) -> bool {
     let before = |n: usize| at.checked_sub(n).and_then(|at| line.get(at)).copied();
     match before(1) {

@@ -1,4 +1,4 @@
-//! What holds for any line.
+//! Tests properties that hold for every line.
 
 use std::borrow::Cow;
 
@@ -6,7 +6,7 @@ use proptest::test_runner::{Config, RngSeed};
 
 use super::{super::Redactor, is_json};
 
-/// Pieces that lines with secrets are made of.
+/// Fragments from which lines with secrets are generated.
 const PIECES: &str = r#"(key:"|key:\\"|\\\\\\"|"key":"|range_end:|range_begin:|; |\{|\}|/registry/pods/|/v2/keys/|value:"|"value":|password|passwd=|secret|token| |=|:|"|'|\\|\\n|,|\[|\]|--password|--user|a:b|https://|@|eyJabcdefgh\.eyJabcdefgh|Bearer |Authorization:|-----BEGIN RSA PRIVATE KEY-----|-----END RSA PRIVATE KEY-----|LS0tLS1CRUdJTiBS|"MESSAGE":\[112,119,100,61,97\]|true|0|a|é|x{0,40}|"name":"DB_SECRET",|not found \(|discovery|https://discovery\.a/b|AKIA[A-Z0-9]{16}| -u |environment variable |Path:"|"keys":\[|keys\(\[|>|<|&|;|glpat-|AIza[A-Za-z0-9]{20}|xoxb-1234567890-abcdefgh|K10[0-9a-f]{40}::|\$2y\$10\$[a-zA-Z]{24}|\{SSHA\}[a-z]{24}|Cookie: |a=bcdefghij|AccountKey=|&sig=[a-z]{20}|"auth":"YTpiYmJi"|\.|\\u003ckey:|\{key:a; |; \}|etcdctl | put | get | -p | -k |openssl |a:b@c:1|@|\{name: DB_PASS, value: | nil\}|\{DB |invalid password for user |invalid password","user-name":"|/registry/secrets/|key /a|pass: |login: |_KEY=|密码: |&lt;key:)"#;
 
 proptest::proptest! {

@@ -1,4 +1,4 @@
-//! Command lines in the logs of others, and names of files.
+//! Tests command lines in other programs' logs, and file names.
 
 use super::redacted;
 
@@ -19,7 +19,7 @@ fn a_password_of_two_words_goes_as_a_whole_from_a_command_that_was_joined() {
             "USER=root ; ENV=ETCDCTL_PASSWORD=hu sh ; COMMAND=/usr/bin/etcdctl alarm list",
             "USER=root ; ENV=ETCDCTL_PASSWORD=HERE ; COMMAND=/usr/bin/etcdctl alarm list",
         ),
-        // As older releases left it.
+        // Partly redacted by an older release.
         (
             "COMMAND=/usr/bin/etcdctl --password [password removed] sh endpoint health",
             "COMMAND=/usr/bin/etcdctl --password [password removed] HERE endpoint health",

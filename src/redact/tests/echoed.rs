@@ -1,4 +1,4 @@
-//! What etcd says again of its surroundings, and its configuration file.
+//! Tests input that etcd echoes, and its configuration file.
 
 use super::{super::Config, redacted};
 
@@ -86,7 +86,7 @@ fn a_token_of_discovery_and_a_password_go_wherever_a_url_or_a_path_has_them() {
             "data directory: /mnt/nas:hush@backup/etcd (process 1)",
             "data directory: /mnt/nas:[password removed]@backup/etcd (process 1)",
         ),
-        // As the script of older releases left them.
+        // Partly redacted by the script of an older release.
         ("auth: invalid auth token: [token removed] cm9vdDpodXNo", "auth: invalid auth token: [token removed] [token removed]"),
         (
             "unrecognized environment variable ETCD_PASSPHRASE=[password removed]\"a\" hush",

@@ -1,4 +1,4 @@
-//! Names of keys and values in etcd's own wordings.
+//! Tests key names and values in etcd's own messages.
 
 use super::{Redactor, nameless, redacted};
 

@@ -1,4 +1,4 @@
-//! Lines with what must not leave a site, and lines that must stay as they are.
+//! Tests lines that must be redacted and lines that must stay unchanged.
 
 mod always;
 mod commands;
@@ -11,7 +11,7 @@ pub(super) mod stays;
 
 use super::Redactor;
 
-/// A line through a redactor with a fixed salt. A second pass changes nothing, and JSON stays JSON.
+/// Redacts a line with a fixed salt. Asserts that a second pass changes nothing and that valid JSON stays valid.
 fn redacted(line: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
     let once = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
@@ -29,14 +29,14 @@ fn is_json(text: &str) -> bool {
     serde_json::from_str::<serde_json::Value>(text).is_ok()
 }
 
-/// Lines of one file through one redactor.
+/// Redacts the lines of one file with one redactor.
 fn file(lines: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
     let lines = lines.lines().map(|line| String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap());
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// The line with each pseudonym as `[key]`: which it is, a test of its own tells.
+/// Redacts a line and shortens each pseudonym to `[key]`. A separate test checks the pseudonyms themselves.
 fn nameless(line: &str) -> String {
     let mut rest = &*redacted(line);
     let mut out = String::new();

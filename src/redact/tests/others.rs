@@ -1,4 +1,4 @@
-//! Shells, syslog and settings of other programs, and what was typed in the wrong place.
+//! Tests lines of shells and syslog, settings of other programs, and passwords typed in the wrong place.
 
 use super::{file, nameless, redacted};
 

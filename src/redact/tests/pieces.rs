@@ -1,8 +1,8 @@
-//! Lines that a log driver cut into pieces.
+//! Tests lines that a log driver split into pieces.
 
 use super::{Redactor, file, is_json};
 
-/// What is left when each piece is a line, without the headers: as whoever puts them together reads it.
+/// Redacts each piece as a line, then joins the pieces without their headers, as a reader of the log would.
 fn joined(pieces: &[String], header: usize) -> String {
     file(&pieces.join("\n")).lines().map(|line| line.get(header..).unwrap_or_default().to_owned()).collect()
 }
@@ -17,7 +17,7 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
         let date = "2026-11-26T09:00:00.000000001Z";
         let pieces = [format!("{date} stderr P {first}"), format!("{date} stderr F {second}")];
         let left = joined(&pieces, date.len() + " stderr P ".len());
-        // Of a secret that was cut the beginning can be too short to be told: `http://root:hu`.
+        // The start of a split secret can be too short to recognise: `http://root:hu`.
         let torn = left.split("hush").count() - 1;
         assert_eq!(torn, 0, "cut at {at}: {left}");
         assert!(left.ends_with(r#""n":1}"#), "cut at {at}: {left}");

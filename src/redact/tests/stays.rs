@@ -1,4 +1,4 @@
-//! Ordinary lines, which stay byte for byte.
+//! Tests that ordinary lines are unchanged, byte for byte.
 
 use super::redacted;
 
