@@ -1,9 +1,9 @@
-# ---------------------------------------------------------------- 5 Finding etcd: lines NAME<tab>VALUE<tab>FROM, of which the first counts
+# ---------------------------------------------------------------- 5 Finding etcd: settings are lines NAME<tab>VALUE<tab>FROM; the first one wins
 
 tab=$(printf '\t') newline='
 '
 
-# What the programs below share: a text without the quotes around it, and without blanks.
+# Functions shared by the awk programs below: they trim blanks and quotes, and parse `name: value`.
 of_text='
 function bare(s) { gsub(/^[ \t\r]+|[ \t\r]+$/, "", s); return s }
 function plain(s,  f) { s = bare(s); f = substr(s, 1, 1)
@@ -15,13 +15,13 @@ function scalar(line,  i) { sub(/ #.*/, "", line); nested = line ~ /^[ \t]/; lin
   value = plain(value); return 1 }
 '
 
-# `--name=value`, `--name value`, `-name value`, a word a line.
+# Parses `--name=value`, `--name value` and `-name value`, given one word per line.
 of_flags() {
   awk '!/^-/ { if (name != "") { print name "\t" $0; name = "" } next }
        { name = ""; sub(/^-+/, ""); i = index($0, "="); if (i) print substr($0, 1, i - 1) "\t" substr($0, i + 1); else name = $0 }'
 }
 
-# `PREFIX_DATA_DIR=value`, a line each.
+# Parses lines like `PREFIX_DATA_DIR=value`.
 of_variables() {
   awk -v prefix="$1" "$of_text"'{ line = bare($0); sub(/^export /, "", line); i = index(line, "="); name = bare(substr(line, 1, i - 1))
     if (!i || index(name, prefix) != 1) next
@@ -29,7 +29,7 @@ of_variables() {
     if (name != "" && value != "") print name "\t" value }'
 }
 
-# etcd's own configuration file.
+# Parses etcd's configuration file.
 of_yaml() {
   awk "$of_text"'
     function ends_list() { if (list != "") print open "\t" list; list = "" }
@@ -45,12 +45,12 @@ of_yaml() {
     END { ends_list() }'
 }
 
-# The flags in a manifest of a pod.
+# Parses the flags in a pod manifest.
 of_manifest() {
   sed -n -e "s/^ *- [\"']*\\(--[^= ]*=.*\\)\$/\\1/p" | sed -e "s/[\"' ]*\$//" | of_flags
 }
 
-# A unit: what it starts, and its variables. Values that hold a variable themselves stand elsewhere.
+# Parses the command line and environment of a unit. Skips flags whose value refers to a variable, since that is defined elsewhere.
 of_unit() {
   awk '{ sub(/\r$/, ""); if (sub(/\\$/, " ")) { held = held $0; next } print held $0; held = "" }' <"$1" >"$help/unit"
   sed -n 's/^ *ExecStart=[^ ]* *//p' "$help/unit" | tr -s ' ' '\n' | of_flags | grep -v "$tab"'.*[$]'
@@ -58,7 +58,7 @@ of_unit() {
     n = split($0, words, " "); for (i = 1; i <= n; i++) print plain(words[i]) }' | of_variables ETCD_
 }
 
-# Where Patroni finds its etcd.
+# Parses the etcd section of Patroni's configuration.
 of_patroni() {
   awk "$of_text"'
     function add(s,  n, i, part) { n = split(s, part, ","); for (i = 1; i <= n; i++) hosts[++count] = bare(part[i]) }
@@ -75,10 +75,10 @@ of_patroni() {
       if (count) print "endpoints\t" urls }'
 }
 
-# Lines with the third field behind them.
+# Appends the source to each line as the third field.
 from() { awk -v from="$1" '{ print $0 "\t" from }'; }
 
-# The first that is said of a name, with who says it, in $value and $from.
+# Sets $value and $from to the first value of a setting and its source.
 setting() { said_in "$help/server" "$1"; }
 client() { said_in "$help/client" "$1"; }
 said_in() {
@@ -87,7 +87,7 @@ said_in() {
   [ -n "$value" ]
 }
 
-# The container that a control group's name names: engine and id.
+# Prints the engine and ID of the container in a control group's path.
 container_in() {
   awk '{ path = $0; sub(/^[^:]*:[^:]*:/, "", path); n = split(path, part, "/")
     for (i = n; i > 0; i--) { id = part[i]; sub(/\.scope$/, "", id); engine = ""
@@ -101,15 +101,15 @@ container_in() {
       if (engine != "" && length(id) == 64 && id ~ /^[0-9a-f]+$/) { print engine, substr(id, 1, 12); exit } } }'
 }
 
-# The folder in which a process's program lies: etcdctl often lies beside etcd. Root's programs and one's own are trusted; another user could have
-# put anything beside his, for root to start.
+# Prints the folder of a process's executable, since etcdctl is often installed next to etcd. Only processes of root and the current user are
+# trusted: another user could plant a program there for root to run.
 folder_of_program() {
   case $(stat -c %u "$at" 2>/dev/null) in 0 | "$(id -u)") ;; *) return 1 ;; esac
   [ -z "$({ container_in <"$at/cgroup"; } 2>/dev/null)" ] || return 1
   its_program=$(readlink "$at/exe" 2>/dev/null) && printf '%s\n' "$root${its_program%/*}"
 }
 
-# etcd's processes by number; where there is none, those that have it within them.
+# Finds etcd's processes in PID order or, if there are none, processes that embed etcd.
 find_processes() {
   of_name() { grep -lx -e "$1" "$root"/proc/[0-9]*/comm 2>/dev/null | sed -e 's#/comm$##' -e 's#.*/##' | sort -n; }
   embedded='' pids=$(for pid in $(of_name etcd); do at=$root/proc/$pid && is_member && echo "$pid"; done)
@@ -143,39 +143,39 @@ find_processes() {
   first_pid=${kept_pids%%,*}
 }
 
-# Whether a process has a network of its own and no container that is known: its addresses mean other machines here, or none.
+# Whether a process runs in a separate network namespace outside any known container. Its addresses would reach other machines, or none.
 is_apart() {
   its_network=$(readlink "$at/ns/net" 2>/dev/null)
   own_network=$(readlink "$root/proc/self/ns/net" 2>/dev/null)
   [ -n "$its_network" ] && [ -n "$own_network" ] && [ "$its_network" != "$own_network" ] && [ -z "$({ container_in <"$at/cgroup"; } 2>/dev/null)" ]
 }
 
-# Whether a process lives and is no proxy. `1234 (etcd) Z 1`: it has ended, and whoever started it has not asked how.
+# Whether a process is neither a zombie (`1234 (etcd) Z 1`) nor a proxy.
 is_member() {
   case $(sed -e 's/.*) //' "$at/stat" 2>/dev/null) in [ZX]*) return 1 ;; esac
   case $(tr '\000' '\n' 2>/dev/null <"$at/cmdline" | sed -n 2p) in @NO_MEMBERS@) return 1 ;; esac
 }
 
-# The configuration file goes before the command line, and that before the environment, as with etcd itself.
+# As in etcd, the configuration file overrides the command line, which overrides the environment.
 settings_of_process() {
   {
     tr '\000' '\n' <"$at/cmdline" | sed 1d | of_flags >"$help/flags"
     tr '\000' '\n' <"$at/environ" | of_variables ETCD_ >>"$help/flags"
   } 2>/dev/null
-  # A relative path is below the folder in which it was started.
+  # Relative paths are resolved against the working directory of the process.
   below=$(readlink "$at/cwd" 2>/dev/null) && below=${below%/}/
   {
     config=$(sed -n "s/^config-file$tab//p" "$help/flags" | head -n 1)
     case $config in '' | /*) ;; *) config=$below$config ;; esac
     if [ -n "$config" ]; then { of_yaml <"$root$config" || of_yaml <"$at/root$config"; } 2>/dev/null; fi >"$help/yaml"
     cat "$help/yaml" "$help/flags"
-    # Without a data directory etcd takes NAME.etcd.
+    # The default data directory is NAME.etcd.
     name=$(cat "$help/yaml" "$help/flags" | sed -n "s/^name$tab//p" | head -n 1)
     printf 'data-dir\t%s\n' "${name:-default}.etcd"
   } | awk -F "$tab" -v OFS="$tab" -v below="$below" 'index(" @PATHS@ ", " " $1 " ") && $2 ~ /^[^\/]/ { $2 = below $2 } 1'
 }
 
-# Whether a process serves one of the given URLs: its own, or its port where it listens on all addresses or one of the two is a name.
+# Whether a process serves one of the given URLs: exactly, or by port if it listens on all addresses or either side is a host name.
 serves() {
   [ -z "$embedded" ] || return 0
   own=$(sed -n -e "s/^listen-client-urls$tab//p" -e "s/^advertise-client-urls$tab//p" "$help/process")
@@ -190,7 +190,7 @@ serves() {
       END { exit !ok }'
 }
 
-# The unit, the container and the file in which its control group counts what a quota denied.
+# Finds the unit, the container and the cpu.stat file, which counts CPU throttling, from the control group.
 look_at_group() {
   group=$at/cgroup
   if [ -z "$unit" ]; then unit=$(sed -n 's#.*/\([^/]*\.service\)$#\1#p' "$group" 2>/dev/null | head -n 1); fi
@@ -204,7 +204,7 @@ look_at_group() {
     if [ -n "$container" ] || { [ -n "$elsewhere" ] && [ "$elsewhere" != / ]; }; then inside=$at/root; fi
   fi
   if [ -z "$cpu_file" ]; then
-    # A hierarchy of its own, else the one for all; a path out of this namespace's root says nothing about where the files are.
+    # Prefer the CPU hierarchy of cgroup v1 to the unified one. A path outside this namespace's root cannot be resolved.
     of_cpu=$(sed -n -e 's#^[0-9]*:\([a-z_=]*,\)*cpu\(,[a-z_=]*\)*:/*#cpu/#p' "$group" 2>/dev/null | head -n 1)
     if [ -z "$of_cpu" ]; then of_cpu=$(sed -n 's#^0::/*##p' "$group" 2>/dev/null | head -n 1 | sed 's#^$#.#'); fi
     of_cpu=${of_cpu%/}
@@ -212,7 +212,7 @@ look_at_group() {
   fi
 }
 
-# Units of etcd, and additions to them, which go first.
+# Lists etcd's unit files. Drop-ins come first, because they take precedence.
 unit_files() {
   for folder in @UNIT_FOLDERS@; do
     for path in "$root$folder"/etcd*.service.d/*.conf "$root$folder"/etcd*.service; do
@@ -222,7 +222,7 @@ unit_files() {
   done
 }
 
-# What files say of etcd itself, and of how a client reaches it.
+# Reads etcd's settings and the client settings from files.
 read_files() {
   unit_files >"$help/units"
   if [ -z "$kept_pids" ] || [ -n "$embedded" ]; then
@@ -252,14 +252,14 @@ read_files() {
 
 note() { printf '%s\n' "$*" >>"$help/found"; }
 
-# A path of etcd's as the host reaches it: in a container the same name can be elsewhere.
+# Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a container.
 reached() {
   if [ -n "$inside" ] && [ ! -e "$root$value" ]; then
     case $value in /*) if [ -e "$inside$value" ]; then value=$inside$value from="$from, in its container"; fi ;; esac
   fi
 }
 
-# The other members by what names them on this host: who names others first counts, for a later one may name members that are gone.
+# Finds the other members from the first source on this host that lists any. Later sources may list removed members.
 find_members() {
   looked=yes its_blanks=$IFS
   IFS=$blanks
@@ -282,7 +282,7 @@ named_by() {
   esac
 }
 
-# Names and addresses of this host, by its URLs and the kernel's table of routes.
+# Prints the names and addresses of this host, from its URLs and the kernel's routing table.
 own_hosts() {
   for name in initial-advertise-peer-urls advertise-client-urls listen-client-urls; do setting $name && printf '%s\n' "$value" | tr ',' '\n' | hosts; done
   printf '%s\n' "$urls" | hosts
@@ -291,7 +291,7 @@ own_hosts() {
 
 hosts() { sed -e 's#.*://##' -e 's#/*$##' -e 's#:[0-9][0-9]*$##'; }
 
-# URLs that are not this host's etcd.
+# Keeps the URLs that do not point to this host's etcd.
 beside_own() {
   awk -v scheme="${url%%://*}" -v port="$client_port" -v own=" $own_hosts " "$of_text"'{ at = bare($0); sub(/\/*$/, "", at); if (at == "") next
     if (at !~ /:\/\//) at = scheme "://" at
@@ -300,7 +300,7 @@ beside_own() {
     if (!is_here || its_port != port) print at }'
 }
 
-# What an API server is told of etcd: by its process, its manifest, its unit, its files of variables.
+# Prints the --etcd-servers value of an API server, from its process, manifest, unit or environment files.
 of_api_server() {
   {
     grep -lx kube-apiserver "$root"/proc/[0-9]*/comm | sed 's#comm$#cmdline#'
@@ -312,10 +312,10 @@ of_api_server() {
   done 2>/dev/null | head -n 1
 }
 
-# Peers are asked at the port at which etcd serves clients here. Who speaks TLS to peers takes no plain HTTP of clients, and logs that as an error.
+# Turns peer URLs into client URLs with the local client port. A member with peer TLS rejects plain HTTP and logs that as an error.
 at_client_port() { if [ -n "$client_port" ]; then sed "$if_guessed" | hosts | sed -e "s#^#${url%%://*}://#" -e "s#\$#:$client_port#"; fi; }
 
-# By what etcd's log says of members that were added and removed. No id is used twice, so that the order does not matter.
+# Prints the peer URLs of members that etcd's log shows as added and not removed. IDs are never reused, so the order does not matter.
 members_in_logs() {
   cat "$work/nodes/$node"/journal/*.log "$work/nodes/$node"/logs/*.log 2>/dev/null | grep -e 'added member' -e 'added local member' -e 'removed member' |
     awk '{ n = split($0, word, /["\\, ]+/); id = ""; urls = ""
@@ -328,13 +328,13 @@ members_in_logs() {
       END { for (id in peers) if (!(id in gone)) printf "%s", peers[id] }'
 }
 
-# URLs that can be asked: what listens on all addresses is none.
+# Prints URLs that can be connected to, replacing wildcard addresses with 127.0.0.1.
 local_urls() {
   printf '%s\n' "$1" | tr ',' '\n' | sed -e 's/^ *//' -e 's/ *$//' -e '/^$/d' -e '/^unix/d' -e "s#^\\([^:]*:[0-9]*\\)\$#$2://\\1#" \
     -e 's#//0\.0\.0\.0:#//127.0.0.1:#' -e 's#//\[::\]:#//127.0.0.1:#' -e 's#/$##'
 }
 
-# Where and how etcd is asked.
+# Finds the endpoints, certificates and tools for connecting to etcd.
 find_ways() {
   scheme=http if_guessed=''
   if [ -n "$given_cacert$given_cert" ]; then scheme=https; fi
@@ -349,7 +349,7 @@ find_ways() {
   fi
   ways_from=$from
   urls=$(local_urls "$value" "$scheme")
-  # Where etcd's own settings tell that it speaks TLS, plain HTTP would only be refused.
+  # If etcd's settings show TLS on a port, plain HTTP would be refused.
   for port in $(tls_ports); do urls=$(printf '%s\n' "$urls" | sed "s#^http:\\(//.*:$port\\)\$#https:\\1#"); done
   endpoints=$(printf '%s\n' "$urls" | tr '\n' ',')
   endpoints=${endpoints%,}
@@ -364,12 +364,12 @@ find_ways() {
   find_ctl
 }
 
-# Where /version and /health are served. With --listen-client-http-urls the client URLs serve gRPC alone. Given endpoints that no process here
-# serves may belong to another cluster.
+# Finds the URLs that serve /version and /health. With --listen-client-http-urls the client URLs serve only gRPC. Given endpoints that no
+# local process serves may belong to another cluster.
 find_http() {
   http_urls=$urls advertised=127.0.0.1
   if [ -n "$given_endpoints" ] && [ -z "$kept_pids" ]; then return; fi
-  # The server certificate names the advertised host, and need not name 127.0.0.1.
+  # The server certificate covers the advertised host, but not necessarily 127.0.0.1.
   if setting advertise-client-urls; then advertised=$(printf '%s\n' "${value%%,*}" | hosts); fi
   setting listen-client-http-urls || return 0
   value=$(printf '%s\n' "$value" | awk -v host="${advertised##*@}" '{ gsub(/\/\/(0\.0\.0\.0|\[::\]):/, "//" host ":"); print }')
@@ -377,14 +377,14 @@ find_http() {
   note "HTTP: $(printf '%s' "$http_urls" | tr '\n' ',') ($from)"
 }
 
-# Ports at which etcd speaks TLS alone, by the settings of its processes.
+# Prints the ports on which etcd uses only TLS, according to the settings of its processes.
 tls_ports() {
   awk -F "$tab" '$1 ~ /^(listen|advertise)-client-urls$/ && $3 ~ /^process / { n = split($2, url, ",")
       for (i = 1; i <= n; i++) { port = url[i]; sub(/\/*$/, "", port); sub(/.*:/, "", port); if (url[i] ~ /^ *https:/) tls[port] = 1; else plain[port] = 1 } }
     END { for (port in tls) if (!(port in plain)) print port }' "$help/server"
 }
 
-# Whether somebody listens on port 2379 who may speak TLS: anybody but an etcd that serves there by default.
+# Whether port 2379 has a listener that may use TLS: any listener except an etcd with default client settings.
 may_have_tls() {
   awk '$2 ~ /:094B$/ && $4 == "0A" { print "socket:[" $10 "]" }' "$root"/proc/net/tcp* 2>/dev/null | sort -u >"$help/listens"
   [ -s "$help/listens" ] || return 1
@@ -394,7 +394,7 @@ may_have_tls() {
   done
 }
 
-# Whether nothing that a process was told names a URL or a certificate for clients, and all of that could be read.
+# Whether all settings of a process could be read and none sets a client URL or certificate.
 is_by_default() {
   if [ -n "$embedded" ] || ! cat "$at/cmdline" "$at/environ" >/dev/null 2>&1; then return 1; fi
   config=$(awk -F "$tab" -v from="process $pid" '$3 != from || $2 == "" { next } $1 == "config-file" { print $2 }
@@ -404,13 +404,13 @@ is_by_default() {
   [ -r "$config" ] && ! grep -q -e @OF_CLIENTS@ "$config"
 }
 
-# Whether anybody else listens there.
+# Whether another process also listens on that port.
 is_beside() {
   for open in "$at"/fd/*; do readlink "$open"; done 2>/dev/null | sort -u >"$help/open"
   grep -q -v -x -F -f "$help/open" "$help/listens"
 }
 
-# Whether a certificate names its purposes, and clients are not among them: as DER writes them.
+# Whether a certificate has an extended key usage that excludes clients. Searches for the DER-encoded OIDs.
 is_for_servers_only() {
   der=$(sed -n '/BEGIN CERT/,/END CERT/p' "$1" 2>/dev/null | awk '/BEGIN/ { n++; next } /END/ { exit } n' | base64 -d 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
   case $der in
@@ -420,7 +420,7 @@ is_for_servers_only() {
   esac
 }
 
-# Whether a file is there and may not be opened by this user.
+# Whether opening a file fails for lack of permission.
 is_denied() { { : <"$1"; } 2>&1 | grep -q 'ermission denied'; }
 
 find_certificates() {
@@ -446,7 +446,7 @@ find_certificates() {
   if [ -n "$key" ] && is_denied "$root$key"; then denied="$key cannot be read by this user"; fi
 }
 
-# which_file NAME GIVEN client|server SETTING: as etcdctl in a container finds it, and as the host does.
+# which_file NAME GIVEN client|server SETTING: sets the path of a TLS file as seen by etcdctl in a container, and as seen from the host.
 which_file() {
   value=$2 from=flag
   if [ -z "$value" ]; then if [ "$3" = client ]; then client "$1"; else setting "$4"; fi || return 0; fi
@@ -460,7 +460,7 @@ which_file() {
   esac
 }
 
-# Words that run etcdctl in etcd's container, where the host has none.
+# Finds the command prefix that runs etcdctl in etcd's container, if the host has no etcdctl.
 find_ctl() {
   enter='' cri='' cri_file=''
   if [ -n "$container" ] && ! program etcdctl; then
@@ -483,7 +483,7 @@ find_ctl() {
   if [ -n "$cri" ] && [ -r "$root@RKE2_CRICTL@" ]; then cri_file=@RKE2_CRICTL@; fi
 }
 
-# The units whose journal is etcd's log, its supervisors, the data directory, log files.
+# Finds the units whose journal is etcd's log, its supervisors, the data directory and the log files.
 find_logs() {
   own_units=$unit
   if [ -z "$own_units" ]; then
@@ -502,7 +502,7 @@ etcd.service
   done <<-END
 	@SUPERVISORS@
 	END
-  # Where the supervisor is the unit itself, its journal is there already.
+  # Skip a supervisor that is etcd's own unit: its journal is already collected.
   for name in $log_units; do others=$(printf '%s \n' "$others" | sed "s/ $(unit_name "$name") / /"); done
   # shellcheck disable=SC2086 # a name a line
   others=$(printf '%s\n' $others @CLIENTS@)
@@ -537,8 +537,8 @@ usual_dir() {
   done
 }
 
-# What an etcd left that was started by hand, the one first that was written to last: two folders at most below a disk's first or a usual one. What is
-# on a server is not looked at, for that can hang.
+# Prints the data directories of an etcd that was started by hand, most recently written first. Searches two levels below each local mount
+# point and usual folder. Network file systems are skipped, because they can hang.
 # shellcheck disable=SC2317 # briefly runs it
 left_data() {
   others=$(awk 'index(" @ON_DISKS@ ", " " $3 " ") == 0 { printf " %s", $2 }' "$root/proc/self/mounts")
@@ -556,7 +556,7 @@ left_data() {
     sed -e 's/^[0-9]* //' -e 's#/member/wal$##' -e "s#^$root##"
 }
 
-# The log that lies beside the data or in it: the one that is called after it, else the one that was written last.
+# Prints the etcd log next to or inside the data directory. Prefers one named after the directory, then the most recently written.
 left_log() {
   own=${data_dir##*/}
   own=${own%.etcd}
@@ -571,7 +571,7 @@ left_log() {
 
 unit_name() { file_name "${1%.service}"; }
 
-# Log files, oldest first: of a kubelet's the number counts starts, and parts have their date behind it; of a logger's a higher number is older.
+# Sorts logs oldest first. In kubelet logs the number counts starts and rotated parts have a date suffix; in syslog a higher number is older.
 by_age() {
   awk -F / '{ name = $NF; folder = substr($0, 1, length($0) - length(name)); sub(/\.gz$/, "", name); age = 2000000000; part = ""
       if (name ~ /^[0-9]+\.log/) { age = name + 0; part = name; sub(/^[0-9]+\.log/, "", part); if (part == "") part = "~" }
@@ -603,7 +603,7 @@ own_logs() {
 told_logs() {
   setting log-outputs || setting log-output || value=''
   {
-    # Where its errors and its output go, if that is a file: `nohup etcd >etcd.log 2>&1 &`.
+    # The files that its output is redirected to, as in `nohup etcd >etcd.log 2>&1 &`.
     if [ -z "$embedded" ]; then
       for number in 2 1; do readlink "$root/proc/$first_pid/fd/$number" 2>/dev/null | grep -v '[[:space:]]'; done
     fi

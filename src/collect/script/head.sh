@@ -1,32 +1,32 @@
 #!/bin/sh
-# etcd-triage @VERSION@: gathers the evidence of a misbehaving etcd from this host into one archive, for `etcd-triage analyze`.
+# etcd-triage @VERSION@: collects evidence about a misbehaving etcd from this host into one archive, for `etcd-triage analyze`.
 #
 #   sh this-script [-n] [-o FOLDER | -o FILE.tar.gz | -o -]
 #
-#   -n  prints what would be run and read, a line for each row of the plan, and does nothing
-#   -o  where the archive goes: this folder unless told otherwise; - is standard output
+#   -n  dry run: prints the commands and files of the plan, one line per row, and collects nothing
+#   -o  where to write the archive; the default is the current folder, and - is standard output
 #
-# What it runs: the programs that the section "The plan" names, one after the other, each with a limit of time and of bytes. etcd is asked
-#   by etcdctl (status, health, members, alarms, hashes; where the host has none, by the one in etcd's container) and by curl or wget
-#   (/metrics, /version, /health); the host by journalctl, df, ls, ps, ss, systemctl status, openssl x509, date, chronyc, ntpq, timedatectl.
-# What it reads: files of /proc and log files that the plan names, and, to find etcd, the files in which its settings stand. Of logs of other
-#   programs it keeps the lines about etcd, and those of the kernel and of systemd.
-# What it writes: a private folder, then in its place the archive; nothing else. 100 MiB of the disk stay free, of a small disk a tenth.
-# What it never does: change or list keys of etcd, read their values, defragment, compact, make a snapshot, read a private key (etcdctl
-#   and curl are told where it lies), open a connection itself, ask for a password, change a setting. Passwords, tokens, private keys and
-#   names of keys are cut by `cut_secrets` before they are stored.
-# What it costs etcd: asking for health and alarms adds a few raft entries. While a member computes a hash, its writes wait.
-# How long: at most the seconds and bytes given below, behind all others (nice, ionice). A signal ends it with what is there until then.
+# Runs: the programs listed in section 6, one at a time, each with a time and size limit. It queries etcd with etcdctl (status, health,
+#   members, alarms, hashes; from etcd's container if the host has none) and with curl or wget (/metrics, /version, /health). It inspects
+#   the host with journalctl, df, ls, ps, ss, systemctl status, openssl x509, date, chronyc, ntpq and timedatectl.
+# Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
+#   it keeps only lines about etcd, and those of the kernel and systemd.
+# Writes: a private folder, which is then replaced by the archive, and nothing else. It leaves 100 MiB free, or a tenth of a small disk.
+# Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
+#   path to etcdctl and curl), opens a connection itself, prompts for a password or changes a setting. `cut_secrets` removes passwords,
+#   tokens, private keys and key names before anything is stored.
+# Cost to etcd: health and alarm queries add a few raft entries. While a member computes a hash, its writes wait.
+# Limits: the seconds and bytes set below, at low priority (nice, ionice). On a signal it stops and packs the evidence collected so far.
 #
-# Its sections: 1 What was asked for; 2 What never leaves a site; 3 Small things; 4 A row: how each program is run, limited and recorded
-#   5 Finding etcd; 6 The plan: all that is run and read; 7 From here to there: the archive, and the order of all
+# Sections: 1 Options; 2 Redaction; 3 Helpers; 4 Running, limiting and recording a row; 5 Finding etcd;
+#   6 The plan: every command and file; 7 The archive and the main flow
 #
-# It needs a POSIX shell with the usual small tools, busybox's too; what is missing is told in the archive's manifest.json.
-# For auth: ETCDCTL_USER and ETCDCTL_PASSWORD in the environment, as etcdctl has them; they are never among a program's arguments.
+# It needs a POSIX shell and the standard utilities; BusyBox is enough. Missing evidence is listed in the archive's manifest.json.
+# For authentication, set ETCDCTL_USER and ETCDCTL_PASSWORD as for etcdctl. They are never passed as command-line arguments.
 set -u
 umask 077
 
-# ---------------------------------------------------------------- 1 What was asked for when this was printed
+# ---------------------------------------------------------------- 1 Options given when this script was generated
 
 given_endpoints=@ENDPOINTS@
 given_cacert=@CACERT@
@@ -36,24 +36,24 @@ insecure=@INSECURE@
 given_data_dir=@DATA_DIR@
 given_units=@UNITS@
 journal=@JOURNAL@
-# Files with etcd's log, a line each.
+# etcd's log files, one per line.
 given_logs=@LOG_FILES@
-# The window of the logs in journalctl's words; all empty: the last 24 hours. A moment goes with an hour on each side.
+# The time range of the logs in journalctl's syntax; if all are empty, the last 24 hours. A moment comes with an hour on each side.
 since=@SINCE@
 until=@UNTIL@
 moment=@MOMENT@
-# Whether members are made to read all of their data for hashes however much it is.
+# Whether members hash their database however large it is.
 deep=@DEEP@
-# Hundredths of a second between the two samples, and seconds for everything before packing.
+# The time between the two samples in hundredths of a second, and the time limit before packing in seconds.
 interval=@INTERVAL@
 seconds_in_all=@WORK@
-# Most bytes in all, and of logs; what a disk keeps free.
+# The size limits in bytes for all rows and for logs, and the disk space to leave free.
 room=@ROOM@
 log_room=@LOG_ROOM@
 keep_free=@FREE@
-# Folders that are searched for programs after those of PATH: those of every login's shell, and others.
+# Folders searched for programs after PATH: those of every login shell, then other common locations.
 usual_folders=@USUAL_FOLDERS@
 more_folders=@MORE_FOLDERS@
-# What lies above all paths: empty but for tests.
+# The prefix of all paths: empty except in tests.
 root=''
 

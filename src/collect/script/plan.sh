@@ -1,10 +1,10 @@
-# ---------------------------------------------------------------- 6 The plan: all that is run and read
+# ---------------------------------------------------------------- 6 The plan: every command and file
 
 # shellcheck disable=SC2016 # what the names stand for is filled in row by row
 rows='
 @ROWS@'
 
-# Goes through it. What a name stands for has a line for each value, whatever blanks are in it.
+# Runs the table. Each variable holds one value per line, so values may contain spaces.
 the_plan() {
   blanks=$IFS how='' values=''
   IFS=$newline
@@ -44,7 +44,7 @@ the_plan() {
   set +f
 }
 
-# What the names in it stand for.
+# Sets the variables that the table uses.
 # shellcheck disable=SC2034 # the rows use them
 name_values() {
   host=$host_name url=${urls%%"$newline"*} metrics_url=${metrics_urls%%"$newline"*} version='' versions=version
@@ -84,7 +84,7 @@ name_values() {
   done
 }
 
-# get URL: by curl, and where only wget is there, by that.
+# get URL: fetches it with curl, or with wget if curl is missing.
 get() {
   its_url=$1 tls=''
   case $its_url in https://*) tls=yes ;; esac
@@ -103,7 +103,7 @@ get() {
     fi
     set -- "$@" -O - "$its_url"
   fi
-  # Metrics may have a URL of their own that needs no certificate.
+  # Metrics may have a separate URL that needs no certificate.
   for own in $urls; do case $its_url in "$own"*) tls=yes ;; esac done
   if [ -n "$tls" ]; then denial=$denied; fi
   if [ -n "$tls" ] && [ -z "$denied" ] && [ -n "$barred" ]; then row missed "$barred"; else row run "$@"; fi
@@ -111,7 +111,7 @@ get() {
 
 is_busybox() { case $(readlink -f "$file" 2>/dev/null) in */busybox*) ;; *) return 1 ;; esac }
 
-# ask QUESTION..., ask2 QUESTION...: etcdctl with API 3 and 2, and all that it needs to ask.
+# ask ARGS..., ask2 ARGS...: runs etcdctl with API 3 or 2 and the connection flags.
 ask() {
   its_endpoints=--endpoints=$endpoints
   case $how in
@@ -140,7 +140,7 @@ ask2() {
     ${ctl_key:+"--key-file=$ctl_key"} --timeout=@DIAL_WHOLE@s --total-timeout=@COMMAND_WHOLE@s "$@"
 }
 
-# by_etcdctl API LOGIN WORDS...: the host's, or the one in etcd's container. One word alone asks nobody.
+# by_etcdctl API LOGIN WORDS...: runs the host's etcdctl, or the one in etcd's container. A single word does not contact etcd.
 by_etcdctl() {
   api=$1 its_login=$2 cri_config=''
   shift 2
@@ -158,12 +158,12 @@ by_etcdctl() {
   elif [ -n "$enter" ]; then
     variable=ETCDCTL_USER
     if [ "$api" = 2 ]; then variable=ETCDCTL_USERNAME; fi
-    # By their names alone: the engine passes on what it was given itself.
+    # Pass only the variable names: the engine forwards the values from its own environment.
     # shellcheck disable=SC2086 # words
     set -- run ${enter% "$container"} -e ETCDCTL_API ${its_login:+-e "$variable"} "$container" etcdctl "$@"
   else
     if [ -n "$asks" ]; then denial=$denied; fi
-    # By its whole path where a shell has to be told it: so do the commands of the report.
+    # Use the full path if a shell would not find etcdctl, so that the commands in the report do too.
     its_program=etcdctl
     if program etcdctl; then
       file=${file#"$root"}
@@ -175,13 +175,13 @@ by_etcdctl() {
   api='' cri_config=''
 }
 
-# printed PID: what it writes into a file that this user may not see. Of a pipe nothing is read: another program waits for that.
+# printed PID: reads the file that the process logs to, which this user may not see. A pipe is not read: that would take data from its reader.
 printed() {
   denial="this user may not see where process $1 writes its log"
   row run sh -c "f=\$(readlink /proc/$1/fd/2) && [ -f \"\$f\" ] && cat \"\$f\""
 }
 
-# The words that print the log of etcd's container, with times.
+# Prints the command that shows the log of etcd's container with timestamps.
 engine_logs() {
   case $engine in
     cri) for words in 'crictl' 'k3s crictl' 'nerdctl -n k8s.io' 'docker'; do program "${words%% *}" && break; words=''; done ;;
@@ -190,7 +190,7 @@ engine_logs() {
   if [ -n "$words" ]; then echo "$words logs --timestamps $container"; fi
 }
 
-# ---------------------------------------------------------------- 7 From here to there
+# ---------------------------------------------------------------- 7 The archive and the main flow
 
 finish() {
   trap '' INT TERM HUP
@@ -225,7 +225,7 @@ finish() {
   if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
 }
 
-# Under the final name there is a whole archive, or nothing. The manifest goes first.
+# Writes the archive, manifest first. The final name appears only once the archive is complete.
 seal() {
   archive() { (cd "$place" && tar -cf - "$bundle/manifest.json" "$bundle/nodes" 2>/dev/null && echo fine >"$help/tar") | "$@"; }
   if [ "$target" = - ]; then
@@ -244,12 +244,12 @@ clean_up() {
   if [ -n "$packed" ]; then rm -rf "$packed"; fi
 }
 
-# The first signal ends the row that runs and seals what is there; a later one ends all. Those that come together are one wish: `timeout` sends its
-# signal to the shell and to its group.
+# The first signal ends the current row and packs the evidence so far; a later one aborts. Signals close together count as one, because
+# `timeout` signals both the shell and its group.
 # shellcheck disable=SC2317 # a trap runs it
 asked() {
   trap '' INT TERM HUP
-  # What it interrupts may be about to use the time.
+  # Preserve $now, which the interrupted code may be about to use.
   time_before=$now
   now
   asked_now=$now now=$time_before
@@ -267,10 +267,10 @@ asked() {
   fi
 }
 
-# From here on what was gathered has to get out in time: root can take back that all this stands behind others.
+# Restores normal priority, so that the archive is finished in time. Only root can do that.
 hurry() { renice -n 0 -p $$ >/dev/null 2>&1; }
 
-# What the programs get: PATH, HOME, TZ, and English; no proxy, and nothing secret.
+# Reduces the environment to PATH, HOME, TZ and the C locale, without proxy settings or secrets.
 own_environment() {
   login=''
   if [ -n "${ETCDCTL_USER:-}" ]; then
@@ -290,7 +290,7 @@ own_environment() {
   export PATH LC_ALL
 }
 
-# Whether a folder has room: twice what is kept, and some of it stays free.
+# Whether a folder has enough space. The data is on disk twice, and a reserve stays free.
 has_room() {
   # shellcheck disable=SC2086 # a word or none
   briefly "$help/disk" $session df -P -k "$1"
@@ -341,7 +341,7 @@ choose_place() {
   exit 4
 }
 
-# Whoever takes the bundle can ask for what is there until now: by a word on standard input, for a signal does not get here.
+# Lets the receiver request a partial bundle by writing `stop` to standard input, because its signals do not reach this host.
 listen() { while read -r word; do if [ "$word" = stop ]; then kill -TERM $$; fi; done; }
 
 main() {
@@ -373,12 +373,12 @@ main() {
   started=$(stamp)
   now
   began_all=$now deadline_at=$((now + seconds_in_all * 100)) interval_at=$((now + interval))
-  # All that follows stands back behind others, where it may.
+  # Lower the CPU and I/O priority, if permitted.
   renice -n 10 -p $$ >/dev/null 2>&1
   if program ionice; then ionice -c 3 -p $$ 2>/dev/null; fi
   : >"$help/rows"
   printf 'host: %s\n' "$host_name" >"$help/found"
-  # What lines have in them that tell of starts, ends and their like; with a ~ behind each.
+  # Strings that identify lines about starts, stops and similar events, each followed by ~.
   tr '~' '\n' <<'END' | grep . >"$help/landmarks"
 @LANDMARKS@
 END
@@ -401,5 +401,5 @@ END
   exit
 }
 
-# At the very end: a script that was cut on its way does nothing.
+# This call comes last, so that a truncated copy of the script does nothing.
 main "$@"

@@ -1,6 +1,6 @@
-# ---------------------------------------------------------------- 4 A row: what is run or read, and what becomes of it
+# ---------------------------------------------------------------- 4 Running, limiting and recording a row
 
-# row run|read|missed|skipped WORDS...: a row of the table in section 6, which says what its columns mean.
+# row run|read|missed|skipped WORDS...: collects one row of the table in section 6, which explains the columns.
 row() {
   when=$its_when within=$its_time keep=${its_keep%:*} cap=$((${its_keep#*:} * 1024)) kind=${path%%/*} does=$1 its_needs=''
   shift
@@ -26,7 +26,7 @@ row() {
   esac
 }
 
-# A row for which there is no time any more. Dozens may follow, and what was gathered waits for them: no program is started for one.
+# Records a row that is skipped after a stop. Dozens may follow and they delay the archive, so this starts no program.
 left_out() {
   printf '    {"path":"nodes/%s/%s","kind":"%s","state":"skipped","why":"%s"},\n' "$node" "$path" "$kind" "$1" >>"$help/rows" || unwritable
 }
@@ -79,7 +79,7 @@ row_now() {
   take_note
 }
 
-# What is left for this row of the room for all and of that for logs; no log may take what the others need.
+# Lowers $cap to fit the remaining total and log budgets. A single log must not use up the space that other rows need.
 least_room() {
   left=$room
   case $kind in journal | log) if [ "$log_room" -lt "$left" ]; then left=$log_room; fi ;; esac
@@ -89,7 +89,7 @@ least_room() {
   if [ "$cap" -gt "$left" ]; then cap=$left; fi
 }
 
-# Whether all that a row needs was asked in vain.
+# Whether none of the rows that this one needs got a response.
 is_in_vain() {
   in_vain=''
   for needed in $(printf '%s' "$its_needs" | tr + ' '); do
@@ -100,7 +100,7 @@ is_in_vain() {
   [ -n "$in_vain" ]
 }
 
-# Whether who is asked refuses this certificate or this login: etcd writes each attempt down, and the next diagnosis reads it.
+# Whether etcd has already rejected this certificate or login. It logs each attempt, and the next diagnosis would read those lines.
 is_refused() {
   [ "$does" = run ] || return 1
   case "$*" in
@@ -108,13 +108,13 @@ is_refused() {
   esac
   if [ "$kind" = etcdctl ] && [ -n "$its_login$login_refused" ] && [ "$login_refused" = yes ]; then settle failed @LOGIN_WHY@ && return; fi
   if [ "$kind" = etcdctl ] && [ -n "$login_wanted" ]; then
-    # It reads a key, and etcd logs as an error that it may not.
+    # A health check reads a key, and etcd logs the refusal as an error.
     case " $* " in *' health '*) settle failed @NO_USER_WHY@ && return ;; esac
   fi
   return 1
 }
 
-# Takes note of a row to which no answer came, or a refusal. What fails at once costs nothing to try again.
+# Records a missing response or a rejection. A quick failure is cheap to retry, so it does not count as a missing response.
 heed_silence() {
   case $path in http/version*) asked_for_version=$((asked_for_version + 1)) ;; esac
   said() { cat "$out" "$err" 2>/dev/null | tr '[:upper:]' '[:lower:]' | grep -q "$@"; }
@@ -125,17 +125,17 @@ heed_silence() {
   if [ "$ms" -ge @SLOW_MS@ ]; then cat "$out" "$err" 2>/dev/null | grep -q @ANSWERS@ || silent="$silent$path "; fi
 }
 
-# Stands back where etcd's last answer was slow against its quickest.
+# Backs off if etcd's last response was much slower than its fastest one.
 stand_back() {
   case $kind in etcdctl | metrics | http) ;; *) return ;; esac
-  # Who does not answer is not relieved by a wait.
+  # Waiting does not help a member that does not respond at all.
   if [ "$slow_ms" -gt 0 ] && [ -n "$came" ]; then
     if [ "$slow_ms" -gt 5000 ]; then slow_ms=5000; fi
     await $((now + slow_ms / 10))
   fi
 }
 
-# Waits until a time.
+# Waits until the given value of $now.
 await() {
   now
   while [ "$now" -lt "$1" ] && [ -z "$stop" ] && [ "$now" -lt "$deadline_at" ]; do
@@ -145,7 +145,7 @@ await() {
   done
 }
 
-# Why a row does not apply, in $why.
+# Sets $why if the row does not apply.
 against() {
   case $when in
     api3 | voter)
@@ -186,7 +186,7 @@ older() {
   [ -n "$client_version" ] && [ "$client_version" -lt "$1" ]
 }
 
-# Runs or reads within the time. Its own watchdog, for `timeout` is not everywhere: a program and its children are ended, SIGTERM first.
+# Runs or reads a row within its timeout. Uses its own watchdog, since `timeout` may be missing: SIGTERM, then SIGKILL, children included.
 attend() {
   rm -f "$help"/pid "$help"/code "$help"/late "$help"/count "$help"/error
   limit=$(((deadline_at - now) / 100))
@@ -233,14 +233,14 @@ start() {
   esac
   child=$!
   echo "$child" >"$help/pid"
-  # Some shells would tell there that it was killed.
+  # Some shells would print a message here if the child was killed.
   wait "$child" 2>/dev/null
   echo $? >"$help/code"
-  # What it left behind.
+  # Kill any processes that it left behind.
   if [ -n "$session" ] && [ "$does" = run ]; then kill -KILL "-$child" 2>/dev/null; fi
 }
 
-# watchdog SECONDS PROCESS: ends the row when its time is over, and, where the bundle goes to standard output, when nobody takes it any more.
+# watchdog SECONDS PROCESS: ends the row at its timeout, or when the receiver of a bundle on standard output is gone.
 watchdog() {
   nap='' left=$1 step=$1
   trap 'kill "$nap"; exit 0' TERM
@@ -258,19 +258,19 @@ watchdog() {
   sleep 1
   end_child KILL
   sleep 1
-  # One that sleeps in the kernel does not even end then, and is left behind.
+  # A process in uninterruptible sleep survives even SIGKILL, and is left behind.
   kill -KILL "$2"
 }
 
 end_child() {
   pid=$(cat "$help/pid" 2>/dev/null)
-  # Without a number it would be this shell itself, with all of its group.
+  # An empty PID would signal this shell and its whole group.
   [ -n "$pid" ] || return 0
   if [ -n "$session" ]; then kill "-$1" "-$pid" 2>/dev/null && return; fi
   kill "-$1" "$pid" 2>/dev/null
 }
 
-# Files under their names if there are several; the first that cannot be read is told.
+# Prints files, with name headers if there are several. Records the first read error.
 of_read() {
   several=$#
   for name; do
@@ -285,7 +285,7 @@ of_read() {
   rm -f "$help/part" "$help/said"
 }
 
-# Log files one after the other, compressed ones too.
+# Prints log files in order, decompressing them if needed.
 of_logs() {
   for name; do
     if [ -e "$root$name" ] && [ ! -f "$root$name" ]; then
@@ -299,7 +299,7 @@ of_logs() {
 
 ended() { [ -z "$(tail -c 1 "$1")" ] || echo; }
 
-# What of an output is kept, without secrets.
+# Filters, truncates and redacts an output.
 kept() {
   wanted | case $keep in
     head) head -c $((cap + 1)) | counted ;;
@@ -322,8 +322,8 @@ counted() {
     wc -c >"$help/count"; } 5>&1
 }
 
-# The oldest line first, but for journalctl's heading; lines of an entry that are indented follow its first. Of what was cut the last line is not
-# whole, and of a private key whose beginning was not kept nothing is.
+# Reverses newest-first output, keeping journalctl's header on top and indented lines after the first line of their entry. If the output was
+# truncated, drops the incomplete last line and any private key whose BEGIN line is missing.
 turned() {
   awk -v cap="$cap" '{ line[++n] = $0; bytes += length($0) + 1 }
     END { first = 1
@@ -336,13 +336,13 @@ turned() {
       while (r > 0) print rest[r--] }'
 }
 
-# The disk is full: nothing is left of the bundle then.
+# Exits because the disk is full. No bundle is left.
 unwritable() {
   say "cannot write $place/$bundle$ending; name another place with -o"
   exit 4
 }
 
-# Cuts what is over the cap at a line's end, and removes empty files.
+# Truncates oversized output at a line boundary, and removes empty files.
 tidy() {
   count=$(tr -d ' ' <"$help/count" 2>/dev/null)
   if [ "${count:-0}" -gt "$cap" ]; then
@@ -362,10 +362,10 @@ tidy() {
   fi
 }
 
-# Whether the beginning of the complaints has one of these words.
+# Whether the start of standard error matches one of these grep patterns.
 complains() { [ -n "$err_bytes" ] && head -c 4096 "$err" | tr '[:upper:]' '[:lower:]' | grep -q "$@"; }
 
-# The first complaint that is no line of a library's log.
+# Prints the first line of standard error that is not a JSON log line of a library.
 first_words() {
   [ -n "$err_bytes" ] || return 0
   words=$(head -c 4096 "$err" | sed -e 's/^[ 	]*//' -e '/^$/d' -e '/^{/d' | head -n 1)
@@ -393,7 +393,7 @@ judge() {
   fi
   is_empty=''
   if [ "$bytes" = 0 ] || [ "$(head -c 64 "$out")" = '-- No entries --' ]; then is_empty=yes; fi
-  # The library of etcdctl complains of refusals also where etcdctl takes them for an answer: who is refused was heard.
+  # The etcdctl client library logs a refusal even when etcdctl treats it as a valid response, since it proves that the member is reachable.
   is_told=''
   if [ "$kind" = etcdctl ] && [ -n "$answer" ] && [ -z "$is_empty" ]; then is_told=yes; fi
   if [ -z "$is_told" ] && complains @DENIED@; then
@@ -425,7 +425,7 @@ judge_read() {
   if [ -e "$help/late" ]; then settle 'timed out' "could not be read within $within s"; fi
 }
 
-# What later rows depend on: versions, sizes, whether there is a journal, how quickly etcd answers, how much room is left.
+# Records the facts that later rows depend on: versions, sizes, the presence of a journal, response times and the remaining budget.
 take_note() {
   case $when$path in
     unserved*) ;;
@@ -448,12 +448,12 @@ take_note() {
       fi
       ;;
     etcdctl/endpoint-status-cluster.json)
-      # What is in use, which hashing reads; up to 3.3 only the size of the file is told.
+      # Use the size in use, since hashing reads only that; etcd up to 3.3 reports only the file size.
       largest_db=$(sed 's/"dbSize":/\
 /g' "$out" | sed -n -e 's/^[0-9].*"dbSizeInUse":\([0-9]*\).*/\1/p' -e t -e 's/^\([0-9][0-9]*\).*/\1/p' | sort -n | tail -n 1)
       at_revision=$(tr , '\n' <"$out" | sed -n 's/^.*"revision":\([1-9][0-9]*\).*/\1/p' | sort -n | sed -e 's/^/--rev=/' -e q)
       ;;
-    # Each change to users raises this revision, which begins with 1.
+    # The auth revision starts at 1 and rises with every change to users.
     metrics/*) case $(sed -n 's/^etcd_debugging_auth_revision //p' "$out") in '' | 0 | 1) ;; *) has_users=yes ;; esac ;;
     journal/kernel.log) ;;
     journal/*) case $state$how in *about=*) ;; collected* | truncated*) has_journal=yes ;; esac ;;
@@ -480,9 +480,9 @@ quickest() {
   if [ "$ms" -lt "$quick" ]; then quick=$ms; fi
 }
 
-# The row's line of the manifest.
+# Appends the row to the manifest.
 write_row() {
-  # An address can have a password in it.
+  # A URL in the reason may contain a password.
   case $why in *@*) why=$(printf '%s\n' "$why" | cut_secrets) ;; esac
   {
     planned "$@"
@@ -500,7 +500,7 @@ write_row() {
   } >>"$help/rows" || unwritable
   case $state in collected | empty | truncated | skipped | withheld) ;; *) missing=$((missing + 1)) ;; esac
   if [ -n "$begun" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
-  # Whoever asked for a bundle on standard output sees how far it is, and this ends where nobody does.
+  # With the bundle on standard output, report progress to the receiver, and exit if it is gone.
   if [ "$target" = - ]; then printf 'etcd-triage: %s\n' "$path" >&2 || exit 130; else say "  $path: $state${why:+ ($why)}"; fi
 }
 

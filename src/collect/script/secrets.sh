@@ -1,9 +1,9 @@
-# ---------------------------------------------------------------- 2 What never leaves a site
+# ---------------------------------------------------------------- 2 Redaction
 
-# What stands in quotes or in a trace behind the name of a key, a value, a password or a token. A quote can be part of what it encloses, as in any value
-# that is JSON: how many backslashes stand before it tells. What has no end is taken to the end of its line. Where the line after a name may hold the
-# secret, that line is left out as a whole. Of a line that a log driver cut, each piece is read behind the end of the one before it: \002 stands before
-# that end, and \001 where the piece begins.
+# Redacts the quoted or traced text that follows the name of a key, value, password or token. A quote can be part of the text, as in any JSON
+# value; the number of backslashes before it decides. Unclosed text is redacted to the end of its line. If the line after a name may hold the
+# secret, that whole line is removed. If a log driver split a line, each piece is scanned together with the end of the previous one: \002 marks
+# the start of that context and \001 the start of the piece.
 # shellcheck disable=SC2016 # dollars are awk's
 behind_names='
 function bare(s) { sub(/\\+$/, "", s); return s }
@@ -494,7 +494,7 @@ next_goes || within { match($0, /^[ \t]*/)
 { print }
 '
 
-# The configuration file of etcd without comments, and without the values of settings that are not its own.
+# Removes comments and the values of non-etcd settings from etcd's configuration file.
 only_settings() {
   awk -v known='@SETTINGS@' '
 function masked(line,  head, value) {
@@ -529,15 +529,15 @@ BEGIN { n = split(known, words, " "); for (i = 1; i <= n; i++) own[words[i]] = 1
   print masked($0) }'
 }
 
-# Tokens that are known by how they begin: a line for sed of each.
+# One sed command for each well-known token prefix.
 known_tokens=$(printf 's#%s[A-Za-z0-9_-]\\{16,\\}#[token removed]#g\n' 'gh[pousr]_' github_pat_ glpat- dckr_pat_ npm_ pypi- 'xox[a-z]-' dop_v1_ \
   '[srp]k_live_' 'hvs\.' 'ya29\.' GOCSPX- AIza AGE-SECRET-KEY-)
 
-# What stands around the end of the piece before.
+# The markers around the context from the previous piece.
 begins_here=$(printf '\001') its_end=$(printf '\002')
 
-# Cuts secrets out of what passes. It rather takes too much. Keys are kept up to the resource: /registry/pods/[key].
-# Of a private key that has no end what looks like base64 goes, up to the end of the file, and no line of words.
+# Redacts standard input, erring on the side of removing too much. Keys are kept up to the resource type: /registry/pods/[key].
+# After an unclosed private key, everything that looks like base64 is removed up to the end of the file; ordinary lines are kept.
 cut_secrets() {
   awk "$behind_names" | sed \
     -e 's/-----BEGIN [A-Z ]*PRIVATE KEY-----.*-----END [A-Z ]*PRIVATE KEY-----/[private key removed]/g' \

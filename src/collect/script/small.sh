@@ -1,14 +1,14 @@
-# ---------------------------------------------------------------- 3 Small things
+# ---------------------------------------------------------------- 3 Helpers
 
 say() { printf '%s\n' "$*" >&2; }
 
-# How it goes on; where the bundle goes to standard output, another program listens, which wants complaints alone.
+# Prints a progress message, unless the bundle goes to standard output: the receiving program wants only errors.
 tell() { if [ "$target" = - ]; then is_heard; else say "$@"; fi; }
 
-# Ends where whoever takes the bundle is gone, as when ssh was cut. Nobody sees a carriage return.
+# Exits if the receiver of the bundle is gone, for example after ssh was disconnected. The probe is an invisible carriage return.
 is_heard() { [ "$target" != - ] || printf '\r' >&2 || exit 130; }
 
-# briefly FILE COMMAND...: what it prints, in a file. It gets five seconds: what lies on a dead server can hang for good.
+# briefly FILE COMMAND...: writes the command's output to FILE. It gets five seconds, because a dead file server can hang it forever.
 briefly() {
   into=$1 tries=0
   shift
@@ -29,7 +29,7 @@ briefly() {
   fi
 }
 
-# Finds a program: its path is in $file then.
+# Finds a program and sets $file to its path.
 program() {
   old_ifs=$IFS
   IFS=:
@@ -43,7 +43,7 @@ program() {
   return 1
 }
 
-# Hundredths of a second since the host was started: cheap, and no clock that is set meanwhile.
+# Sets $now to hundredths of a second since boot, which is cheap to read and unaffected by clock changes.
 now() {
   now=0
   read -r now rest 2>/dev/null </proc/uptime || now=$(date +%s).00
@@ -55,7 +55,7 @@ stamp() { date -u +%Y-%m-%dT%H:%M:%SZ; }
 
 size_of() { if [ -s "$1" ]; then wc -c <"$1" | tr -d ' '; else echo 0; fi; }
 
-# SHA-256 of a file in $sum, by whatever is there; else empty.
+# Sets $sum to the SHA-256 of a file, or to empty if no tool for that is installed.
 sum_of() {
   case $hasher in
     sha256sum) sum=$(sha256sum <"$1") ;;
@@ -67,13 +67,13 @@ sum_of() {
   sum=${sum%% *}
 }
 
-# Strings of JSON, one for each line, with commas between.
+# Converts lines to comma-separated JSON strings.
 json() {
   cut_secrets | tr '\011' ' ' | tr -d '\000-\010\013-\037\177' | tr '\200-\377' '[?*]' |
     sed -e 's/[\\"]/\\&/g' -e 's/.*/"&"/' -e '$!s/$/,/' | tr -d '\n'
 }
 
-# A name for a file: what is no plain character of a name becomes _.
+# Converts text to a safe file name, replacing unsafe characters with _.
 file_name() {
   printf '%s\n' "$1" | sed -e 's#^[a-z]*://##' -e 's#^.*@\([^@]*:[0-9]*\)$#\1#' -e 's/[^A-Za-z0-9_.@-]/_/g' -e 's/^\(.\{1,64\}\).*/\1/'
 }
