@@ -173,7 +173,7 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
         process.unit = process.unit.or_else(|| Some(format!("{unit}.service")));
         return Some(process);
     }
-    // As in etcd, the command line overrides the environment, and a configuration file overrides both.
+    // As in etcd, the command line overrides the environment. A configuration file overrides both; etcd itself then reads only that file.
     let environment = files::text(&folder.join("environ"));
     is_read &= environment.is_some();
     process.settings = settings::of_variables(environment.unwrap_or_default().split('\0'), "ETCD_");
