@@ -1,4 +1,4 @@
-//! What helps where a collection lacks something: said once for all rows that lack it for the same reason, with commands to paste.
+//! Advice on how to get evidence that a collection missed. It is given once per reason, with commands to paste.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,13 @@ use crate::{
 /// A piece of advice.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Advice {
-    /// In a sentence.
+    /// The advice, as a sentence.
     pub says: String,
-    /// Commands for it.
+    /// Commands that carry out the advice.
     pub commands: Vec<String>,
 }
 
-/// What etcd says to who gives no user name, or a wrong one.
+/// Error texts for a missing or wrong etcd user name.
 const LOGIN: &[&str] = &[
     "user name is empty",
     "user name not found",
@@ -29,17 +29,17 @@ const LOGIN: &[&str] = &[
     "refused this user",
 ];
 
-/// What etcd says to who gives a wrong password (`ErrAuthFailed` of 3.0 to 3.7).
+/// etcd's error for a wrong password (`ErrAuthFailed` in 3.0 to 3.7).
 const WRONG_LOGIN: &str = "authentication failed, invalid user ID or password";
 
-/// What helps for the rows of a manifest, the most useful first.
+/// Returns the advice for the rows of a manifest, most useful first.
 pub(super) fn of(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     let asked_by_ssh: BTreeSet<&str> = rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
     let missing: Vec<&Row> = rows.iter().filter(|row| !row.is_obtained()).collect();
     let mut all = Vec::new();
     let unreached: Vec<&Row> = missing.iter().copied().filter(|row| row.kind == "ssh" && row.exit_code == Some(255)).collect();
     if !unreached.is_empty() {
-        // As it was typed: the host stands before the script.
+        // Take the host as the user typed it: in the ssh command it follows `--`.
         let host = |row: &&Row| {
             let behind = |sign: &str| row.argv.iter().skip_while(|word| *word != sign).nth(1);
             let port = behind("-p").map(|port| format!("-p {port} ")).unwrap_or_default();
@@ -77,7 +77,7 @@ pub(super) fn of(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     all
 }
 
-/// Whether no data directory was found: with no log either, etcd never ran here as far as anybody can see.
+/// Whether no data directory was found. If there is no log either, etcd apparently never ran on this host.
 fn has_no_data(rows: &[Row]) -> bool {
     rows.iter()
         .any(|row| row.path.ends_with("/host/data-dir.txt") && row.state == Some(RowState::NotFound) && row.argv.is_empty())
@@ -91,7 +91,7 @@ fn node_of(row: &Row) -> &str {
     row.path.split('/').nth(1).unwrap_or_default()
 }
 
-/// Whether a row has lines of etcd's own log, or was kept from having them.
+/// Whether a row contains lines of etcd's own log, or is such a log that was denied or withheld.
 fn is_log(row: &Row) -> bool {
     let name = row.path.splitn(3, '/').nth(2).unwrap_or_default();
     let is_of_others =
@@ -101,7 +101,7 @@ fn is_log(row: &Row) -> bool {
     matches!(row.kind.as_str(), "journal" | "log") && !is_of_others && (has_lines || is_kept_back)
 }
 
-/// What an administrator would run for the rows for which the rights were missing, each once: the same commands, and nothing else.
+/// Returns the commands of the denied rows with `sudo` in front, without duplicates. An administrator is asked to run nothing else.
 fn with_rights<'r>(denied: impl Iterator<Item = &'r Row>) -> Vec<String> {
     let mut commands: Vec<String> = Vec::new();
     for row in denied {

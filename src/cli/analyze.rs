@@ -1,4 +1,4 @@
-//! `analyze`: the diagnosis of one cluster.
+//! `analyze`: diagnoses one cluster.
 
 use std::{
     path::{Path, PathBuf},
@@ -84,7 +84,7 @@ pub(super) enum FailOn {
 }
 
 impl FailOn {
-    /// Whether an active finding is at or above it.
+    /// Whether the diagnosis has an active finding at or above this severity.
     pub(super) fn is_met(self, diagnosis: &Diagnosis) -> bool {
         let least = match self {
             FailOn::Info => Severity::Info,
@@ -96,7 +96,7 @@ impl FailOn {
     }
 }
 
-/// A minor release that upgrades are known to.
+/// Parses a minor release for which upgrade checks exist.
 fn release(text: &str) -> Result<Release, String> {
     let is_known = |release: &Release| upgrade::is_known(*release);
     Release::read(text).filter(is_known).ok_or_else(|| format!("known are {}", upgrade::known()))
@@ -106,7 +106,7 @@ pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
     paths.iter().map(|path| if path.as_os_str() == "-" { Input::Stdin } else { Input::Path(path.clone()) }).collect()
 }
 
-/// What is known, with the texts of a site.
+/// Returns the built-in knowledge, extended by the table given with `--knowledge`.
 #[expect(clippy::disallowed_methods, reason = "a table that the site keeps is no evidence")]
 fn knowledge(file: Option<&Path>) -> Result<Arc<Knowledge>, String> {
     let Some(file) = file else { return Ok(Knowledge::built_in()) };
@@ -122,12 +122,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         return Err(output.refuse("standard input (-) can be used only once"));
     }
     let knowledge = knowledge(arguments.knowledge.as_deref()).map_err(|mistake| output.refuse(mistake))?;
-    // Where an input is missing, nothing is made for its report; of inputs apart each has a line.
+    // Create no output file if an input is missing. With `--each`, a missing input still gets its line.
     let is_there = arguments.each || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
     let read: Vec<&Path> = arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| is_there), &read)?;
     arguments.confined.enter(&arguments.inputs, arguments.verbose, output)?;
-    // Inputs apart are read at once themselves, and each has its share of the processors.
+    // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
     let threads = if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
     let limits = Limits { threads, ..Limits::default() };
     if arguments.each {
@@ -140,13 +140,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         return Ok(exit);
     }
     let format = arguments.format.unwrap_or(Format::Text);
-    // Programs read JSON: it is the same everywhere.
+    // JSON is read by programs, so it is always in English.
     let told = if matches!(format, Format::Json) { &EN } else { words };
     let judge = |evidence: analyze::Evidence| {
         let mut diagnosis = analyze::judge(&evidence, told);
         diagnosis.upgrade = arguments.upgrade_to.and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, told));
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, told));
-        // Who reads the others may have no evidence beside them.
+        // Readers of other formats or of a saved report may not have the input files.
         if matches!(format, Format::Text) && arguments.output.is_none() {
             explain::name_inputs(&mut diagnosis, &arguments.inputs);
         }
@@ -175,7 +175,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     Ok(upgrade.map_or_else(|| exit(&diagnosis, arguments.fail_on), |upgrade| exit_of(upgrade.answer)))
 }
 
-/// Says that a file whose name promises another format has text.
+/// Warns if plain text was written to a file whose extension suggests another format.
 fn tell_format(path: &Path, output: &Output) {
     let ending = path.extension().and_then(|ending| ending.to_str()).unwrap_or_default().to_ascii_lowercase();
     let format = match ending.as_str() {
@@ -187,7 +187,7 @@ fn tell_format(path: &Path, output: &Output) {
     output.complain(&format!("{} has plain text: for another format, add --format {format}", shown(path)));
 }
 
-/// How the check of an upgrade ends the program.
+/// Returns the exit code for the result of an upgrade check.
 fn exit_of(answer: Readiness) -> Exit {
     match answer {
         Readiness::Ready => Exit::Ok,
@@ -196,7 +196,7 @@ fn exit_of(answer: Readiness) -> Exit {
     }
 }
 
-/// How a diagnosis ends the program.
+/// Returns the exit code for a diagnosis.
 pub(super) fn exit(diagnosis: &Diagnosis, fail_on: FailOn) -> Exit {
     if fail_on.is_met(diagnosis) {
         Exit::Found

@@ -1,4 +1,4 @@
-//! The closing screen of a collection: the diagnosis of the file that was written, what is missing in it and how to get it, and what to do with it.
+//! Prints the summary after a collection: the bundle's diagnosis, any missing evidence and how to get it, and the next steps.
 
 #![expect(clippy::disallowed_methods, reason = "a bundle that went to standard output is removed from its folder here")]
 
@@ -19,20 +19,19 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Opens the file that was written, and tells its diagnosis, what is missing in it, and what to do with it. A bundle for standard output is sent there,
-/// and the rest is told on standard error.
+/// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to stdout and the summary goes to stderr.
 pub(super) fn close(collected: &Collected, fail_on: Option<FailOn>, to_stdout: bool, words: &Words, output: &Output) -> Exit {
     if to_stdout {
         let sent = output.file(&collected.path);
         let exit = sent.err().unwrap_or_else(|| tell(collected, fail_on, None, words, output));
-        // It was made in a folder for temporary files; who reads standard output has it now.
+        // The bundle was built in a temporary folder and is no longer needed.
         let _ = fs::remove_file(&collected.path);
         return exit;
     }
     tell(collected, fail_on, Some(&collected.path), words, output)
 }
 
-/// Tells the diagnosis and what is missing; `kept` is where the bundle stays.
+/// Prints the diagnosis and the missing evidence. `kept` is the bundle's path, unless it went to stdout.
 fn tell(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, words: &Words, output: &Output) -> Exit {
     let diagnosis = match analyze::analyze(
         &[Input::Path(collected.path.clone())],
@@ -60,10 +59,10 @@ fn tell(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, wor
     }
 }
 
-/// Digits of the digest that are shown: enough to tell two bundles apart at a glance.
+/// The number of digest digits shown: enough to distinguish two bundles at a glance.
 const SHOWN: usize = 12;
 
-/// What is missing and how to get it, where the bundle lies, which one it is, and what to do with it.
+/// Writes the missing evidence with advice, the bundle's path and digest, and the next steps.
 fn closing(
     collected: &Collected,
     kept: Option<&Path>,
@@ -73,7 +72,7 @@ fn closing(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let manifest = &collected.manifest;
-    // Where the collection itself ended early, that is said once. Another node may have ended before it.
+    // If the whole collection ended early, report that once rather than per row. Otherwise a remote node may still have been cut short.
     let is_cut_short = |row: &&Row| manifest.ended_by.is_none() && was_cut_short(row);
     let missing: Vec<&Row> = manifest.rows.iter().filter(|row| !row.is_obtained() || is_cut_short(row)).collect();
     writeln!(out)?;
@@ -93,7 +92,7 @@ fn closing(
     }
     for advice in advice::of(&manifest.rows, &words.collect) {
         wrap::item(out, width, "", &collected.real(&advice.says))?;
-        // As they are: a line that was wrapped cannot be pasted.
+        // Commands are not wrapped, so that they can be pasted.
         for command in &advice.commands {
             writeln!(out, "  {}", escape(&collected.real(command)))?;
         }
@@ -116,9 +115,9 @@ fn closing(
     wrap::item(out, width, "", words.collect.send)
 }
 
-/// What is missing, a line for each reason: seven rows without etcdctl are one piece of news.
+/// Lists the missing files with one line per reason, so that seven rows that lack etcdctl are reported once.
 fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
-    // Of several nodes it counts whose it is.
+    // Include the node's name if files of several nodes are missing.
     let node = |row: &&Row| row.path.split('/').nth(1).map(str::to_owned);
     let are_several = missing.iter().map(node).collect::<BTreeSet<_>>().len() > 1;
     let name = |row: &Row| {

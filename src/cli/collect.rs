@@ -1,4 +1,4 @@
-//! `collect`: the evidence of this node in one file, then the diagnosis of that file.
+//! `collect`: packs the evidence of this node into one file, then diagnoses that file.
 
 #![expect(clippy::disallowed_methods, reason = "the environment is read here, and the file with the password")]
 
@@ -118,14 +118,14 @@ pub(super) struct Arguments {
 }
 
 impl Arguments {
-    /// Turns on `--kubectl`, unless another flag says where the evidence comes from.
+    /// Turns on `--kubectl`, unless another flag selects the source of the evidence.
     pub(super) fn ask_pods(&mut self) {
         let elsewhere = &mut self.elsewhere;
         elsewhere.kubectl |= elsewhere.ssh.is_empty() && !elsewhere.print_script && elsewhere.from.is_none();
     }
 }
 
-/// `15s`, `500ms`, `2m`, or seconds without a unit.
+/// Parses a duration such as `15s`, `500ms` or `2m`. A number without a unit means seconds.
 fn duration(text: &str) -> Result<Duration, String> {
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
     let scale = match unit {
@@ -140,7 +140,7 @@ fn duration(text: &str) -> Result<Duration, String> {
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    // Before anything else: the first signal may come soon.
+    // Create this first, because a signal may arrive at any time.
     let stop = Stop::within(arguments.deadline);
     if arguments.elsewhere.print_script {
         return print_script(arguments, words, output);
@@ -159,7 +159,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
         return Ok(Exit::Ok);
     }
-    // Who is asked what may be shared, and sends a signal, gets no bundle.
+    // A signal during the preview prompt cancels the bundle, so do not announce that it is being finished.
     let is_asking = Arc::new(AtomicBool::new(false));
     let (asks, said, beside) = (Arc::clone(&is_asking), words.collect, output.clone());
     let on_signal = move |told: &Told| {
@@ -170,7 +170,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     if let Err(error) = stop.heed_signals(on_signal) {
         output.complain(&format!("signals cannot be heeded ({error}): Ctrl-C will leave an unfinished bundle behind"));
     }
-    // Whatever is written from here on is for its owner alone.
+    // Files created from here on are accessible only to their owner.
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let mut watch = |event: Event<'_>| match event {
         Event::Preview(shown, choice) => {
@@ -207,7 +207,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     })
 }
 
-/// Ends at once, after a second signal: with the bundle if there is one that is worth it, and else without a trace.
+/// Exits after a second signal. Keeps the bundle if it contains evidence, and otherwise leaves nothing behind.
 fn leave(collected: Option<Collected>, stop: &Stop, words: &Words, output: &Output) -> Exit {
     if let Some(collected) = collected.filter(Collected::has_evidence) {
         collected.keep(stop);
@@ -216,7 +216,7 @@ fn leave(collected: Option<Collected>, stop: &Stop, words: &Words, output: &Outp
     Exit::Stopped
 }
 
-/// What becomes of a collection that a signal ends.
+/// Returns the message that explains how a signal affects the collection.
 fn ending(told: &Told, words: &CollectWords) -> String {
     match told {
         Told::Finishing => words.finishing.to_owned(),
@@ -225,7 +225,7 @@ fn ending(told: &Told, words: &CollectWords) -> String {
     }
 }
 
-/// For other hosts: what the flags say, and nothing of this host and its environment. The last day is the one before the script is run.
+/// Returns the options for remote hosts, from the flags only, ignoring this host and its environment. The default 24 hours count back from when the script runs.
 fn options_for_others(arguments: &Arguments, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Result<Options, String> {
     let is_window_given = [&arguments.since, &arguments.until, &arguments.around].iter().any(|given| given.is_some());
     let window = if is_window_given { window(arguments)?.anywhere(seconds_of) } else { Window::default() };
@@ -250,10 +250,10 @@ fn window(arguments: &Arguments) -> Result<Window, String> {
     }
 }
 
-/// From flags, and where they are silent from variables, to what the plan needs.
+/// Builds the plan's options from the flags, falling back to environment variables.
 fn options(arguments: &Arguments, window: Window, has_login: bool, variable: &dyn Fn(&str) -> Option<String>) -> Options {
     let setting = |flag: &Option<String>, name: &str| {
-        // `--endpoints "$URLS"` without such a variable names nothing.
+        // Treat an empty value as absent, as in `--endpoints "$URLS"` with `URLS` unset.
         let given = flag.clone().filter(|value| !value.trim().is_empty());
         let given = given.map(|value| Found { value, from: "flag".to_owned() });
         given.or_else(|| Some(Found { value: variable(name)?, from: name.to_owned() }))
@@ -277,12 +277,12 @@ fn options(arguments: &Arguments, window: Window, has_login: bool, variable: &dy
     }
 }
 
-/// A variable of the environment that is not empty.
+/// Returns the value of an environment variable, unless it is empty.
 fn from_env(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// From flags and environment to what the collection needs, and whether the bundle goes to standard output.
+/// Prepares the collection from the flags and the environment. The last value is whether the bundle goes to stdout.
 fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -> Result<(Site, Options, Job, bool), NoPlace> {
     let site = Site::look(env::var_os("PATH").as_deref());
     if arguments.endpoints.as_deref().is_some_and(|urls| urls.trim().is_empty()) {
@@ -293,11 +293,10 @@ fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -
     let options = options(arguments, window, login.is_some(), &from_env);
     let place = place::choose(arguments.output.as_deref(), &site.host)?;
     place.note.iter().for_each(|note| output.complain(note));
-    // What a program of the site needs to run and to print what can be read: its language is English, its colours are off, and no
-    // proxy stands between it and etcd, because nothing else is passed on.
+    // Child processes get a minimal environment, so that they print English without colours and reach etcd without a proxy.
     let folders = env::join_paths(&site.folders).unwrap_or_default().to_string_lossy().into_owned();
     let mut env = BTreeMap::from([("LC_ALL".to_owned(), "C".to_owned()), ("PATH".to_owned(), folders)]);
-    // journalctl reads and prints times in the operator's zone.
+    // journalctl needs `TZ` to read and print times in the user's time zone.
     let of_operator = |names: &[&str]| -> BTreeMap<String, String> {
         names.iter().filter_map(|name| Some(((*name).to_owned(), env::var(name).ok()?))).collect()
     };
@@ -306,7 +305,7 @@ fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -
     let sharing = arguments.sharing.read(place.to_stdout).map_err(NoPlace::Wrong)?;
     let ionice = site.program("ionice");
     let (host, interval) = (site.host.clone(), arguments.interval);
-    // A dry run starts nothing, `date` neither.
+    // A dry run starts no process, not even `date`.
     let is_asked = !arguments.dry_run && arguments.elsewhere.is_of_others();
     let seconds = |moment: &str| is_asked.then(|| seconds_of(moment, &site, &env, stop)).flatten();
     let others = options_for_others(arguments, &seconds).map_err(NoPlace::Wrong)?;
@@ -316,7 +315,7 @@ fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -
     Ok((site, options, job, place.to_stdout))
 }
 
-/// User and password as etcdctl takes them, and from a file.
+/// Returns the etcd login from `--user`, `--password-file` and etcdctl's environment variables. Accepts `user:password`, as etcdctl does.
 fn login(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<Login>, String> {
     let Some(user) = arguments.user.clone().or_else(|| from_env("ETCDCTL_USER")) else { return Ok(None) };
     let (user, inline) = match user.split_once(':') {
@@ -339,7 +338,7 @@ fn login(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option
     }
 }
 
-/// Says how the collection goes on.
+/// Prints the progress message for an event of the collection.
 fn tell(event: &Event<'_>, words: &Words, output: &Output) {
     match event {
         Event::Leftovers(folders) => {
@@ -357,7 +356,7 @@ fn tell(event: &Event<'_>, words: &Words, output: &Output) {
     }
 }
 
-/// How far another node is.
+/// Formats the progress of a remote node.
 fn of_node(node: &str, progress: &Progress, words: &Words) -> String {
     let mut values = Values::from([("node", escape(node).to_string())]);
     let said = match progress {
@@ -385,7 +384,7 @@ fn progress(at: usize, of: usize, row: &Row, words: &Words) -> String {
     format!("{at:3}/{of} {:42} {state} {bytes:>9} {seconds:>7}", escape(name_of(row)).to_string())
 }
 
-/// The row's path below its node's folder; of what was asked of another node as a whole, with the node.
+/// Returns a row's path relative to its node's folder. For an ssh row, which covers a whole node, the path includes the node.
 pub(super) fn name_of(row: &Row) -> &str {
     if row.kind == "ssh" {
         return row.path.strip_prefix("nodes/").unwrap_or(&row.path);
@@ -393,7 +392,7 @@ pub(super) fn name_of(row: &Row) -> &str {
     row.path.splitn(3, '/').nth(2).unwrap_or(&row.path)
 }
 
-/// What would be run and read.
+/// Describes the commands that would be run and the files that would be read.
 fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
     let mut text = format!("{}\n", words.collect.found);
     plan.found.iter().for_each(|found| text.push_str(&format!("  {}\n", escape(&words.found(found)))));
@@ -434,12 +433,12 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
         text.push_str(&format!("\n{}\n", words.collect.their_plan));
     }
     text.push_str(&format!("\n{}\n", words.collect.dry));
-    // A screen may be filmed, and its text pasted: a URL with a password is shown as it is kept.
+    // Redact the text like the bundle, because the screen may be recorded or pasted and a URL may contain a password.
     let mut redactor = Redactor::new(&[]);
     text.lines().map(|line| String::from_utf8_lossy(&redactor.line(line.as_bytes())).into_owned() + "\n").collect()
 }
 
-/// The command line, or the files.
+/// Describes a step by its command line or the files that it reads.
 fn what(step: &Step, words: &Words) -> String {
     match &step.does {
         Does::Run { argv, env, .. } => Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.typed(),

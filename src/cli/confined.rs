@@ -1,4 +1,4 @@
-//! Going into the sandbox, for the commands that read what others sent.
+//! Enters the sandbox for commands that read untrusted input.
 
 use std::path::PathBuf;
 
@@ -14,7 +14,7 @@ pub(super) struct Confined {
 }
 
 impl Confined {
-    /// Confines the process: from here on it reads these paths, and what it has open.
+    /// Confines the process. Afterwards it can read only the given paths and files that are already open.
     pub(super) fn enter(&self, readable: &[PathBuf], is_verbose: bool, output: &Output) -> Result<(), Exit> {
         let confinement = confine(readable);
         if is_verbose {

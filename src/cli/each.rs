@@ -1,5 +1,4 @@
-//! `analyze --each`: inputs that have nothing to do with each other, analysed apart and in parallel; a line of JSON for each, in the order
-//! in which they were given.
+//! `analyze --each`: analyses unrelated inputs separately and in parallel. Prints one line of JSON for each, in the order given.
 
 use std::{
     collections::BTreeMap,
@@ -19,15 +18,15 @@ use crate::{
     words::Words,
 };
 
-/// How far the others may be ahead of a slow input, for each worker: lines that wait for it are held in memory.
+/// Maximum number of inputs, per worker, that may be taken ahead of a slow one. Their lines wait in memory.
 const AHEAD: usize = 32;
 
-/// One input's line.
+/// The output line of one input.
 #[derive(Serialize)]
 struct Row {
     /// The input as it was given.
     given: String,
-    /// How the program would have ended on this input alone.
+    /// The exit code that this input alone would have produced.
     exit: u8,
     #[serde(skip_serializing_if = "Option::is_none")]
     diagnosis: Option<Diagnosis>,
@@ -35,16 +34,16 @@ struct Row {
     error: Option<String>,
 }
 
-/// What the workers and the writer share.
+/// State shared between the workers and the writer.
 #[derive(Default)]
 struct State {
-    /// The next input that nobody has taken.
+    /// The index of the next input to analyse.
     next: usize,
-    /// Lines written.
+    /// The number of lines written.
     written: usize,
-    /// Lines that wait for those before them.
+    /// Finished lines that wait for earlier ones, by input index.
     done: BTreeMap<usize, (Vec<u8>, Exit)>,
-    /// The reader of the output went away: nothing more is worth doing.
+    /// Whether the writer has finished or failed, so that the workers should stop.
     is_over: bool,
 }
 
@@ -58,7 +57,7 @@ struct Work<'a> {
     changed: Condvar,
 }
 
-/// Analyses each input and writes its line. How it ends is the worst that one ended with.
+/// Analyses each input and writes its line. Returns the worst exit code of all inputs.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -76,7 +75,7 @@ pub(super) fn run(inputs: &[Input], fail_on: FailOn, limits: &Limits, words: &Wo
     })
 }
 
-/// Of two ends the one that counts for all: a finding goes before an input that could not be opened, and that before an open verdict.
+/// Returns the more important of two exit codes. A finding outranks an unreadable input, which outranks an undecided verdict.
 fn worst(a: Exit, b: Exit) -> Exit {
     let rank = |exit| match exit {
         Exit::Stopped => 5,
@@ -91,11 +90,11 @@ fn worst(a: Exit, b: Exit) -> Exit {
 
 impl Work<'_> {
     fn lock(&self) -> std::sync::MutexGuard<'_, State> {
-        // What is behind the lock is whole after each of its changes, whoever stopped.
+        // The state is consistent after every change, so it remains usable if a thread panicked.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes the next input and analyses it; none where there is none left.
+    /// Takes the next input and analyses it. Returns `None` if none is left.
     fn one(&self) -> Option<()> {
         let (at, input) = {
             let is_too_far = |state: &mut State| !state.is_over && state.next >= state.written + AHEAD * self.workers;
@@ -122,7 +121,7 @@ impl Work<'_> {
         (line, exit)
     }
 
-    /// Writes the lines in the order of the inputs, as they come.
+    /// Writes the lines in input order as they become available.
     fn write(&self, out: &mut dyn Write) -> io::Result<Exit> {
         let mut exit = Exit::Ok;
         for at in 0..self.inputs.len() {

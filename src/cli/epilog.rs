@@ -1,4 +1,4 @@
-//! What stands below the flags of a command in `--help` and in its manual page: how it ends, and examples.
+//! The exit codes and examples at the end of `--help` and of the manual pages.
 
 use clap::Command;
 
@@ -6,9 +6,9 @@ use crate::words::HelpWords;
 
 /// The end of a command's help.
 struct Epilog {
-    /// The command, or the program itself.
+    /// The name of the subcommand, or of the program itself.
     command: &'static str,
-    /// What the exit codes from 0 on mean.
+    /// The meanings of exit codes 0 to 4.
     exits: [&'static str; 5],
     /// Command lines to paste.
     examples: [&'static str; 2],
@@ -50,7 +50,7 @@ const EPILOGS: &[Epilog] = &[
     },
 ];
 
-/// Adds to each command how it ends; in another language by its words.
+/// Adds the exit codes and examples to the help of each command that has them, translated if `words` is given.
 pub(super) fn added(program: Command, words: Option<&HelpWords>) -> Command {
     let with_its = |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
         Some(epilog) => command.after_long_help(epilog.text(words)),
@@ -62,7 +62,7 @@ pub(super) fn added(program: Command, words: Option<&HelpWords>) -> Command {
     })
 }
 
-/// The same as sections of a manual page; nothing for commands without.
+/// Returns a command's exit codes and examples as manual page sections, or an empty string if it has none.
 pub(super) fn roff(command: &str) -> String {
     let Some(epilog) = EPILOGS.iter().find(|epilog| epilog.command == command) else { return String::new() };
     let exits = (0..).zip(epilog.exits).map(|(code, means)| format!(".TP\n{code}\n{}\n", escaped(means)));
@@ -70,7 +70,7 @@ pub(super) fn roff(command: &str) -> String {
     format!(".SH \"EXIT STATUS\"\n{}.SH EXAMPLES\n.nf\n{examples}\n.fi\n", exits.collect::<String>())
 }
 
-/// A hyphen would become a typographic one, which no shell takes.
+/// Escapes hyphens, which roff would otherwise print as typographic ones that no shell accepts.
 fn escaped(text: &str) -> String {
     text.replace('-', "\\-")
 }

@@ -1,4 +1,4 @@
-//! `explain`: prints the page of a diagnosis, or a procedure. With evidence, its commands can be pasted.
+//! `explain`: prints the page of a diagnosis or a procedure. Given evidence, it fills in the commands so that they can be pasted.
 
 use std::path::PathBuf;
 
@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     confined: confined::Confined,
 }
 
-/// What the last line of a report can have in place of a diagnosis.
+/// Verdict codes that a report's last line can show instead of a diagnosis.
 const VERDICTS: &[&str] = &[Code::HEALTHY.as_str(), Code::TRANSIENT.as_str(), "undecided"];
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
@@ -58,7 +58,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         format!("\n\n{}", fill(words.shell.fills_in, &values))
     });
     let page = format!("{}{}", (page + cases).trim_end(), hint.unwrap_or_default());
-    // A pipe and a file get the page as it is written: Markdown.
+    // Pipes and files get the page's Markdown source.
     match output.is_terminal() {
         true => output.data(|out| render::text::write_manual(&page, output.width(), out))?,
         false => output.data(|out| writeln!(out, "{page}"))?,
@@ -66,7 +66,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     Ok(Exit::Ok)
 }
 
-/// The first name that stands for a value, such as `<MOUNT>`.
+/// Returns the first placeholder in a page, such as `<MOUNT>`.
 fn placeholder(page: &str) -> Option<&str> {
     let is_name = |name: &str| name.len() > 1 && name.chars().all(|c| c.is_ascii_uppercase() || c == '_');
     let mut starts = page.match_indices('<').map(|(at, _)| at);
@@ -82,7 +82,7 @@ fn procedure_names() -> String {
     PROCEDURES.iter().map(|procedure| procedure.name).collect::<Vec<_>>().join(", ")
 }
 
-/// The page of a diagnosis, and its procedure below it.
+/// Returns the page of a diagnosis, followed by its procedure.
 fn rule_page(rule: &Rule, arguments: &Arguments, words: &Words, output: &Output) -> Result<String, Exit> {
     if let Some(evidence) = read(arguments, words, output)? {
         return Ok(analyze::manual(rule, &evidence, words));
@@ -98,7 +98,7 @@ fn procedure_page(procedure: &Procedure, arguments: &Arguments, words: &Words, o
     if choice.platform.is_none() && evidence.is_none_or(|evidence| evidence.facts.platform.is_none()) {
         page += &format!("\n{}\n", fill(words.procedure.choose_platform, &Values::from([("name", procedure.name.to_owned())])));
     }
-    // A step that leads to another procedure needs the same evidence.
+    // A step that refers to another procedure needs the same inputs.
     let with_inputs = |line: &str| match input_words(&arguments.inputs) {
         Some(inputs) if line.trim_start().starts_with(EXPLAIN) => format!("{line} {inputs}\n"),
         _ => format!("{line}\n"),
@@ -106,7 +106,7 @@ fn procedure_page(procedure: &Procedure, arguments: &Arguments, words: &Words, o
     Ok(page.lines().map(with_inputs).collect())
 }
 
-/// The evidence, if any is given.
+/// Reads the evidence, if there are any inputs.
 fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<Evidence>, Exit> {
     if arguments.inputs.is_empty() {
         return Ok(None);
@@ -118,13 +118,13 @@ fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<
     read.map(Some).map_err(|error| output.refuse(error))
 }
 
-/// The inputs as words of a command; none if there are none, or if one cannot be pasted safely.
+/// Returns the inputs as shell arguments, or `None` if there are none or one cannot be pasted safely.
 fn input_words(inputs: &[PathBuf]) -> Option<String> {
     let words: Vec<String> = inputs.iter().map(|path| word(path.to_str()?)).collect::<Option<_>>()?;
     (!words.is_empty()).then(|| words.join(" "))
 }
 
-/// Names the evidence where a step refers to a page.
+/// Appends the inputs to each `explain` command in the steps of the findings.
 pub(super) fn name_inputs(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
     let Some(inputs) = input_words(inputs) else { return };
     let commands = diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps).filter_map(|step| step.command.as_mut());
@@ -133,7 +133,7 @@ pub(super) fn name_inputs(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
     }
 }
 
-/// What is said of a code that there is not: the few that it may have meant, or where all of them are.
+/// Returns the error message for an unknown code. It suggests similar codes, or the command that lists all of them.
 fn unknown(code: &str) -> String {
     let name = crate::text::escape(code);
     if VERDICTS.contains(&code) {

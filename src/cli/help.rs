@@ -1,4 +1,4 @@
-//! `--help` in the language that is spoken: the flags are those of the definition, the words those of the language.
+//! Translates `--help`: the flags come from the clap definition, their descriptions from the selected language.
 
 use clap::{Arg, Command};
 
@@ -7,10 +7,10 @@ use crate::{
     words::{HelpWords, Values, fill},
 };
 
-/// Columns for the words of a flag, which stand below it: clap breaks lines at blanks alone.
+/// Width in columns of the description below a flag. It is wrapped here because clap breaks lines only at spaces.
 const ROOM: usize = 68;
 
-/// The definition with the words of a language.
+/// Returns the clap definition with translated help texts.
 pub(super) fn translated(mut command: Command, words: &'static HelpWords) -> Command {
     command.build();
     in_words(command, words)
@@ -31,7 +31,7 @@ fn in_words(command: Command, words: &'static HelpWords) -> Command {
     command.mut_subcommands(|command| in_words(command, words))
 }
 
-/// What an argument is; those that all commands have are known by their name alone.
+/// Returns the translated description of an argument. Arguments common to all commands are listed without a command name.
 fn words_of(argument: &str, command: &str, words: &'static HelpWords) -> Option<&'static str> {
     let is_it = |(known, _): &&(&str, &str)| *known == argument || known.strip_prefix(command) == Some(&format!(" {argument}"));
     words.arguments.iter().find(is_it).map(|(_, says)| *says)
@@ -60,7 +60,7 @@ fn argument(arg: Arg, command: &str, words: &'static HelpWords) -> Arg {
     arg.help(says.clone()).long_help(says).help_heading(heading).hide_default_value(true).hide_possible_values(true)
 }
 
-/// Help as it is printed: clap ends each heading with a narrow colon, which stands beside the wide one of the usage.
+/// Replaces the ASCII colon that clap prints after each heading with a full-width one, to match the usage line.
 pub(super) fn with_wide_colons(help: &str, words: &HelpWords) -> String {
     let headings = words.groups.iter().chain(words.headings.iter().map(|(_, heading)| heading));
     headings.fold(help.to_owned(), |help, heading| help.replace(&format!("{heading}:"), &format!("{heading}：")))

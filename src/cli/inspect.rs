@@ -1,4 +1,4 @@
-//! `inspect`: what an input holds, without judging it.
+//! `inspect`: lists the contents of an input without diagnosing it.
 
 use std::{
     io::{self, Write},
@@ -37,7 +37,7 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     Ok(Exit::Ok)
 }
 
-/// What is of one cluster behind what is of another, where there are several.
+/// Prints the evidence of each cluster in turn, with a heading if there are several.
 fn print_all(shares: &[Share], arguments: &Arguments, width: usize, out: &mut dyn Write) -> io::Result<()> {
     for (at, Share { ids, evidence }) in shares.iter().enumerate() {
         if shares.len() > 1 {
@@ -81,12 +81,12 @@ fn print(evidence: &Evidence, arguments: &Arguments, width: usize, out: &mut dyn
     print_facts(evidence, arguments.messages, width, out)
 }
 
-/// The version of a form's writer, behind the form's name.
+/// Formats the version of the tool that wrote a bundle, to follow the layout's name.
 fn version(writer: Option<&Untrusted>) -> String {
     writer.map(|version| format!(" {}", version.escaped())).unwrap_or_default()
 }
 
-/// Most hosts that are named beside an entry.
+/// Maximum number of hosts listed for an entry.
 const MOST_HOSTS: usize = 4;
 
 fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write) -> io::Result<()> {
@@ -97,7 +97,7 @@ fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write
     }
     let hosts: Vec<String> = entry.whose.iter().take(MOST_HOSTS).map(|host| host.escaped().to_string()).collect();
     let more = if entry.whose.len() > MOST_HOSTS { ", …" } else { "" };
-    // `[]` and `{}` are answers, of etcdctl for one, and hold nothing.
+    // `[]` and `{}` are valid but empty answers, for example from etcdctl.
     let kinds = match (entry.kinds.is_empty(), entry.understood) {
         (true, 0) => "unknown content".to_owned(),
         (true, _) => "an empty answer".to_owned(),
@@ -117,7 +117,7 @@ fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write
     Ok(())
 }
 
-/// What manifests say that was planned and is not there.
+/// Prints each collection with the planned files that its manifest reports as missing.
 fn print_collections(evidence: &Evidence, out: &mut dyn Write) -> io::Result<()> {
     for collection in &evidence.facts.collections {
         let end = if collection.finished { "" } else { ", not finished" };
@@ -144,7 +144,7 @@ fn print_facts(evidence: &Evidence, messages: bool, width: usize, out: &mut dyn 
     if !facts.logs.is_empty() {
         writeln!(out, "\nlogs")?;
     }
-    // As they lie there, and of one path the earlier first; a log without dates stands before all.
+    // Sort by path and line, then by time; a log without timestamps comes first.
     let mut logs: Vec<_> = facts.logs.iter().collect();
     logs.sort_by_key(|log| {
         let first = log.log.first.as_ref()?;

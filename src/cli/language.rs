@@ -1,4 +1,4 @@
-//! Which language is spoken, and in which charset the terminal reads it: by `--lang`, else by the locale.
+//! Selects the language from `--lang` or the locale, and the terminal's charset from the locale.
 
 #![expect(
     clippy::disallowed_methods,
@@ -11,19 +11,19 @@ use encoding_rs::{Encoding, UTF_8};
 
 use crate::words::{EN, LANGUAGES, Words};
 
-/// The words of a language, by the name that `--lang` takes; without one those of the locale.
+/// Returns the texts of the language named by `--lang`, or else of the locale's language.
 pub(super) fn words_of(lang: Option<&str>) -> &'static Words {
     let of = |name: &str| LANGUAGES.iter().find(|(known, _)| *known == name).map(|(_, words)| *words);
     lang.and_then(of).or_else(|| of(&spoken(&variable)?)).unwrap_or(&EN)
 }
 
-/// The same before the arguments are taken apart: `--help` is printed then.
+/// Selects the language from the raw arguments, because clap prints `--help` while it parses them.
 pub(super) fn words_of_help() -> &'static Words {
     let arguments: Vec<String> = env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect();
     words_of(flag(&arguments))
 }
 
-/// The charset of an old terminal; nothing where it reads UTF-8.
+/// Returns the terminal's charset, or `None` if it is UTF-8 or unknown.
 pub(super) fn charset() -> Option<&'static Encoding> {
     charset_of(&variable).filter(|charset| *charset != UTF_8)
 }
@@ -37,25 +37,25 @@ fn flag(arguments: &[String]) -> Option<&str> {
     joined.or_else(|| arguments.iter().skip_while(|argument| *argument != "--lang").nth(1).map(String::as_str))
 }
 
-/// `zh` for `zh_CN.UTF-8`. In another charset scripts of the first release got English, and still do.
+/// Returns the locale's language, such as `zh` for `zh_CN.UTF-8`. Returns `None` unless the charset is UTF-8, because scripts in such locales rely on English output.
 fn spoken(variable: &dyn Fn(&str) -> Option<String>) -> Option<String> {
     let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(variable)?;
     let language = locale.split(['_', '.', '@']).next()?.to_owned();
     (charset_of(variable) == Some(UTF_8)).then_some(language)
 }
 
-/// `GBK` for `zh_CN.GBK`; nothing for `C` and `zh_CN`, which name none.
+/// Returns the locale's charset, such as GBK for `zh_CN.GBK`. Returns `None` for `C` and `zh_CN`, which name none.
 fn charset_of(variable: &dyn Fn(&str) -> Option<String>) -> Option<&'static Encoding> {
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(variable)?;
     let charset = locale.split_once('.')?.1.split('@').next()?;
     Encoding::for_label(charset.as_bytes())
 }
 
-/// A text as such a terminal shows it.
+/// Encodes text in `charset`, replacing unsupported characters with `?`.
 pub(super) fn encoded(text: &str, charset: &'static Encoding) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     for c in text.chars() {
-        // The micro sign is in few charsets, the Greek letter in most.
+        // Few charsets have the micro sign, but most have the Greek letter mu.
         let c = if c == 'µ' { 'μ' } else { c };
         let mut room = [0; 4];
         let (bytes, _, is_missing) = charset.encode(c.encode_utf8(&mut room));

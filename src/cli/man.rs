@@ -1,4 +1,4 @@
-//! `man`: manual pages of the program and its commands, made from the same definition as `--help`.
+//! `man`: generates manual pages for the program and its commands from the same definition as `--help`.
 
 use std::{io, path::PathBuf};
 
@@ -43,7 +43,7 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     Ok(Exit::Ok)
 }
 
-/// The program's page, then one for each of its commands.
+/// Returns the name and content of the program's page and of each command's page.
 fn pages() -> Vec<(String, io::Result<Vec<u8>>)> {
     // Without commit and target, so that the pages are the same in every package.
     let mut program = super::Arguments::command().version(env!("CARGO_PKG_VERSION"));
@@ -60,7 +60,7 @@ fn pages() -> Vec<(String, io::Result<Vec<u8>>)> {
 
 fn page(command: Command, name: &str) -> io::Result<Vec<u8>> {
     let mut page = Vec::new();
-    // No date: the same program gives the same bytes.
+    // No date, so that the output is reproducible.
     Man::new(command).date("").render(&mut page)?;
     page.extend(epilog::roff(name).into_bytes());
     Ok(page)

@@ -1,4 +1,4 @@
-//! The command line: one file for each subcommand; the only place that touches stdout, the terminal and the environment.
+//! The command line, with one file for each subcommand. No other module uses stdout, the terminal or the environment.
 
 mod advice;
 mod analyze;
@@ -32,25 +32,25 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, buil
 
 use crate::words::{EN, LANGUAGES};
 
-/// How a command ended, as `docs/contracts.md` has it.
+/// The exit status of a command, as specified in `docs/contracts.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Exit {
-    /// Nothing to complain about.
+    /// No problem was found.
     Ok,
-    /// An active finding at or above `--fail-on`; for verify: a difference.
+    /// There is an active finding at or above `--fail-on`, or `verify` found a difference.
     Found,
-    /// Usage, or no input could be opened.
+    /// The arguments are invalid, or no input could be opened.
     Usage,
-    /// No such finding, and no verdict or one of low confidence.
+    /// No finding reaches `--fail-on`, and the verdict is missing or has low confidence.
     Unsure,
     /// The output could not be written.
     Output,
-    /// A second signal stopped it at once.
+    /// A second signal stopped the command immediately.
     Stopped,
 }
 
 impl Exit {
-    /// The number that the system is told.
+    /// Returns the numeric exit code.
     fn code(self) -> u8 {
         match self {
             Exit::Ok => 0,
@@ -86,7 +86,7 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Diagnose a cluster from folders, archives, files, or - for standard input
-    // Who pipes something in learns here what is missing.
+    // The second usage line shows users who pipe their input that they need the `-`.
     #[command(override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -")]
     Analyze(analyze::Arguments),
     /// Collect the evidence of this host into one file, and diagnose it
@@ -107,8 +107,7 @@ enum Command {
     Man(man::Arguments),
 }
 
-/// The arguments. What clap prints itself is in the language that is spoken. As a plugin of kubectl the program shows
-/// `kubectl etcd-triage` in its help, and `collect` asks the cluster's pods.
+/// Parses the arguments, with clap's help in the selected language. As a kubectl plugin, the program shows `kubectl etcd-triage` in its help, and `collect` reads from the cluster's pods.
 fn given() -> Result<Arguments, clap::Error> {
     let is_plugin = version::is_plugin();
     let command = if is_plugin { Arguments::command().bin_name("kubectl etcd-triage") } else { Arguments::command() };

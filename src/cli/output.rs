@@ -1,4 +1,4 @@
-//! Where a command's data and complaints go: stdout or a file, and stderr.
+//! Writes a command's data to stdout or a file, and its messages to stderr.
 
 #![expect(
     clippy::disallowed_methods,
@@ -19,22 +19,21 @@ use encoding_rs::Encoding;
 use super::{Exit, help::with_wide_colons, language, overwrite};
 use crate::{text::shown, words::Words};
 
-/// A report is not laid out narrower than this; wider than is good to read, the report itself is not. A pipe and a file get one width, so that
-/// they are the same everywhere.
+/// Minimum width of a report, in columns. The renderer applies the maximum.
 const NARROW: usize = 40;
 const PIPE: usize = 100;
 
-/// Where data goes.
+/// An opened output file, or stdout.
 pub(super) struct Destination {
     file: Option<File>,
     name: String,
 }
 
-/// The program's outputs.
+/// The program's stdout and stderr, with the settings for colour, charset and language.
 #[derive(Clone)]
 pub(super) struct Output {
     color: ColorChoice,
-    /// That of an old terminal; pipes and files get UTF-8.
+    /// The terminal's charset if it is not UTF-8. Pipes and files always get UTF-8.
     charset: Option<&'static Encoding>,
     words: &'static Words,
 }
@@ -44,7 +43,7 @@ impl Output {
         Self { color, charset: language::charset(), words }
     }
 
-    /// Prints what clap answers: its help, its version or what is wrong with the arguments.
+    /// Prints clap's help, version or usage error.
     pub(super) fn of_clap(&self, error: &clap::Error) -> Exit {
         let in_words = |help: String| self.words.help.map_or(help.clone(), |words| with_wide_colons(&help, words));
         // Nothing can be done about a closed output.
@@ -58,12 +57,12 @@ impl Output {
         if error.use_stderr() { Exit::Usage } else { Exit::Ok }
     }
 
-    /// Whether somebody reads stdout as it is written.
+    /// Whether stdout is a terminal.
     pub(super) fn is_terminal(&self) -> bool {
         io::stdout().is_terminal()
     }
 
-    /// Columns of the terminal on stdout; a fixed width for pipes and files.
+    /// Returns the terminal's width in columns. Pipes and files get a fixed width, so that their output is the same everywhere.
     pub(super) fn width(&self) -> usize {
         let columns = || env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
         if !io::stdout().is_terminal() {
@@ -72,12 +71,12 @@ impl Output {
         terminal_columns().or_else(columns).unwrap_or(80).max(NARROW)
     }
 
-    /// The same for what goes to a file, or to stdout without one.
+    /// Returns the width for output to `file`, or to stdout if there is no file.
     pub(super) fn width_for(&self, file: Option<&Path>) -> usize {
         if file.is_some() { PIPE } else { self.width() }
     }
 
-    /// Opens where data goes, before anything is read: what is there stays as it is until data is written. A file that is `read` is refused.
+    /// Opens the destination before any input is read. An existing file keeps its content until data is written. Refuses a file that is among the inputs in `read`.
     pub(super) fn open(&self, to: Option<&Path>, read: &[&Path]) -> Result<Destination, Exit> {
         let Some(path) = to else { return Ok(Destination { file: None, name: "standard output".to_owned() }) };
         let name = shown(path);
@@ -95,7 +94,7 @@ impl Output {
         self.data_to(Destination { file: None, name: "standard output".to_owned() }, write)
     }
 
-    /// Writes data to stdout, or to a file. A reader that closed the pipe has had enough, and is no error.
+    /// Writes data to stdout or a file. A pipe closed by its reader is not an error.
     pub(super) fn data_to(&self, to: Destination, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
         let result = match to.file {
             Some(file) => to_file(file, write),
@@ -135,7 +134,7 @@ impl Output {
         copied.map(|_| ()).map_err(|error| self.unwritten("standard output", &error))
     }
 
-    /// Writes to stderr what would be data, where stdout has other data.
+    /// Writes data to stderr, without colours. Used when stdout carries other data.
     pub(super) fn beside(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
         let mut out = anstream::StripStream::new(Vec::new());
         let _ = write(&mut out);
@@ -143,39 +142,39 @@ impl Output {
         Ok(())
     }
 
-    /// Tells on stderr how the work goes on.
+    /// Prints a progress line on stderr.
     pub(super) fn progress(&self, words: &str) {
         self.say(&format!("{words}\n"));
     }
 
-    /// The same for words that stand in English beside what they are about.
+    /// Translates an English message and prints it as a line on stderr.
     pub(super) fn note(&self, words: &str) {
         self.progress(&self.words.elsewhere(words));
     }
 
-    /// A list of such words.
+    /// Translates English messages and joins them into a list.
     pub(super) fn listed(&self, all: &[impl AsRef<str>]) -> String {
         let all: Vec<String> = all.iter().map(|words| self.words.elsewhere(words.as_ref())).collect();
         all.join(self.words.marks.clause)
     }
 
-    /// Asks on stderr: the answer follows on the same line.
+    /// Prints a question on stderr, without a newline.
     pub(super) fn prompt(&self, words: &str) {
         self.say(words);
     }
 
-    /// Says on stderr what went wrong.
+    /// Prints an error or a warning on stderr, after the program's name.
     pub(super) fn complain(&self, words: &str) {
         self.say(&format!("etcd-triage: {}\n", self.words.elsewhere(words)));
     }
 
-    /// Says what is wrong with what was given: the program ends with that.
+    /// Prints a usage error and returns its exit code.
     pub(super) fn refuse(&self, mistake: impl fmt::Display) -> Exit {
         self.complain(&mistake.to_string());
         Exit::Usage
     }
 
-    /// Writes to stderr in the terminal's charset, and no more than that.
+    /// Writes text to stderr in the terminal's charset, without a prefix or newline.
     pub(super) fn say(&self, text: &str) {
         let mut stderr = io::stderr().lock();
         // Nothing can be done about a closed stderr.
@@ -186,9 +185,9 @@ impl Output {
     }
 }
 
-/// A file gets no colours.
+/// Replaces the content of a file, stripping colours.
 fn to_file(file: File, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    // A device or a pipe has no length to take away.
+    // Devices and pipes cannot be truncated.
     if file.metadata()?.is_file() {
         file.set_len(0)?;
     }
@@ -197,7 +196,7 @@ fn to_file(file: File, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> 
     out.flush()
 }
 
-/// What the terminal itself says; `COLUMNS` is a shell's variable and mostly not exported.
+/// Asks the terminal for its width. `COLUMNS` is a shell variable and is usually not exported.
 fn terminal_columns() -> Option<usize> {
     let size = rustix::termios::tcgetwinsize(io::stdout()).ok()?;
     Some(usize::from(size.ws_col)).filter(|columns| *columns > 0)

@@ -1,4 +1,4 @@
-//! Whether an output would overwrite what the command reads: evidence often exists once.
+//! Detects an output file that would overwrite an input, which is often the only copy of the evidence.
 
 #![expect(
     clippy::disallowed_methods,
@@ -14,7 +14,7 @@ use std::{
 
 use crate::analyze::{BEGINNING, is_report};
 
-/// A file by its device and its number there: it has them under each of its names.
+/// Identifies a file by device and inode, which are the same under all of its names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Identity {
     device: u64,
@@ -27,11 +27,11 @@ impl Identity {
     }
 }
 
-/// Whether the file at `output` is one of those that are read, or lies in a folder that is.
+/// Whether the file at `output` is one of the inputs, or is inside an input folder.
 pub(super) fn is_read(output: &Path, read: &[&Path]) -> bool {
-    // What is not there yet, a device and a pipe have nothing to lose.
+    // A missing file, a device or a pipe has no content to lose.
     let Some(file) = fs::metadata(output).ok().filter(Metadata::is_file) else { return false };
-    // `analyze DIR -o DIR/report.txt` finds its own report there the next time.
+    // Allow `analyze DIR -o DIR/report.txt` to replace its own earlier report.
     if is_own(output) {
         return false;
     }
@@ -39,20 +39,20 @@ pub(super) fn is_read(output: &Path, read: &[&Path]) -> bool {
     read.iter().any(|path| if *path == Path::new("-") { stdin() == Some(file) } else { holds(path, file) })
 }
 
-/// Whether a file begins as a report of this program does.
+/// Whether a file begins like a report of this program.
 fn is_own(output: &Path) -> bool {
     let mut beginning = Vec::new();
     let read = fs::File::open(output).and_then(|file| file.take(BEGINNING as u64).read_to_end(&mut beginning));
     read.is_ok() && is_report(&String::from_utf8_lossy(&beginning))
 }
 
-/// Standard input can be a file, too: `analyze - <c.log -o c.log`.
+/// Returns the identity of stdin, which can be a file: `analyze - <c.log -o c.log`.
 fn stdin() -> Option<Identity> {
     let file = rustix::fs::fstat(io::stdin()).ok()?;
     Some(Identity { device: file.st_dev, inode: file.st_ino })
 }
 
-/// Whether a path is that file, or a folder that has it at any depth. Links in folders are not followed, as they are not read.
+/// Whether `path` is `file`, or a folder that contains it at any depth. Symlinks inside folders are not followed, because the analysis does not follow them.
 fn holds(path: &Path, file: Identity) -> bool {
     let Ok(top) = fs::metadata(path) else { return false };
     if !top.is_dir() {
@@ -62,7 +62,7 @@ fn holds(path: &Path, file: Identity) -> bool {
     while let Some(folder) = folders.pop() {
         for child in fs::read_dir(folder).into_iter().flatten().flatten() {
             let Ok(kind) = child.file_type() else { continue };
-            // Only where the number is the same the device has to be asked for.
+            // Look up the device only if the inode matches.
             let is_it = || child.metadata().is_ok_and(|found| Identity::of(&found) == file);
             if kind.is_dir() {
                 folders.push(child.path());

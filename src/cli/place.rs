@@ -1,4 +1,4 @@
-//! Where a bundle goes: the folder or file that was named, else the first folder with room, else standard output.
+//! Chooses where to write a bundle: the given folder or file, stdout for `-`, or else the first folder with free space.
 
 #![expect(clippy::disallowed_methods, reason = "folders for the bundle are looked at here, and TMPDIR is read")]
 
@@ -14,31 +14,31 @@ use crate::{
     text::shown,
 };
 
-/// Where the bundle goes, and how much there is room for.
+/// The location of the bundle and the space available there.
 pub(super) struct Place {
-    /// The archive's place; where it goes to standard output, the place in which it is made.
+    /// The archive's location. For a bundle sent to stdout, this is the temporary file in which it is built.
     pub target: Target,
-    /// How much may be written there.
+    /// The limit on how much may be written there.
     pub room: Room,
-    /// Whether it goes to standard output.
+    /// Whether the bundle goes to stdout.
     pub to_stdout: bool,
-    /// What to say about the choice.
+    /// A message for the user about the chosen location.
     pub note: Option<String>,
 }
 
-/// Why there is none.
+/// The reason why no location could be chosen.
 pub(super) enum NoPlace {
-    /// It was named wrongly.
+    /// An argument is invalid.
     Wrong(String),
-    /// There is no room.
+    /// There is not enough free space.
     Full(String),
 }
 
-/// What helps where no disk has room.
+/// Advice for when no disk has enough free space.
 const ELSEWHERE: &str =
     "name another place with -o, or let the bundle go elsewhere as it is: etcd-triage collect -o - >/mnt/usb/bundle.tar.gz";
 
-/// Chooses the place.
+/// Chooses the location for the bundle of `host`, given the value of `--output`.
 pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, NoPlace> {
     let name = bundle_name(host);
     match output {
@@ -86,13 +86,13 @@ fn first_with_room(folders: impl Iterator<Item = PathBuf>, name: &str) -> Result
     })
 }
 
-/// Folders for temporary files: on disks first.
+/// Returns the folders for temporary files, disk-backed ones first.
 fn temporary() -> impl Iterator<Item = PathBuf> {
     let own = env::var_os("TMPDIR").map(PathBuf::from).filter(|folder| folder.is_absolute());
     own.into_iter().chain(["/var/tmp", "/tmp"].map(PathBuf::from))
 }
 
-/// A file that ends like an archive, in a folder that there is.
+/// Returns the target for an explicit file name. The file must be new, have an archive extension and be in an existing folder.
 fn named(output: &Path) -> Result<Target, String> {
     let name = output.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let form =

@@ -1,11 +1,11 @@
-//! How many things are done at a time.
+//! Chooses the number of worker threads.
 
 use std::{num::NonZero, thread};
 
-/// More threads than this share one disk, and each takes its own memory: that of the process is bounded.
+/// Maximum number of threads. All share one disk, and each needs its own part of the process's limited memory.
 const MOST: usize = 16;
 
-/// The processors that this process may use, up to a bound. How many there are changes how long something takes and nothing else.
+/// Returns the number of processors available, up to `MAX_THREADS`. The number affects only speed, never the result.
 pub(super) fn processors() -> usize {
     thread::available_parallelism().map_or(1, NonZero::get).min(MOST)
 }

@@ -1,4 +1,4 @@
-//! How far reading is, on a terminal, for inputs that take over a second; and what is waited for where somebody has to type it.
+//! Shows reading progress on a terminal for inputs that take over a second, and prompts for input from the keyboard.
 
 #![expect(clippy::disallowed_methods, reason = "how fast it goes is told to who waits; no diagnosis sees a clock")]
 
@@ -16,16 +16,16 @@ use crate::{
     words::{ShellWords, Values, fill},
 };
 
-/// Nothing is told before, so that a quick answer stands alone.
+/// Delay before progress is shown, so that quick runs print only their answer.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// How often the line is written anew.
+/// Interval between updates of the progress line.
 const BEAT: Duration = Duration::from_millis(200);
 
-/// Back to the start of the line, and erase it.
+/// Moves the cursor to the start of the line and erases the line.
 const ERASE: &str = "\r\u{1b}[K";
 
-/// Says how to end what is typed or pasted, where an input is the keyboard; true then.
+/// If an input is the keyboard, prints how to end the input and returns true.
 pub(super) fn invite(inputs: &[Input], output: &Output, words: &ShellWords) -> bool {
     let is_typed = inputs.iter().any(|input| matches!(input, Input::Stdin)) && io::stdin().is_terminal();
     if is_typed {
@@ -34,9 +34,9 @@ pub(super) fn invite(inputs: &[Input], output: &Output, words: &ShellWords) -> b
     is_typed
 }
 
-/// Does the work; while it takes long and standard error is a terminal, tells there how far it is. The line is erased at the end.
+/// Runs `work`, showing its progress on stderr if that is a terminal. The progress line is erased at the end.
 pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: &ShellWords, work: impl FnOnce() -> T) -> T {
-    // A line that is written anew would stand amid what is typed.
+    // A progress line would be mixed with the text that the user types.
     if invite(inputs, output, words) || !io::stderr().is_terminal() {
         return work();
     }
@@ -61,7 +61,7 @@ pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: 
     })
 }
 
-/// What is told after so long; nothing within the first second.
+/// Returns the progress line for the elapsed time, or `None` within the first second.
 fn line(done: u64, total: Option<u64>, after: Duration, words: &ShellWords) -> Option<String> {
     if after < PATIENCE {
         return None;

@@ -1,4 +1,4 @@
-//! Evidence that is not gathered by this process on this host: by the script, which is printed, or runs on other nodes by ssh.
+//! Collects evidence from other hosts: by ssh, by kubectl, or with a printed shell script.
 
 use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
@@ -52,27 +52,27 @@ fn name(text: &str) -> Result<String, String> {
     if is_name(text) { Ok(text.to_owned()) } else { Err("that is no name of Kubernetes".to_owned()) }
 }
 
-/// What the other nodes get a little less time for than there is here, so that their bundles arrive.
+/// Maximum time subtracted from the deadline of remote nodes, so that their bundles arrive in time.
 const ON_THE_WAY: Duration = Duration::from_secs(10);
 
 impl Elsewhere {
-    /// Whether others are asked, so that this host need not have an etcd.
+    /// Whether evidence is collected from other hosts, so that this host need not run etcd.
     pub(super) fn is_of_others(&self) -> bool {
         self.kubectl || !self.ssh.is_empty()
     }
 
-    /// Whether this host is left out: nobody named it and no etcd runs on it, or it is asked by ssh as the others are.
+    /// Whether local collection is skipped: either this host is reached by ssh like the others, or it was not named and runs no etcd.
     pub(super) fn leaves_out(&self, site: &Site, options: &Options, nodes: &Nodes) -> bool {
         let is_named = self.ssh.iter().any(|host| is_this(host, site));
         nodes.hosts.iter().any(|host| is_this(host, site)) || !is_named && self.is_of_others() && !Plan::is_at_home(site, options)
     }
 
-    /// Variables of the operator's that the programs need.
+    /// Returns the names of the user's environment variables that kubectl needs.
     pub(super) fn variables(&self) -> &'static [&'static str] {
         if self.kubectl { &["KUBECONFIG", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"] } else { &[] }
     }
 
-    /// The nodes to ask, with options for them. `variable` reads the environment.
+    /// Returns the nodes to reach by ssh and the script to run on them. `variable` reads the environment.
     pub(super) fn nodes(
         &self,
         site: &Site,
@@ -89,7 +89,7 @@ impl Elsewhere {
         let text = script(options, deadline.saturating_sub(less), room);
         let text = login.map_or_else(|| text.clone(), |login| with_login(&text, login));
         let env = ["SSH_AUTH_SOCK", "KRB5CCNAME"].iter().filter_map(|name| Some(((*name).to_owned(), variable(name)?)));
-        // What this process may see of its own host it sees itself; a login with more rights is asked all the same.
+        // The local host needs no ssh, unless the login may have more permissions than this process.
         let is_root = rustix::process::geteuid().is_root();
         let is_covered = |host: &str| is_this(host, site) && (is_root || !self.ssh_sudo && !host.contains('@'));
         Nodes {
@@ -103,7 +103,7 @@ impl Elsewhere {
     }
 }
 
-/// Whether a host that ssh would ask is the one on which this runs.
+/// Whether an ssh destination names the local host.
 fn is_this(host: &str, site: &Site) -> bool {
     let short = |name: &str| name.split('.').next().unwrap_or(name).to_ascii_lowercase();
     let name = name_of_host(host);
@@ -111,7 +111,7 @@ fn is_this(host: &str, site: &Site) -> bool {
     !is_address && (short(name) == short(&site.host) || name == "localhost")
 }
 
-/// The plan with the pods that kubectl finds. A dry run starts nothing, and shows what would be done for one.
+/// Adds the pods that kubectl finds to the plan. A dry run does not run kubectl and adds one example pod.
 pub(super) fn with_pods(
     mut plan: Plan,
     elsewhere: &Elsewhere,
@@ -137,14 +137,14 @@ pub(super) fn with_pods(
     plan
 }
 
-/// Prints the script.
+/// Prints the collection plan as a shell script.
 pub(super) fn print_script(options: &Options, deadline: Duration, output: &Output) -> Result<Exit, Exit> {
     let text = script(options, deadline, Room::default());
     output.data(|out| out.write_all(text.as_bytes()))?;
     Ok(Exit::Ok)
 }
 
-/// The commands that would be run for the other nodes.
+/// Lists the ssh commands that would be run for the remote nodes.
 pub(super) fn dry_run(nodes: &Nodes) -> String {
     let commands = nodes.hosts.iter().map(|host| {
         let row = crate::bundle::Row { argv: nodes.argv(host), ..Default::default() };

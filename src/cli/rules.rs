@@ -1,4 +1,4 @@
-//! `rules`: every diagnosis that can be made, with the evidence that it reads and the alerts that tell of it.
+//! `rules`: lists every diagnosis with the evidence that it reads and its related alerts.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -8,7 +8,7 @@ use crate::{
     rules::{RULES, Rule},
 };
 
-/// Names of the columns. Alerts have none of their own: the longest name would leave no room for the evidence.
+/// Column headings. Alerts share the evidence column, because the longest alert name would leave no space for the evidence.
 const HEAD: [&str; 3] = ["code", "severity", "evidence; alerts"];
 
 /// Nothing can be chosen.

@@ -1,4 +1,4 @@
-//! What of a collection leaves the site: the flags for it, the list before the seal, and what the closing screen says.
+//! Controls which collected data leaves the site: the flags, the preview before packing, and the related part of the summary.
 
 #![expect(clippy::disallowed_methods, reason = "the map is read here, and the operator's answer from the terminal")]
 
@@ -64,7 +64,7 @@ impl Shares {
         !self.redact.is_empty() || !self.drop.is_empty() || self.preview
     }
 
-    /// With the map that is there already; the error is for the operator.
+    /// Builds the sharing settings, loading the pseudonym map if it exists. The error is a message for the user.
     pub(super) fn read(&self, to_stdout: bool) -> Result<Sharing, String> {
         if to_stdout && !self.redact.is_empty() && self.map.is_none() {
             return Err(
@@ -94,13 +94,13 @@ pub(super) fn map(file: &Path) -> Result<Masks, String> {
     Masks::read(&text).map_err(|error| format!("{} {}", shown(file), escape(&error.to_string())))
 }
 
-/// Lists what would be shared. On a terminal the operator may leave files out; elsewhere nobody is waited for.
+/// Lists the files that would be shared. On a terminal, asks the user which to leave out; otherwise returns immediately.
 pub(super) fn ask(files: &[Shown], stop: &Stop, words: &Words, output: &Output) -> Choice {
     output.progress(words.sharing.preview);
     for (number, file) in files.iter().enumerate() {
         list(number, file, words, output);
     }
-    // Who sent a signal before wants no question any more.
+    // Do not prompt a user who has already sent a signal to stop.
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() || stop.is_asked() {
         return Choice::Seal;
     }
@@ -131,7 +131,7 @@ fn list(number: usize, file: &Shown, words: &Words, output: &Output) {
     }
 }
 
-/// What an answer means; numbers are those of the list, from 1 on.
+/// Parses the user's answer. Numbers refer to the printed list, which starts at 1.
 fn choice(line: &str, files: &[Shown]) -> Option<Choice> {
     let words: Vec<&str> = line.split([' ', ',', '\t', '\n', '\r']).filter(|word| !word.is_empty()).collect();
     match *words {
@@ -144,7 +144,7 @@ fn choice(line: &str, files: &[Shown]) -> Option<Choice> {
     }
 }
 
-/// A line from the terminal. `None` at its end, or when a signal comes: then nobody agreed to anything.
+/// Reads a line from the terminal. Returns `None` at end of input or on a signal, neither of which counts as consent.
 fn answer(stop: &Stop) -> Option<String> {
     let stdin = io::stdin();
     loop {
@@ -152,7 +152,7 @@ fn answer(stop: &Stop) -> Option<String> {
             return None;
         }
         let wait = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
-        // A poll that a signal interrupts is made again.
+        // A poll interrupted by a signal is retried.
         let ready = poll(&mut [PollFd::new(&stdin, PollFlags::IN)], Some(&wait)).unwrap_or(0);
         if ready > 0 {
             let mut line = String::new();
@@ -161,7 +161,7 @@ fn answer(stop: &Stop) -> Option<String> {
     }
 }
 
-/// What was withheld, and what the map is for.
+/// Writes the list of withheld files, and explains how to use the pseudonym map.
 pub(super) fn closing(collected: &Collected, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let is_withheld = |row: &&Row| {
         row.state == Some(RowState::Withheld) || row.why.as_deref().is_some_and(|why| why.starts_with(".stderr withheld"))

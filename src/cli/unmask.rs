@@ -1,4 +1,4 @@
-//! `unmask`: a report on a bundle with pseudonyms gets its real names back, on the site that has the map.
+//! `unmask`: restores the real names in a report with pseudonyms. It runs at the site that holds the map.
 
 #![expect(
     clippy::disallowed_methods,
@@ -35,7 +35,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let mut report =
         open(&arguments.report).map_err(|error| output.refuse(format!("cannot read {}: {error}", shown(&arguments.report))))?;
     let to = output.open(arguments.output.as_deref(), &[&arguments.report, &arguments.map])?;
-    // The report is open; the map is the site's own.
+    // No paths need to stay readable: the report is already open, and the map, a trusted local file, is loaded.
     arguments.confined.enter(&[], false, output)?;
     if arguments.report == Path::new("-") {
         progress::invite(&[Input::Stdin], output, &words.shell);

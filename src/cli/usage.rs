@@ -1,4 +1,4 @@
-//! What is wrong with the arguments, in the language that is spoken: clap says it in English alone.
+//! Translates usage errors, which clap reports only in English.
 
 use std::{error::Error as _, path::Path};
 
@@ -15,7 +15,7 @@ use crate::{
 
 const NO_COMMAND: &str = "To diagnose {file}, write: etcd-triage analyze {file}";
 
-/// The complaint with the usage; nothing where the language has no words for it, or where clap was asked for its help.
+/// Returns the translated error with the usage line. Returns `None` if there is no translation, or if the user asked for help.
 pub(super) fn told(error: &Error, words: &Words) -> Option<String> {
     let help = words.help?;
     let all = |kind| given(error, kind).join(words.marks.item);
@@ -48,7 +48,7 @@ pub(super) fn told(error: &Error, words: &Words) -> Option<String> {
     Some(lines.join("\n"))
 }
 
-/// What to write where a file, or - for standard input, was given and no command.
+/// Returns a hint to use `analyze` if a file, or `-` for stdin, was given instead of a command.
 pub(super) fn no_command(error: &Error, words: &Words) -> Option<String> {
     let given = match error.get(ContextKind::InvalidSubcommand) {
         Some(ContextValue::String(given)) if error.kind() == ErrorKind::InvalidSubcommand => given,
@@ -59,7 +59,7 @@ pub(super) fn no_command(error: &Error, words: &Words) -> Option<String> {
     Some(format!("\n{}", fill(sentence, &Values::from([("file", file)]))))
 }
 
-/// What clap tells of an error.
+/// Returns the values of one kind of context in a clap error.
 fn given(error: &Error, kind: ContextKind) -> Vec<String> {
     let shown = |words: &str| escape(words).to_string();
     match error.get(kind) {

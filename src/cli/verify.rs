@@ -1,4 +1,4 @@
-//! `verify`: stored fixtures still get their diagnosis.
+//! `verify`: checks that stored fixtures still get their expected diagnosis.
 
 #![expect(
     clippy::disallowed_methods,
@@ -44,17 +44,17 @@ pub(super) struct Arguments {
     confined: confined::Confined,
 }
 
-/// How a fixture ended.
+/// The result of verifying one fixture.
 enum Fate {
     Same,
-    /// The conclusion is the expected one, and these details are not.
+    /// The conclusion is as expected, but these details differ.
     Details(Vec<Difference>),
     Differs(Vec<Difference>),
     Unreadable(String),
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    // Who blesses writes beside the fixtures.
+    // `--bless` writes into the fixture folders, which the sandbox would block.
     if !arguments.bless {
         arguments.confined.enter(&arguments.folders, false, output)?;
     }
@@ -72,7 +72,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         let mut told = Ok(());
         judge(&fixtures, words, arguments, |fixture, fate| {
             let lines = count.enter(fixture, &fate, arguments.bless);
-            // Who waits sees each as it is done. Who reads no more stops nothing: how all of them end is told by the exit code.
+            // Print each result as it arrives. If the output is closed, carry on: the exit code covers all fixtures.
             if told.is_ok() {
                 told = out.write_all(lines.as_bytes()).and_then(|()| out.flush());
             }
@@ -92,7 +92,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     })
 }
 
-/// How many ended in which way.
+/// The number of fixtures with each result.
 #[derive(Clone, Copy, Default)]
 struct Count {
     same: usize,
@@ -103,7 +103,7 @@ struct Count {
 }
 
 impl Count {
-    /// Counts one, and says how it ended.
+    /// Counts a result and returns the lines that report it.
     fn enter(&mut self, fixture: &Path, fate: &Fate, bless: bool) -> String {
         match fate {
             Fate::Same => {
@@ -128,7 +128,7 @@ impl Count {
     }
 }
 
-/// Fixtures at or below a folder, in the order of their names.
+/// Collects the fixtures in or below a folder, sorted by name.
 fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
     if folder.join("expected.json").is_file() || folder.join("provenance.md").is_file() {
         fixtures.push(folder.to_owned());
@@ -144,7 +144,7 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// How each fixture ends, on all cores, for none has to do with another; told in their order, each as soon as those before it are done.
+/// Verifies the fixtures in parallel, since they are independent. Calls `on_result` in fixture order, as soon as all earlier ones are done.
 fn judge(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut tell: impl FnMut(&Path, Fate)) {
     let next = AtomicUsize::new(0);
     let (done, fates) = mpsc::channel();

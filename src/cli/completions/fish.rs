@@ -1,4 +1,4 @@
-//! Completions for fish: those that clap makes need `argparse` of fish 3.2, which takes options without a letter.
+//! Generates completions for fish. clap's own need fish 3.2, whose `argparse` accepts options without a short name.
 
 use clap::{Arg, Command, builder::StyledStr};
 
@@ -60,7 +60,7 @@ fn described(option: &Arg) -> String {
     format!("{short}{long}{values}{}", about(option.get_help()))
 }
 
-/// A description in one line.
+/// Returns the `-d` argument of `complete`: the description, quoted and on one line.
 fn about(words: Option<&StyledStr>) -> String {
     let words = words.map(StyledStr::to_string).unwrap_or_default();
     let words = words.split_whitespace().collect::<Vec<_>>().join(" ").replace('\\', "\\\\").replace('\'', "\\'");

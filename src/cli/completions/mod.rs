@@ -1,4 +1,4 @@
-//! `completions`: what a shell needs to complete this program's commands, options and values.
+//! `completions`: prints a shell script that completes commands, options and values.
 
 mod bash;
 mod fish;
@@ -35,10 +35,10 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     Ok(Exit::Ok)
 }
 
-/// The definition, with the values of arguments that take any word so that they can say themselves what is wrong with one.
+/// Returns the clap definition with possible values added to some arguments. The real definition accepts any text for them, so that the program can print its own error message.
 fn program() -> Command {
     let program = super::Arguments::command();
-    // A definition takes no names that end with it, and the program ends after this.
+    // clap needs `'static` names. Leaking them is harmless because the program exits after printing the script.
     let names: Vec<&'static str> = program.get_subcommands().map(|command| &*command.get_name().to_owned().leak()).collect();
     let procedures = || PROCEDURES.iter().map(|procedure| procedure.name);
     let codes = || PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()).chain(procedures()));
@@ -54,12 +54,12 @@ fn program() -> Command {
     program
 }
 
-/// The commands; `help` takes the name of one, and has none of its own here.
+/// Returns the subcommands except `help`, whose only argument is the name of another subcommand.
 fn commands(program: &Command) -> impl Iterator<Item = &Command> {
     program.get_subcommands().filter(|command| command.get_name() != "help")
 }
 
-/// An option as it is typed, `-o` and `--output`.
+/// Returns the spellings of an option, such as `-o` and `--output`.
 fn typed(option: &Arg) -> Vec<String> {
     let short = option.get_short().map(|short| format!("-{short}"));
     short.into_iter().chain(option.get_long().map(|long| format!("--{long}"))).collect()
@@ -73,19 +73,19 @@ fn takes_value(option: &Arg) -> bool {
     option.get_action().takes_values()
 }
 
-/// Arguments whose values are known, with how many stand before each.
+/// Returns the zero-based position and the possible values of each positional argument that has known values.
 fn places(command: &Command) -> impl Iterator<Item = (usize, Vec<String>)> {
     let place = |arg: &Arg| Some((arg.get_index()?.checked_sub(1)?, values(arg)));
     command.get_positionals().filter_map(place).filter(|(_, values)| !values.is_empty())
 }
 
-/// The values that an argument takes, where they are known.
+/// Returns the possible values of an argument, if they are known.
 fn values(arg: &Arg) -> Vec<String> {
     let values = if takes_value(arg) { arg.get_possible_values() } else { Vec::new() };
     values.iter().filter(|value| !value.is_hide_set()).map(|value| value.get_name().to_owned()).collect()
 }
 
-/// Options of any command behind which a value stands.
+/// Returns the spellings of all options that take a value, in any command.
 fn with_value(program: &Command) -> Vec<String> {
     let all = std::iter::once(program).chain(commands(program)).flat_map(options);
     let mut all: Vec<String> = all.filter(|option| takes_value(option)).flat_map(typed).collect();
