@@ -1,4 +1,4 @@
-//! Two diagnoses by their meaning: what a stored fixture expects, and what this release concludes.
+//! Compares diagnoses by meaning, such as a fixture's expected diagnosis with the one that this release makes.
 
 use serde_json::{Map, Value, json};
 
@@ -7,7 +7,7 @@ use crate::{
     text::escape,
 };
 
-/// What the id of a diagnosis covers, readable: the content of a fixture's `expected.json`. No prose, no version, no path.
+/// Returns the content of a fixture's `expected.json`: the id and the data that it is computed from. It has no prose, versions or paths.
 pub fn expectation(diagnosis: &Diagnosis) -> Value {
     let covered = meaning(&diagnosis.verdict, &diagnosis.findings, &diagnosis.undecided);
     let mut out = Map::new();
@@ -19,22 +19,22 @@ pub fn expectation(diagnosis: &Diagnosis) -> Value {
     Value::Object(out)
 }
 
-/// One thing in which two expectations differ.
+/// One difference between two expectations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// Where, like `findings[wal.missing a].state`.
+    /// The location of the difference, such as `findings[wal.missing a].state`.
     pub at: String,
-    /// What was expected; nothing where it is new.
+    /// The expected value; `None` if the value is new.
     pub expected: Option<String>,
-    /// What came out; nothing where it is gone.
+    /// The actual value; `None` if the value has disappeared.
     pub got: Option<String>,
 }
 
-/// All differences, in a stable order; empty where the two mean the same.
+/// Returns all differences in a stable order. The list is empty if both mean the same.
 pub fn differences(expected: &Value, got: &Value) -> Vec<Difference> {
     let mut out = Vec::new();
     walk("", Some(expected), Some(got), &mut out);
-    // The id differs with everything else; alone it says that the rule by which it is made has changed.
+    // The id changes with any other difference, so report it only when it differs alone: then the way it is computed has changed.
     if out.len() > 1 {
         out.retain(|difference| difference.at != "id");
     }
@@ -64,7 +64,7 @@ fn is_note(finding: &Value) -> bool {
     finding.get("severity").is_some_and(|severity| severity == "info")
 }
 
-/// The findings above a note, without their numbers, sorted.
+/// Returns the warnings and critical findings without their numbers, sorted.
 fn faults(findings: &[Value]) -> Vec<String> {
     let conclusion =
         |row: &Value| json!(["code", "members", "severity", "state", "impact"].map(|field| row.get(field))).to_string();
@@ -73,7 +73,7 @@ fn faults(findings: &[Value]) -> Vec<String> {
     faults
 }
 
-/// A note may name further members: a newly known defect can concern a version that had none.
+/// Whether `finding` matches `note`. It may name more members, since a newly published defect can affect further versions.
 fn includes_note(finding: &Value, note: &Value) -> bool {
     agree_in(&["code", "severity", "state", "impact"], finding, note)
         && members(note).all(|member| members(finding).any(|other| other == member))
@@ -102,7 +102,7 @@ fn walk(at: &str, expected: Option<&Value>, got: Option<&Value>, out: &mut Vec<D
     }
 }
 
-/// Findings are the same by code and members, whatever their place.
+/// Compares findings, matching them by code and members regardless of their order.
 fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Difference>) {
     let mut names: Vec<String> = expected.iter().chain(got).map(name_of).collect();
     names.sort();

@@ -1,144 +1,144 @@
-//! The cluster as a whole: its majority, who led, who cannot reach whom, and how far each member's log reaches.
+//! The state of the whole cluster: quorum, elections, broken links, clock differences, and the extent of each member's raft log.
 
 use serde::Serialize;
 
 use crate::text::Untrusted;
 
-/// What is known of the cluster beside its members.
+/// Facts about the cluster as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClusterRow {
-    /// Voting members that it counts on.
+    /// The number of voting members.
     pub voters: u64,
-    /// How many of them take a write.
+    /// The number of voters needed to commit a write.
     pub quorum: u64,
-    /// How many answered healthy; absent where nobody was asked.
+    /// The number of voters that reported healthy; `None` if none was asked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healthy: Option<u64>,
-    /// How many more could be lost, by those answers; negative where that many are missing for a majority.
+    /// The number of healthy voters beyond the quorum; negative if that many are missing for a quorum.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub margin: Option<i64>,
-    /// How many run and vote, though they answered no client: the others hear from them.
+    /// The number of voters that answered no client but still vote, since their peers receive their messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voting: Option<u64>,
-    /// How etcd is run, where the evidence shows it.
+    /// The platform that runs etcd, if the evidence shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub platform: Option<PlatformRow>,
-    /// Terms with their leaders, the oldest first.
+    /// Raft terms with their leaders, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub elections: Vec<ElectionRow>,
-    /// Links that were lost at some time.
+    /// Links between members that were down at some time.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<LinkRow>,
-    /// Clocks that differ.
+    /// Measured clock differences between members.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clocks: Vec<ClockRow>,
-    /// How far each log reaches.
+    /// The extent of each member's raft log.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reach: Vec<ReachRow>,
-    /// Voters of whose log nothing tells how far it reaches.
+    /// Voters for which the extent of the raft log is unknown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reach_unknown: Vec<Untrusted>,
-    /// Whose log reaches furthest, where that of all voters is known and one is ahead.
+    /// The member with the most recent raft log, if the logs of all voters are known and one is ahead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub furthest: Option<Untrusted>,
 }
 
 impl ClusterRow {
-    /// How many more could be lost, with those counted that vote though they answered no client; negative where that many are missing for a majority.
+    /// Returns how many more voters can fail, counting those in `voting` as available. Negative if that many are missing for a quorum.
     pub fn spare(&self) -> Option<i64> {
         Some(self.margin?.saturating_add_unsigned(self.voting.unwrap_or_default()))
     }
 }
 
-/// How etcd is run.
+/// The platform that runs etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct PlatformRow {
-    /// Its name: `kubeadm`, `k3s`.
+    /// The platform's name, such as `kubeadm` or `k3s`.
     pub name: &'static str,
-    /// Where a line shows it.
+    /// The file that shows the platform.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }
 
-/// A term and who led in it.
+/// A raft term and its leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ElectionRow {
     /// The raft term.
     pub term: u64,
-    /// The leader's key, else its id.
+    /// The leader's key, or its id if the key is unknown.
     pub leader: Untrusted,
-    /// When: RFC 3339 UTC where year and zone are known, else as it stands there.
+    /// The time of the election: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time: Option<Untrusted>,
-    /// Where it stands.
+    /// The file that records the election.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }
 
-/// A way between two members that was lost.
+/// A connection between two members that was down.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LinkRow {
-    /// Whose log says so.
+    /// The member that logged the failure.
     pub from: Untrusted,
-    /// Whom it did not reach.
+    /// The member that could not be reached.
     pub to: Untrusted,
-    /// Why, in a word each.
+    /// Short names of the reasons, such as `no answer`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reasons: Vec<&'static str>,
-    /// How many lines.
+    /// The number of log lines about the failure.
     pub count: u64,
-    /// When the first was written: RFC 3339 UTC where year and zone are known, else as it stands there.
+    /// The time of the first line: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first: Option<Untrusted>,
-    /// When the last was written.
+    /// The time of the last line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last: Option<Untrusted>,
-    /// Whether the log says later that it is there again.
+    /// Whether the log later reports that the link is up again.
     pub up_again: bool,
-    /// Whether the other side says the same of this one.
+    /// Whether the other member also reports the link as down.
     pub both_ways: bool,
-    /// Where the last line stands.
+    /// The file that contains the last line.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }
 
 /// A clock that is behind another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClockRow {
-    /// Who measured it.
+    /// The member that measured the difference.
     pub by: Untrusted,
-    /// Whose clock is behind.
+    /// The member with the lagging clock.
     pub behind: Untrusted,
-    /// By how much at most, in microseconds.
+    /// The largest difference, in microseconds.
     pub most_us: u64,
-    /// Where it stands.
+    /// The file that records the difference.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }
 
-/// How far a member's log reaches, at least.
+/// A lower bound for the last index of a member's raft log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ReachRow {
-    /// Whose.
+    /// The member's key.
     pub member: Untrusted,
     /// The raft index.
     pub index: u64,
     /// The term in which that entry was written.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_term: Option<u64>,
-    /// The revision that the same answer gives.
+    /// The revision reported together with the index.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<i64>,
-    /// `status`, `start`, `snapshot name`, `wal name`.
+    /// The source of the index: `status`, `start`, `snapshot name` or `wal name`.
     pub told_by: &'static str,
-    /// Whether it surely ends there, as far as the evidence shows; else more may follow.
+    /// Whether the evidence shows that the log ends at this index. Otherwise more entries may follow.
     pub is_end: bool,
-    /// Where it stands.
+    /// The file that shows the index.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }

@@ -1,4 +1,4 @@
-//! The names of what can be concluded: `family.name`, never reused.
+//! Diagnosis codes. They have the form `family.name` and are never reused.
 
 use std::fmt;
 
@@ -11,36 +11,36 @@ pub struct Code(&'static str);
 include!(concat!(env!("OUT_DIR"), "/codes.rs"));
 
 impl Code {
-    /// Verdict only: nothing wrong in the evidence, and the evidence suffices to say so.
+    /// Verdict only: the evidence is sufficient and shows no problem.
     pub const HEALTHY: Code = Code("healthy");
-    /// Verdict only: something went wrong and is over.
+    /// Verdict only: there was a fault, and it has ended.
     pub const TRANSIENT: Code = Code("healthy.transient");
-    /// Members that run do not reach each other.
+    /// Running members cannot reach each other.
     pub const PARTITION: Code = Code::NET_PARTITION;
-    /// A certificate is refused.
+    /// A certificate is rejected.
     pub const BAD_CERT: Code = Code::TLS_BAD_CERT;
 
-    /// A code of a rule.
+    /// Creates a code from its name.
     pub const fn new(code: &'static str) -> Self {
         Self(code)
     }
 
-    /// Whether it says that nothing is wrong now.
+    /// Whether the code means that nothing is wrong now.
     pub fn is_healthy(self) -> bool {
         self == Self::HEALTHY || self == Self::TRANSIENT
     }
 
-    /// Whether it says that members are away, and not why.
+    /// Whether the code reports that members are down without giving a reason.
     pub fn is_absence(self) -> bool {
         self == Self::MEMBER_DOWN || self == Self::QUORUM_LOST
     }
 
-    /// Whether it says that somebody is not let in, who may be the one that collected the evidence.
+    /// Whether the code reports a rejected client, which may be the one that collected the evidence.
     pub fn is_refusal(self) -> bool {
         self == Self::BAD_CERT || self == Self::CLIENT_AUTH
     }
 
-    /// As it is printed.
+    /// Returns the code as it is printed.
     pub const fn as_str(self) -> &'static str {
         self.0
     }

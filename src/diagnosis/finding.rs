@@ -1,4 +1,4 @@
-//! One conclusion, with the lines that show it.
+//! A finding: one conclusion with the lines that support it.
 
 use std::collections::BTreeMap;
 
@@ -11,58 +11,58 @@ use super::{
 };
 use crate::{bundle::Quote, text::Untrusted};
 
-/// When something was: the instant where year and zone are known, and always what stood there.
+/// A point in time: its original text, and the instant if year and zone are known.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
-    /// The instant, where year and zone are known. Never invented.
+    /// The instant, if year and zone are known. They are never guessed.
     pub at: Option<Timestamp>,
-    /// What stood there.
+    /// The time as written in the evidence.
     pub as_read: Untrusted,
 }
 
-/// A quoted line that shows something.
+/// A quoted line that supports a conclusion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Evidence {
     /// The line.
     pub quote: Quote,
-    /// When it was said.
+    /// The time of the line.
     pub when: Option<Moment>,
-    /// The key of the member it tells of, or whose it is.
+    /// The key of the member that the line describes or comes from.
     pub member: Option<Untrusted>,
-    /// What it shows, where the line does not say it by itself.
+    /// An explanation, if the line is not self-explanatory.
     pub note: Option<String>,
-    /// What kind of evidence it is: `log`, `system-log`, `metrics`, `answers`, `host`, `text`.
+    /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host` or `text`.
     pub kind: Option<&'static str>,
-    /// It shows nothing by itself: similar reports have such lines.
+    /// Whether the line proves nothing by itself and is quoted only because similar reports contain such lines.
     pub is_alike: bool,
 }
 
 impl Evidence {
-    /// A line alone.
+    /// Creates evidence from a quote, without time, member or note.
     pub fn of(quote: Quote) -> Self {
         Self { quote, when: None, member: None, note: None, kind: None, is_alike: false }
     }
 
-    /// A line that similar reports have, too.
+    /// Creates evidence from a line that also occurs in similar reports.
     pub fn alike(quote: Quote) -> Self {
         Self { is_alike: true, ..Self::of(quote) }
     }
 
-    /// With the time of the line.
+    /// Sets the time of the line.
     #[must_use]
     pub fn at(mut self, when: Option<Moment>) -> Self {
         self.when = when;
         self
     }
 
-    /// With the member.
+    /// Sets the member.
     #[must_use]
     pub fn member(mut self, key: Option<Untrusted>) -> Self {
         self.member = key;
         self
     }
 
-    /// With a note on what it shows.
+    /// Adds a note that explains the line.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Self {
         self.note = Some(note.into());
@@ -99,102 +99,102 @@ impl Serialize for Evidence {
     }
 }
 
-/// From which member to which.
+/// A directed connection between two members.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Link {
-    /// Who could not reach.
+    /// The member that could not connect.
     pub from: Untrusted,
-    /// Whom.
+    /// The member that could not be reached.
     pub to: Untrusted,
 }
 
-/// Something to do.
+/// A recommended action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Step {
-    /// What, in a sentence.
+    /// The action, as a sentence.
     pub step: String,
-    /// The command for it, ready to paste.
+    /// The command for the action, ready to paste.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
-    /// What it can do to the cluster.
+    /// The risk to the cluster.
     pub risk: Risk,
     /// Whether the step only prepares a shell for the etcdctl commands after it.
     #[serde(skip)]
     pub is_setup: bool,
 }
 
-/// A conclusion. It cannot be made without evidence.
+/// A conclusion about the cluster. It always has evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// Its name.
+    /// The diagnosis code.
     pub code: Code,
-    /// How much it matters by itself.
+    /// The importance of the finding on its own.
     pub severity: Severity,
-    /// Whether it goes on.
+    /// Whether the fault is active or has ended.
     pub state: State,
-    /// How sure it is.
+    /// The certainty of the finding.
     pub confidence: Confidence,
-    /// What clients get from it.
+    /// The effect on clients.
     pub impact: Impact,
-    /// Keys of the members where to act.
+    /// The keys of the members on which to act.
     pub members: Vec<Untrusted>,
-    /// Keys of the members whose evidence shows it.
+    /// The keys of the members that supplied the evidence.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub seen_by: Vec<Untrusted>,
-    /// Links between members that it concerns.
+    /// The affected links between members.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<Link>,
-    /// Clients that it concerns.
+    /// The affected clients.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<Untrusted>,
-    /// One sentence with its numbers.
+    /// A one-sentence summary with the relevant numbers.
     pub says: String,
-    /// What it means.
+    /// An explanation of the finding's meaning.
     pub means: String,
-    /// Commands that confirm it.
+    /// Commands that confirm the finding.
     pub confirm: Vec<String>,
-    /// What to do, in order.
+    /// The recommended actions, in order.
     #[serde(rename = "do")]
     pub steps: Vec<Step>,
-    /// Codes of findings that this one accounts for.
+    /// The codes of the findings that this one explains.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub explains: Vec<Code>,
-    /// The code of the finding that accounts for this one.
+    /// The code of the finding that explains this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explained_by: Option<Code>,
-    /// First sign of it, as far as it can be told.
+    /// The time of the first known sign of the fault.
     #[serde(skip_serializing_if = "no_instant", serialize_with = "instant")]
     pub first_seen: Option<Moment>,
-    /// Last sign of it.
+    /// The time of the last sign of the fault.
     #[serde(skip_serializing_if = "no_instant", serialize_with = "instant")]
     pub last_seen: Option<Moment>,
-    /// How often it was seen.
+    /// The number of occurrences.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u64>,
-    /// Its numbers, as integers in base units: microseconds (`_us`), bytes (`_bytes`), counts.
+    /// Measured values, as integers in base units: microseconds (`_us`), bytes (`_bytes`) or counts.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub numbers: BTreeMap<&'static str, i64>,
-    /// The published defects of etcd that it is about, the worst first.
+    /// The published etcd defects that apply, worst first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub defects: Vec<DefectRow>,
-    /// The lines that show it; never empty.
+    /// The lines that support the finding; never empty.
     pub evidence: Vec<Evidence>,
 }
 
 /// A published defect of etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DefectRow {
-    /// Its name, or the number of the advisory.
+    /// The defect's name, or the number of its advisory.
     pub id: String,
-    /// What it does.
+    /// A description of the defect's effect.
     pub says: String,
-    /// The first releases without it, one a series.
+    /// The first fixed release of each minor series.
     pub fixed: Vec<String>,
-    /// Where it was published.
+    /// The place where the defect was published.
     pub source: String,
 }
 
-/// Only an instant is a time in JSON; what stood there is told beside the quoted line.
+/// Whether there is no instant to serialize. JSON times are always instants; the original text appears with the quoted line.
 fn no_instant(moment: &Option<Moment>) -> bool {
     moment.as_ref().is_none_or(|m| m.at.is_none())
 }

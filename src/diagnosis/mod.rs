@@ -1,4 +1,4 @@
-//! What can be concluded, and how sure it is: outcomes of rules, findings that cite, the verdict, and the ranking of causes.
+//! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the ranking of causes.
 
 mod cluster;
 mod code;

@@ -1,4 +1,4 @@
-//! What a rule can say: it passes, it fails, it cannot know, or it does not apply.
+//! The outcome of a rule: pass, fail, unknown or not applicable.
 
 use super::{code::Code, finding::Finding};
 use crate::{bundle::Quote, text::Untrusted};
@@ -6,18 +6,18 @@ use crate::{bundle::Quote, text::Untrusted};
 /// A conclusion that the evidence leaves open, and the one command that would settle it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 pub struct Gap {
-    /// What is open.
+    /// The diagnosis that is undecided.
     pub code: Code,
-    /// Why, in a sentence.
+    /// A sentence that explains why it is undecided.
     pub why: String,
     /// The kinds of evidence that are missing.
     pub missing: Vec<&'static str>,
-    /// The command whose output would settle it.
+    /// The command that collects the deciding evidence.
     pub ask: String,
-    /// Keys of the members that it is about, where it is about some.
+    /// The keys of the members concerned, if any.
     #[serde(skip)]
     pub of: Vec<Untrusted>,
-    /// The line that raised it, where one did.
+    /// The line that raised the question, if any.
     #[serde(skip)]
     pub shown: Option<Quote>,
     /// Whether `why` names a possible cause, as opposed to trouble that was observed or evidence that is missing.
@@ -25,15 +25,15 @@ pub struct Gap {
     pub is_possible_cause: bool,
 }
 
-/// What a rule says of the facts. Missing evidence is never a pass and never a failure.
+/// The result of applying a rule to the facts. Missing evidence is never a pass or a failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The evidence that would show the fault is there, and does not show it.
+    /// The evidence that would show the fault is present and does not show it.
     Pass,
-    /// The evidence shows it, once or on several members; or shows that it was there and is over.
+    /// The evidence shows the fault, active or recovered, on one or more members.
     Fail(Vec<Finding>),
-    /// The evidence that would tell is missing. With a gap where a symptom points to this conclusion.
+    /// The deciding evidence is missing. Contains a gap if a symptom points to this diagnosis.
     Unknown(Option<Gap>),
-    /// It cannot be asked of this cluster.
+    /// The rule does not apply to this cluster.
     NotApplicable,
 }

@@ -1,7 +1,6 @@
-//! Causes before symptoms: which finding accounts for which, and which one the verdict names.
+//! Ranks causes before symptoms: decides which finding explains which, and which one the verdict names.
 //!
-//! The order of candidates is a contract (`docs/contracts.md`): impact, says why before says that, severity, confidence, explains most,
-//! earliest, code.
+//! The order of the criteria is a contract (`docs/contracts.md`): impact, reasons before symptoms, severity, confidence, number of findings explained, earliest start, code.
 
 use std::cmp::{Ordering, Reverse};
 
@@ -15,30 +14,30 @@ use super::{
     scale::{Confidence, Impact, Severity, State},
 };
 
-/// The findings in order, and what the verdict takes from them.
+/// The ranked findings and the parts of the verdict derived from them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ranked {
     /// Findings, causes first.
     pub findings: Vec<Finding>,
-    /// The cause, a healthy verdict, or none.
+    /// The primary cause, a healthy code, or `None` if undecided.
     pub primary: Option<Code>,
     /// Further, independent causes.
     pub also: Vec<Code>,
-    /// The worst of what goes on.
+    /// The worst impact of the active findings.
     pub impact: Impact,
-    /// How sure the verdict is.
+    /// The confidence of the verdict.
     pub confidence: Confidence,
-    /// The findings that the verdict rests on.
+    /// The codes of the findings that support the verdict.
     pub because: Vec<Code>,
 }
 
-/// What a rule knows about its code that the ranking needs.
+/// The properties of diagnosis codes that the ranking needs from the rules.
 pub trait Kinship {
-    /// Codes that a finding of this code accounts for.
+    /// Returns the codes that a finding with this code can explain.
     fn explains(&self, code: Code) -> &'static [Code];
-    /// Says why (`disk.full`) rather than that (`member.down`) something is wrong.
+    /// Whether the code names a reason (`disk.full`) rather than a symptom (`member.down`).
     fn says_why(&self, code: Code) -> bool;
-    /// A code that concerns the whole cluster rather than single members.
+    /// Whether the code concerns the whole cluster rather than single members.
     fn concerns_all(&self, code: Code) -> bool;
     /// Whether the code stands for planned work, which does not make a verdict `healthy.transient`. No built-in rule does; users of the library may.
     fn is_planned(&self, _code: Code) -> bool {
@@ -46,14 +45,14 @@ pub trait Kinship {
     }
 }
 
-/// Ranks findings and draws the verdict.
+/// Ranks the findings and derives the verdict.
 pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship) -> Ranked {
     account(&mut findings, kin);
     findings.sort_by(|a, b| order(a, b, kin));
     let impact = impact_of(&findings, wellbeing);
     let causes: Vec<&Finding> = findings.iter().filter(|f| f.is_cause()).collect();
     if let Some(first) = causes.first() {
-        // Beside what hurts nobody, an outage that is over is what people ask about.
+        // If the primary cause is a warning without impact, also list a past outage: users will ask about it.
         let is_past_outage = |f: &&Finding| {
             f.state == State::Recovered
                 && f.severity == Severity::Critical
@@ -77,13 +76,13 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
 }
 
 impl Finding {
-    /// Whether it goes on, is no note, and no other one accounts for it.
+    /// Whether the finding is active, at least a warning, and not explained by another finding.
     pub fn is_cause(&self) -> bool {
         self.state == State::Active && self.severity >= Severity::Warning && self.explained_by.is_none()
     }
 }
 
-/// Notes which finding accounts for which: the one that explains it, concerns the same members, and was not later.
+/// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the same members, and not begin later.
 fn account(findings: &mut [Finding], kin: &dyn Kinship) {
     let explained_by: Vec<Option<Code>> = findings
         .iter()
@@ -103,12 +102,12 @@ fn account(findings: &mut [Finding], kin: &dyn Kinship) {
     }
 }
 
-/// Of two members without which there is no majority, one may have a reason of its own: it says nothing of the other, whose return is as good.
+/// Unlinks members from a lost quorum that is explained by a fault of another member. That fault does not explain why they are down, and restoring them would bring back the quorum just as well.
 fn part_with_reason(findings: &mut [Finding], kin: &dyn Kinship) {
     let reason_of = |code: Code| findings.iter().find(|f| f.code == code && f.impact == Impact::Outage)?.explained_by;
     let is_apart = |finding: &Finding| {
         let reason = finding.explained_by.filter(|by| kin.concerns_all(*by)).and_then(reason_of);
-        // Whoever has another fault of his own has that as his reason.
+        // A member that has a fault of its own is already explained by it.
         let has_own = |reason: Code| {
             let others =
                 findings.iter().filter(|f| f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning);
@@ -124,20 +123,20 @@ fn part_with_reason(findings: &mut [Finding], kin: &dyn Kinship) {
 
 fn accounts_for(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
     cause.code != symptom.code
-        // A note says what may come, not why something is.
+        // A note warns of future problems and explains nothing.
         && cause.severity >= Severity::Warning
         && kin.explains(cause.code).contains(&symptom.code)
         && cause.state >= symptom.state
         && (share_members(cause, symptom) || kin.concerns_all(symptom.code) || kin.concerns_all(cause.code))
         && !is_beside_an_outage(cause, symptom, kin)
-        // A majority is lost after its members ended.
+        // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause may be older than the cause.
         && (symptom.state == State::Active && kin.concerns_all(cause.code)
             || !is_later(cause.first_seen.as_ref(), symptom.last_seen.as_ref()))
 }
 
-/// Who lost a majority has lost it by those who are missing: neither what hurts no client accounts for that, nor a fault of a member that is left.
+/// Whether `cause` is unrelated to the outage in `symptom`. Only the missing members explain a lost quorum, not a harmless finding or a fault of a surviving member.
 fn is_beside_an_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
-    // One that is over hurts nobody any more; what goes on and hurts nobody is not what it was.
+    // A past outage has no impact any more, but an active finding without impact still cannot have caused it.
     let is_over = kin.concerns_all(symptom.code) && symptom.state < State::Active;
     if is_over && cause.state == State::Active && cause.impact == Impact::None {
         return true;
@@ -145,13 +144,12 @@ fn is_beside_an_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) ->
     symptom.impact == Impact::Outage && (cause.impact == Impact::None || !share_members(cause, symptom))
 }
 
-/// A finding without members may concern any.
+/// Whether two findings have a member in common. A finding without members may concern any member.
 fn share_members(a: &Finding, b: &Finding) -> bool {
     a.members.is_empty() || b.members.is_empty() || a.members.iter().any(|m| b.members.contains(m))
 }
 
-/// Stamps of one host that lie closer together say nothing about what came first: many have whole seconds, the kernel's come from a clock of
-/// its own that drifts (`dmesg(1)`: "the timestamp could be inaccurate"), and a unit's end was seen a second before the kernel's line about it.
+/// Timestamps of one host that are closer than this do not show the order of events. Many have whole seconds only, the kernel's clock drifts (`dmesg(1)`: "the timestamp could be inaccurate"), and a unit's exit has been seen a second before the kernel's line about it.
 const TOGETHER: SignedDuration = SignedDuration::from_secs(5);
 
 fn is_later(cause: Option<&Moment>, symptom: Option<&Moment>) -> bool {
@@ -159,27 +157,27 @@ fn is_later(cause: Option<&Moment>, symptom: Option<&Moment>) -> bool {
     at(cause).zip(at(symptom)).is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TOGETHER)
 }
 
-/// By what one cause stands before another: the first of these in which they differ.
+/// A criterion by which one cause ranks above another. The first one in which they differ decides.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Measure {
-    /// It hurts clients more.
+    /// The cause has a greater impact on clients.
     Impact,
-    /// It says why something is wrong, the other one that something is.
+    /// The cause names a reason, and the other one only a symptom.
     Reason,
-    /// It matters more by itself.
+    /// The cause has a higher severity.
     Severity,
-    /// It is shown better.
+    /// The cause has a higher confidence.
     Confidence,
-    /// It accounts for more of what was found.
+    /// The cause explains more of the other findings.
     Consequences,
-    /// It began earlier.
+    /// The cause began earlier.
     Time,
-    /// Nothing but its name: one is as likely as the other.
+    /// The causes are equally likely and are ordered by code.
     Name,
 }
 
-/// The measures of a finding in their order, the greater first; time and name follow. Before all of them comes what is a cause, goes on, and is no note.
+/// The criteria in which the greater value wins, in order; time and name break ties. Before these, `order` puts causes first, then active findings, then warnings before notes.
 const MEASURES: [Measure; 5] = [Measure::Impact, Measure::Reason, Measure::Severity, Measure::Confidence, Measure::Consequences];
 
 fn measures(f: &Finding, kin: &dyn Kinship) -> [usize; MEASURES.len()] {
@@ -191,7 +189,7 @@ fn order(a: &Finding, b: &Finding, kin: &dyn Kinship) -> Ordering {
     key(a).cmp(&key(b)).then_with(|| earliest(a, b)).then_with(|| (a.code, &a.members).cmp(&(b.code, &b.members)))
 }
 
-/// By what the first of two causes stands before the other one.
+/// Returns the criterion by which `first` ranks above `other`.
 pub fn measure(first: &Finding, other: &Finding, kin: &dyn Kinship) -> Measure {
     let (first_has, other_has) = (measures(first, kin), measures(other, kin));
     let differs = MEASURES.into_iter().zip(first_has.iter().zip(&other_has)).find(|(_, (a, b))| a != b);
@@ -199,14 +197,13 @@ pub fn measure(first: &Finding, other: &Finding, kin: &dyn Kinship) -> Measure {
     differs.map_or(by_time, |(measure, _)| measure)
 }
 
-/// How urgent a finding is. What is critical does not stand behind a fault that is known to slow the cluster down, only because nobody asked the other
-/// members: one that cannot start costs fault tolerance at least.
+/// Returns the urgency of a finding. A critical finding with unknown impact counts as degraded, so that it does not rank below a slowdown merely because the other members were not asked. A member that cannot start costs at least fault tolerance.
 fn weight(f: &Finding) -> usize {
     let is_untold = f.impact == Impact::Unknown && f.severity == Severity::Critical;
     urgency(if is_untold { Impact::Degraded } else { f.impact })
 }
 
-/// data-risk, outage, degraded, none: an unknown impact is not known to be any of the first.
+/// Returns the rank of an impact. An unknown impact ranks above none, but below every known harm.
 fn urgency(impact: Impact) -> usize {
     match impact {
         Impact::DataRisk => 4,
@@ -228,11 +225,11 @@ fn earliest(a: &Finding, b: &Finding) -> Ordering {
 fn impact_of(findings: &[Finding], wellbeing: &Wellbeing) -> Impact {
     let worst = findings.iter().filter(|f| f.state == State::Active).map(|f| f.impact).max_by_key(|i| urgency(*i));
     match worst {
-        // That no client is hurt shows where somebody was served, and nowhere else.
+        // The impact can be none only if some member served a request.
         Some(Impact::None) | None if !wellbeing.is_answered => Impact::Unknown,
         Some(Impact::None) | None if wellbeing.all_known => Impact::None,
         Some(Impact::None) if findings.iter().any(Finding::is_cause) => Impact::None,
-        // Whatever it is that one member does not answer for: the others serve.
+        // One member is unhealthy for an unknown reason, and the others are serving.
         Some(Impact::None) | None if wellbeing.is_short => Impact::Degraded,
         Some(Impact::None) | None => Impact::Unknown,
         Some(impact) => impact,

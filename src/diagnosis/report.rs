@@ -13,50 +13,50 @@ use super::{
 };
 use crate::{bundle::Citation, text::Untrusted};
 
-/// The schema that this diagnosis follows. It changes by addition only.
+/// The name of the schema that a diagnosis follows. The schema only ever gains fields.
 pub const SCHEMA: &str = "etcd-triage/diagnosis/1";
 
 /// The answer to "what is wrong with this cluster".
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Diagnosis {
-    /// [`SCHEMA`].
+    /// Always [`SCHEMA`].
     pub schema: &'static str,
-    /// Names the meaning of this diagnosis: equal ids, equal conclusions.
+    /// A hash of the conclusions: equal ids mean equal conclusions.
     pub id: String,
-    /// Who made it.
+    /// The program that made the diagnosis.
     pub tool: Tool,
-    /// From what.
+    /// The input that was analysed.
     pub input: InputFacts,
     /// The conclusion.
     pub verdict: Verdict,
-    /// What was found, causes first.
+    /// The findings, causes first.
     pub findings: Vec<Finding>,
-    /// What the evidence leaves open.
+    /// The questions that the evidence leaves open.
     pub undecided: Vec<Gap>,
-    /// Who is who.
+    /// The members of the cluster.
     pub members: Vec<MemberRow>,
-    /// The cluster as a whole, where the evidence tells of it.
+    /// The state of the whole cluster, if the evidence shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterRow>,
-    /// What was measured.
+    /// Summaries of latency histograms.
     pub measurements: Vec<Measurement>,
-    /// How long the way from one member to another and back takes.
+    /// Round-trip times between members.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub round_trips: Vec<RoundTrip>,
-    /// What happened, in order.
+    /// The events, in chronological order.
     pub timeline: Vec<Event>,
-    /// What was looked at.
+    /// The extent of the evidence and its gaps.
     pub coverage: Coverage,
-    /// Whether it may be upgraded, where that was asked.
+    /// The result of the upgrade check, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<Upgrade>,
-    /// Why the verdict is what it is, where that was asked.
+    /// The reasons for the verdict, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<Why>,
 }
 
 impl Diagnosis {
-    /// Whether a finding at or above `severity` goes on.
+    /// Whether there is an active finding at or above `severity`.
     pub fn has_active(&self, severity: Severity) -> bool {
         self.findings.iter().any(|f| f.state == State::Active && f.severity >= severity)
     }
@@ -65,23 +65,23 @@ impl Diagnosis {
 /// The program that made a diagnosis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Tool {
-    /// Its name.
+    /// The program's name.
     pub name: &'static str,
-    /// Its version.
+    /// The program's version.
     pub version: &'static str,
 }
 
-/// What was analysed.
+/// A description of the analysed input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InputFacts {
-    /// Whose bundle it is; never the form of the archive.
+    /// The bundle's layout, which identifies the tool that wrote it. This is not the archive format.
     pub layout: &'static str,
-    /// Names the content.
+    /// A hash of the content.
     pub digest: String,
-    /// When it was collected, where the evidence tells.
+    /// The time of collection, if the evidence shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub collected_at: Option<String>,
-    /// Hosts whose evidence it is, by the keys of their members where these are known.
+    /// The hosts that the evidence comes from, by member key if known.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<Untrusted>,
 }
@@ -89,85 +89,85 @@ pub struct InputFacts {
 /// The conclusion.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Verdict {
-    /// The cause, `healthy`, `healthy.transient`, or none.
+    /// The primary cause, `healthy`, `healthy.transient`, or `None` if undecided.
     pub primary: Option<Code>,
     /// Further, independent causes.
     pub also: Vec<Code>,
-    /// What the cluster's clients get at the end of the evidence.
+    /// The effect on the cluster's clients at the end of the evidence.
     pub impact: Impact,
-    /// How sure it is.
+    /// The certainty of the verdict.
     pub confidence: Confidence,
-    /// What keeps a healthy verdict from being certain is a few slow syncs of the WAL, and nothing that is missing.
+    /// Whether a healthy verdict is uncertain only because of a few slow WAL fsyncs, with no evidence missing.
     #[serde(skip)]
     pub is_slowed: bool,
-    /// Whether what is named can wait.
+    /// Whether the named cause is not urgent.
     #[serde(skip)]
     pub is_calm: bool,
-    /// One sentence.
+    /// The verdict in one sentence.
     pub headline: String,
-    /// The findings it rests on.
+    /// The codes of the findings that support the verdict.
     pub because: Vec<Code>,
-    /// The value by which the members are to be compared: `wal_fsync`, `backend_commit`, `db`, `index`.
+    /// The value by which to compare the members: `wal_fsync`, `backend_commit`, `db` or `index`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub compare: Option<&'static str>,
-    /// What speaks for the members' health, line by line.
+    /// The reasons to consider the members healthy.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub grounds: Vec<Ground>,
-    /// Where nothing is named: lines on which the first open question rests.
+    /// If no cause is named, the lines that raised the first open question.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub signs: Vec<Evidence>,
 }
 
-/// Something that speaks for health.
+/// A reason to consider the cluster healthy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Ground {
-    /// In a sentence.
+    /// The reason, as a sentence.
     pub says: String,
-    /// How much it carries.
+    /// The strength of the reason.
     pub weight: Weight,
-    /// The lines.
+    /// The lines that support it.
     pub evidence: Vec<Evidence>,
-    /// It says why lines that frighten somebody are harmless.
+    /// Whether the reason explains why alarming log lines are harmless.
     #[serde(skip)]
     pub is_excuse: bool,
 }
 
-/// How the cluster is apart from findings: what a healthy verdict would rest on.
+/// The health of the cluster apart from any findings. It is the basis of a healthy verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Wellbeing {
-    /// How sure a healthy verdict would be; none where the evidence cannot carry one.
+    /// The confidence that a healthy verdict would have; `None` if the evidence cannot support one.
     pub healthy: Option<Confidence>,
     /// Whether the state of all members is known.
     pub all_known: bool,
-    /// Whether any member served somebody who asked.
+    /// Whether any member served a request.
     pub is_answered: bool,
-    /// Whether nothing is missing that would make it certain, and a few syncs of the WAL took long.
+    /// Whether the evidence is complete, but a few WAL fsyncs were slow.
     pub is_slowed: bool,
-    /// Whether a majority answers healthy and somebody who was asked too does not.
+    /// Whether a majority reports healthy, but another member that was asked does not.
     pub is_short: bool,
-    /// Whether something speaks against it that no finding explains.
+    /// Whether there are signs of trouble that no finding explains.
     pub is_troubled: bool,
-    /// Whether that is more than lines of logs: answers that contradict each other, measurements out of bounds.
+    /// Whether those signs go beyond log lines: contradictory answers, or measurements out of bounds.
     pub is_contradicted: bool,
-    /// Whether something happened a moment ago that the evidence does not explain: a healthy verdict is less sure then.
+    /// Whether an unexplained event happened recently, which lowers the confidence of a healthy verdict.
     pub is_shaken: bool,
-    /// What speaks for it.
+    /// The reasons to consider the cluster healthy.
     pub grounds: Vec<Ground>,
-    /// What would make it surer, or is missing for it.
+    /// The evidence needed for a healthy verdict, or for a more certain one.
     pub gap: Option<Gap>,
-    /// Whether that says what speaks against it.
+    /// Whether `gap` describes the signs of trouble.
     pub is_told: bool,
 }
 
-/// A member of the cluster, or somebody who cannot be joined with one.
+/// A member of the cluster, or a host that could not be matched to one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct MemberRow {
-    /// The first known of name, host, host of the endpoint, id.
+    /// The first of these that is known: name, host, the endpoint's host, id.
     pub key: Untrusted,
     /// etcd's `--name`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Untrusted>,
-    /// As etcd prints it: lower-case hex, not padded.
+    /// The member id as etcd prints it: lower-case hex, not padded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     /// The host.
@@ -179,7 +179,7 @@ pub struct MemberRow {
     /// Client URLs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub endpoints: Vec<Untrusted>,
-    /// Keys of rows that may be the same one.
+    /// The keys of other rows that may describe the same member.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub maybe: Vec<Untrusted>,
     /// etcd's version.
@@ -191,17 +191,16 @@ pub struct MemberRow {
     /// `healthy`, `unhealthy`, `unreachable`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub health: Option<&'static str>,
-    /// How it is, where that is known and it does not serve: `removed`, `stopped`, `paused` by a signal, `no-leader`, `rejected` by the others, `running`
-    /// without an answer, `refusing`: nobody listens at its port.
+    /// The condition of a member that is not serving, if known: `removed`, `stopped`, `paused` (by a signal), `no-leader`, `rejected` (by its peers), `running` (but not answering), or `refusing` (nothing listens on its port).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<&'static str>,
     /// Size of the backend file, in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub db_bytes: Option<u64>,
-    /// What of it holds data, in bytes; the rest a defragmentation would free.
+    /// The part of the backend file in use, in bytes. Defragmentation would free the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub db_in_use_bytes: Option<u64>,
-    /// The size at which the cluster takes no more writes, in bytes, where the member says it.
+    /// The backend size at which the cluster rejects writes, in bytes, if the member reports it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub db_quota_bytes: Option<u64>,
     /// Raft term.
@@ -212,53 +211,53 @@ pub struct MemberRow {
     pub index: Option<u64>,
 }
 
-/// Bounds of a quantile: a histogram tells the bucket, not the point. In seconds; `le` is absent beyond the last bound.
+/// The bounds of a quantile, in seconds. A histogram gives only the bucket, not the exact value.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Quantile {
-    /// More than this.
+    /// The exclusive lower bound.
     pub gt: f64,
-    /// At most this.
+    /// The inclusive upper bound; `None` above the histogram's last bound.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub le: Option<f64>,
 }
 
-/// A share as two integers.
+/// The share of operations that finished within a time bound.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Within {
     /// The bound, in seconds.
     pub le: f64,
-    /// How many were within it.
+    /// The number of operations within the bound.
     pub n: u64,
-    /// Of how many.
+    /// The total number of operations.
     pub of: u64,
 }
 
 impl Within {
-    /// `99.95`: cut, not rounded, so that a share below one never reads as all.
+    /// Formats the share as a percentage such as `99.95`. Truncates, so that less than all never shows as 100.
     pub(crate) fn percent(&self) -> String {
         let hundredths = (u128::from(self.n) * 10_000).checked_div(u128::from(self.of)).unwrap_or_default();
         format!("{}.{:02}", hundredths / 100, hundredths % 100)
     }
 }
 
-/// How many operations took at most so long, those of all lower buckets among them.
+/// A cumulative histogram bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Bucket {
-    /// The bound, in seconds.
+    /// The upper bound, in seconds.
     pub le: f64,
-    /// How many.
+    /// The number of operations within the bound, including those of all lower buckets.
     pub n: u64,
 }
 
-/// How long probes from one member to another took, there and back. etcd sends one each 30 s.
+/// The round-trip times of probes from one member to another. etcd sends a probe every 30 s.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RoundTrip {
-    /// Who measured it, where it is known.
+    /// The member that sent the probes, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<Untrusted>,
-    /// To whom: a member's key, else the id as it stands there.
+    /// The key of the probed member, or else its id as written in the evidence.
     pub to: Untrusted,
-    /// `since start`.
+    /// The period covered: always `since start`.
     pub window: &'static str,
     /// Number of probes.
     pub count: u64,
@@ -270,15 +269,15 @@ pub struct RoundTrip {
     pub p99: Option<Quantile>,
 }
 
-/// A histogram's gist.
+/// A summary of a latency histogram.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Measurement {
-    /// Whose, where it is known.
+    /// The member that reported the histogram, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member: Option<Untrusted>,
     /// The metric by its newest name.
     pub name: &'static str,
-    /// `since start` or `between samples`.
+    /// The period covered: `since start` or `between samples`.
     pub window: &'static str,
     /// Number of operations.
     pub count: u64,
@@ -288,88 +287,87 @@ pub struct Measurement {
     /// 99th percentile.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub p99: Option<Quantile>,
-    /// Shares within bounds.
+    /// The shares of operations within selected bounds.
     pub within: Vec<Within>,
-    /// All buckets, by rising bound, without the one that has no bound: `count` is what that one holds.
+    /// All buckets in ascending order, except the unbounded one, which equals `count`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub buckets: Vec<Bucket>,
-    /// Where it was read.
+    /// The location of the histogram in the evidence.
     #[serde(skip)]
     pub place: Option<Citation>,
 }
 
-/// Something that happened.
+/// An entry in the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Event {
-    /// RFC 3339 UTC, where year and zone are known.
+    /// The time in RFC 3339 UTC, if year and zone are known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time: Option<String>,
-    /// What stood there.
+    /// The time as written in the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_as_read: Option<Untrusted>,
-    /// Whose log says it.
+    /// The member that logged the event.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member: Option<Untrusted>,
-    /// What happened: the message's meaning, and how often.
+    /// A description of the event: the meaning of the message, and how often it occurred.
     pub what: String,
-    /// The finding it belongs to.
+    /// The code of the related finding.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<Code>,
-    /// How far that member's clock is off by the measurements of the others, in microseconds, positive where it is ahead; the order of the
-    /// timeline takes it into account, the time stays as it was written.
+    /// The offset of the member's clock as measured by the others, in microseconds; positive if it is ahead. The timeline's order is corrected for it, but the time is not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clock_offset_us: Option<i64>,
-    /// What it is: `start`, `stop`, `fault`, `symptom`, `peer-down`.
+    /// The kind of event: `start`, `stop`, `fault`, `symptom` or `peer-down`.
     pub kind: &'static str,
-    /// Its place on one axis: microseconds after the first event. Absent where its date cannot be compared with those of most others.
+    /// Microseconds since the first event. `None` if the date cannot be compared with those of most other events.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub elapsed_us: Option<u64>,
-    /// From the first to the last of several, in microseconds.
+    /// For a repeated event, the time from the first to the last occurrence, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lasted_us: Option<u64>,
-    /// Where it stands.
+    /// The file that records the event.
     pub path: String,
-    /// In which line.
+    /// The line number in that file.
     pub line: u64,
 }
 
-/// How many rules ended how.
+/// The number of rules with each outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct RuleCounts {
-    /// Passed.
+    /// Rules that found no fault.
     pub pass: u32,
-    /// Failed.
+    /// Rules that found a fault.
     pub fail: u32,
-    /// Cannot know.
+    /// Rules that lacked evidence.
     pub unknown: u32,
-    /// Do not apply.
+    /// Rules that do not apply to this cluster.
     pub not_applicable: u32,
 }
 
-/// Something that was there and was not read.
+/// An entry of the input that was not read, or read only in part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Unreadable {
-    /// Where it lies.
+    /// The entry's path.
     pub path: Untrusted,
     /// Why it was not read.
     pub why: String,
-    /// Whether the part that was not read may say something of the cluster.
+    /// Whether the unread part may contain evidence about the cluster.
     #[serde(skip)]
     pub is_lost: bool,
-    /// Whether the reading broke off, or passed over a part: at the end of a cut stream, at damage, or at a limit.
+    /// Whether reading stopped early or skipped a part, because of a truncated stream, damage or a limit.
     #[serde(skip)]
     pub is_cut: bool,
 }
 
-/// What was looked at, and what was not.
+/// The extent of the evidence and its gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Coverage {
-    /// How many members the cluster has, where the evidence tells.
+    /// The number of members in the cluster, if the evidence shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub members_expected: Option<u64>,
-    /// How many of them have evidence of their own or an answer.
+    /// The number of members that supplied evidence or answered a request.
     pub members_seen: u64,
-    /// First and last time in the evidence.
+    /// First time in the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<Untrusted>,
     /// Last time in the evidence.
@@ -377,11 +375,11 @@ pub struct Coverage {
     pub to: Option<Untrusted>,
     /// Number of entries that were read.
     pub artifacts: u64,
-    /// What is missing or was read in part, in sentences.
+    /// Sentences that describe missing or partly read evidence.
     pub gaps: Vec<String>,
     /// Entries that were not read.
     pub unread: Vec<Unreadable>,
-    /// How the rules ended.
+    /// The outcomes of the rules.
     pub rules: RuleCounts,
 }
 

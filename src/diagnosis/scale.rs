@@ -1,48 +1,48 @@
-//! The scales on which a finding is placed, each from the least to the most.
+//! The scales that classify findings. Each enum is ordered from lowest to highest.
 
 use serde::Serialize;
 
-/// How much a finding matters by itself.
+/// The importance of a finding on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
     /// A note; never the primary cause.
     Info,
-    /// To be looked at.
+    /// Needs attention.
     Warning,
-    /// To be acted on.
+    /// Needs action.
     Critical,
 }
 
-/// Whether it goes on.
+/// Whether a fault is still present.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum State {
-    /// A later good sign, that the fault would have prevented, cured it.
+    /// A later sign of normal operation, which the fault would have prevented, shows that it has ended.
     Recovered,
-    /// It goes on, as far as the evidence reaches.
+    /// The fault is still present at the end of the evidence.
     Active,
 }
 
-/// How sure a conclusion is.
+/// The certainty of a conclusion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Confidence {
-    /// It fits, and other things would fit as well.
+    /// The conclusion fits the evidence, but so would others.
     Low,
-    /// It rests on one kind of evidence.
+    /// One kind of evidence supports the conclusion.
     Medium,
     /// Two independent kinds of evidence agree.
     High,
 }
 
-/// What the cluster's clients get at the end of the evidence.
+/// The effect on the cluster's clients at the end of the evidence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Impact {
-    /// Fault tolerance is whole.
+    /// The cluster has its full fault tolerance.
     None,
-    /// The evidence tells neither members nor service.
+    /// The evidence shows neither the state of the members nor whether clients are served.
     Unknown,
     /// Writes succeed, but a voter is missing, or requests fail or are slow.
     Degraded,
@@ -52,11 +52,11 @@ pub enum Impact {
     DataRisk,
 }
 
-/// What a step can do to the cluster.
+/// The risk that a step poses to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Risk {
-    /// Reads only.
+    /// The step only reads.
     None,
     /// Changes something, or slows the cluster down.
     Careful,
@@ -64,12 +64,12 @@ pub enum Risk {
     Dangerous,
 }
 
-/// How much a ground carries.
+/// The strength of a reason for a healthy verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Weight {
-    /// It fits, and proves nothing by itself: an excerpt proves presence, never absence.
+    /// Consistent with health, but no proof: an excerpt can show that something happened, never that it did not.
     Support,
-    /// The verdict rests on it.
+    /// Strong enough to base the verdict on.
     Proof,
 }

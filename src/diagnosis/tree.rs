@@ -1,4 +1,4 @@
-//! What follows from what: each finding once, below the one that accounts for it.
+//! Arranges findings as a tree, each one below the finding that explains it.
 
 use std::iter::successors;
 
@@ -7,23 +7,23 @@ use serde::Serialize;
 use super::{code::Code, finding::Finding, scale::Severity};
 use crate::text::Untrusted;
 
-/// A finding with what follows from it.
+/// A finding and its consequences.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Branch {
-    /// Its place among the findings of the diagnosis, counted from 0.
+    /// The index in `Diagnosis::findings`.
     pub finding: usize,
-    /// Its code.
+    /// The finding's code.
     pub code: Code,
-    /// Keys of its members.
+    /// The keys of the finding's members.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub members: Vec<Untrusted>,
-    /// What follows from it at once.
+    /// The finding's direct consequences.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<Branch>,
 }
 
 impl Branch {
-    /// All that follows from it, in the order of the findings.
+    /// Returns all direct and indirect consequences, in the order of `findings`.
     pub fn below<'f>(&self, findings: &'f [Finding]) -> Vec<&'f Finding> {
         let mut places = Vec::new();
         self.follows.iter().for_each(|branch| branch.gather(&mut places));
@@ -37,15 +37,15 @@ impl Branch {
     }
 }
 
-/// The findings of a diagnosis as a tree, in their order. A note stands for itself: it says what may come, and follows from nothing.
+/// Builds the tree of findings, keeping their order. Notes (severity `Info`) only warn of future problems, so they are always roots.
 pub fn tree(findings: &[Finding]) -> Vec<Branch> {
     let above: Vec<Option<usize>> = findings.iter().map(|finding| above(finding, findings)).collect();
-    // Of findings that account for each other each stands at the top.
+    // Findings that explain each other in a cycle all become roots.
     let by = above.iter().enumerate().map(|(at, by)| by.filter(|_| !is_in_circle(at, &above))).collect::<Vec<_>>();
     branches(None, &by, findings)
 }
 
-/// Whether a way up comes back. None is longer than the list.
+/// Whether following parents from `at` leads back to `at`. No cycle is longer than the list.
 fn is_in_circle(at: usize, above: &[Option<usize>]) -> bool {
     let up = |place: &usize| above.get(*place).copied().flatten();
     successors(up(&at), up).take(above.len()).any(|place| place == at)
@@ -62,7 +62,7 @@ fn branches(below: Option<usize>, above: &[Option<usize>], findings: &[Finding])
     its.map(|(found, _)| branch(found)).collect()
 }
 
-/// The place of the finding that accounts for this one; of several with one code that of the same members.
+/// Returns the index of the finding that explains this one. Among several with that code, prefers one that shares a member.
 fn above(finding: &Finding, findings: &[Finding]) -> Option<usize> {
     let by = finding.explained_by.filter(|_| finding.severity > Severity::Info)?;
     let is_near = |other: &Finding| other.members.iter().any(|member| finding.members.contains(member));

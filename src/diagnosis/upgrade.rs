@@ -1,16 +1,16 @@
-//! Whether a cluster can be upgraded to the next minor release: the answer, and what it rests on.
+//! The result of checking whether a cluster can be upgraded to the next minor release.
 
 use serde::Serialize;
 
 use super::finding::Evidence;
 
-/// The answer.
+/// Whether an upgrade, or one of its requirements, is ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Readiness {
-    /// Nothing speaks against it, and all that could was shown.
+    /// The evidence covers every possible obstacle and shows none.
     Ready,
-    /// The evidence leaves something open that can make the upgrade fail.
+    /// The evidence does not rule out something that can make the upgrade fail.
     CannotTell,
     /// Something has to be done first.
     NotYet,
@@ -19,16 +19,16 @@ pub enum Readiness {
 /// One requirement of an upgrade.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Requirement {
-    /// Its name: `version`, `health`, `flags`, `learners`, `v2-data`, `space`.
+    /// The requirement's name, such as `version`, `health`, `flags`, `learners`, `v2-data` or `space`.
     pub name: &'static str,
-    /// Whether it is met.
+    /// Whether the requirement is met.
     pub state: Readiness,
-    /// What was found, in a sentence.
+    /// The result of the check, as a sentence.
     pub says: String,
-    /// What to do, or to run where the evidence does not tell.
+    /// The command that meets the requirement or collects the missing evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
-    /// The lines that show it.
+    /// The lines that support the result.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub evidence: Vec<Evidence>,
 }
@@ -36,17 +36,17 @@ pub struct Requirement {
 /// The check of an upgrade to a minor release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Upgrade {
-    /// The release, such as `3.6`.
+    /// The target release, such as `3.6`.
     pub to: String,
-    /// The answer.
+    /// The overall result.
     pub answer: Readiness,
-    /// Whether members run a later release already, so that it would be no upgrade.
+    /// Whether members already run a later release, which makes this a downgrade.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub downgrade: bool,
-    /// The answer in a sentence.
+    /// The result as a sentence.
     pub headline: String,
-    /// What the answer rests on, what stands in the way first.
+    /// The requirements that were checked, unmet ones first.
     pub requirements: Vec<Requirement>,
-    /// How to go about it once all requirements are met, in order; of a downgrade, as far as one is possible.
+    /// The steps to take, in order, once all requirements are met. For a downgrade, the steps to the nearest reachable release.
     pub steps: Vec<String>,
 }

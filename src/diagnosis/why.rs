@@ -1,88 +1,88 @@
-//! Why the verdict is what it is: what follows from what, what speaks against other causes, and what was looked at.
+//! The reasoning behind a verdict: causes and consequences, the case against other causes, and the evidence checked.
 
 use serde::Serialize;
 
 use super::{code::Code, finding::Evidence, ranking::Measure, tree::Branch};
 use crate::text::Untrusted;
 
-/// The reasons of a verdict, as they were weighed.
+/// The reasons for a verdict, as printed by `--why`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Why {
-    /// The findings, each once, below the one that accounts for it.
+    /// The findings as a tree, each one below the finding that explains it.
     pub tree: Vec<Branch>,
-    /// The next likely causes, the likeliest first, each with what speaks against it.
+    /// The alternative causes, most likely first, each with the reason why it was not chosen.
     pub others: Vec<Other>,
-    /// Where no cause is named: what speaks for each that is possible, in the order of the open questions.
+    /// If no cause is named, the support for each possible cause, in the order of the open questions.
     pub leads: Vec<Lead>,
-    /// The kinds of evidence that are there, with the causes that each would have shown and did not.
+    /// The kinds of evidence present, each with the causes that it would have shown but did not.
     pub looked_at: Vec<Looked>,
 }
 
 /// A cause that the verdict does not name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Other {
-    /// Its code.
+    /// The code of the cause.
     pub code: Code,
-    /// What speaks against it.
+    /// The reason why it was not chosen.
     #[serde(flatten)]
     pub against: Against,
 }
 
-/// What speaks against a cause.
+/// The reason why a cause was not chosen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "against", rename_all = "kebab-case")]
 pub enum Against {
-    /// It goes on too, and another cause stands before it.
+    /// The cause is active too, but another one ranks higher.
     Behind {
-        /// By what.
+        /// The criterion that decided the order.
         by: Measure,
     },
-    /// Another finding accounts for it.
+    /// Another finding explains this one.
     Follows {
-        /// Which one.
+        /// The code of the explaining finding.
         from: Code,
     },
-    /// It is over.
+    /// The fault has ended.
     Over {
-        /// Its last sign: RFC 3339 UTC where year and zone are known, else as it stands there.
+        /// The time of its last sign: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
         #[serde(skip_serializing_if = "Option::is_none")]
         last: Option<Untrusted>,
     },
-    /// The evidence that would show it is there, and does not.
+    /// The evidence that would show the cause is present and does not show it.
     NotShown {
         /// The kinds of that evidence.
         looked_at: Vec<&'static str>,
     },
-    /// The evidence that would show it is missing.
+    /// The evidence that would show the cause is missing.
     Missing {
-        /// The kinds of that evidence; none where some of it is there, and tells too little.
+        /// The kinds of that evidence; empty if some of it is present but inconclusive.
         missing: Vec<&'static str>,
-        /// The command whose output would tell.
+        /// The command that collects the missing evidence.
         ask: String,
     },
 }
 
-/// What speaks for a possible cause.
+/// The support for a possible cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Lead {
-    /// Its code.
+    /// The code of the cause.
     pub code: Code,
-    /// How many of the signs of trouble it would account for.
+    /// The number of observed signs that the cause would explain.
     pub signs: usize,
-    /// How many there are.
+    /// The total number of observed signs.
     pub of: usize,
-    /// How many of a hundred reports with such words had it, as far as that was weighed.
+    /// The percentage of similarly worded reports that had this cause, if it was estimated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub percent: Option<u8>,
-    /// A line of each of these signs.
+    /// One line for each explained sign.
     pub evidence: Vec<Evidence>,
 }
 
-/// A kind of evidence.
+/// A kind of evidence that was checked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Looked {
-    /// Its name.
+    /// The name of the kind.
     pub kind: &'static str,
-    /// Causes that it would have shown.
+    /// The causes that this evidence would have shown.
     pub codes: Vec<Code>,
 }

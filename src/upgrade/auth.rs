@@ -1,4 +1,4 @@
-//! Whether authentication is enabled. With it, etcd supports no rolling change between 3.4 and 3.5 (`upgrade_3_5`, `downgrade_3_5`).
+//! Checks whether authentication is enabled, in which case etcd supports no rolling upgrade or downgrade between 3.4 and 3.5 (`upgrade_3_5`, `downgrade_3_5`).
 
 use super::{Check, steps::guide};
 use crate::{
@@ -12,7 +12,7 @@ use crate::{
 /// Messages that etcd and its clients print only while authentication is enabled.
 const ENABLED: &[MessageId] = &[msg::AUTH_ENABLED, msg::AUTH_AUTHORIZED, msg::CLIENT_PERMISSION, msg::CLIENT_AUTH_FAILED];
 
-/// etcd 3.4 does not answer `etcdctl auth status`. Its metrics tell whether there ever was a user.
+/// The command to run when nothing is known. etcd 3.4 does not support `etcdctl auth status`, but its metrics show whether a user ever existed.
 const ASK_METRICS: &str = "curl -s <CLIENT_URL>/metrics | grep ^etcd_debugging_auth_revision";
 
 impl Check<'_> {
@@ -36,7 +36,7 @@ impl Check<'_> {
     }
 }
 
-/// The answer of `etcdctl auth status`. Answers have no time, so "enabled" wins if they differ.
+/// Returns the answer of `etcdctl auth status`. Answers have no time, so "enabled" wins if they differ.
 fn by_status(facts: &Facts) -> Option<(bool, &Quote)> {
     facts.auth_statuses().map(|(shown, is_enabled)| (*is_enabled, &shown.quote)).max_by_key(|(is_enabled, _)| *is_enabled)
 }

@@ -1,4 +1,4 @@
-//! Flags of a command line that a release refuses.
+//! Finds the flags of a command line that a release rejects.
 
 use crate::{
     catalog::{Gone, boolean},
@@ -6,14 +6,14 @@ use crate::{
     text::Untrusted,
 };
 
-/// A flag that a release refuses, and what to use instead.
+/// A flag that a release rejects, and its replacement.
 #[derive(PartialEq, Eq)]
 pub(super) struct Refused {
     pub(super) flag: String,
     pub(super) instead: Option<String>,
 }
 
-/// Flags of a command line that a series refuses, in the order of the command line.
+/// Returns the flags that the series `to` rejects, in command-line order.
 pub(super) fn refused(flags: &EtcdFlags, to: (u64, u64)) -> Vec<Refused> {
     let of = |name: &str, value: Option<&str>| {
         let gone = Gone::find(name, value).filter(|gone| gone.since <= to)?;

@@ -1,4 +1,4 @@
-//! May this cluster be upgraded to the next minor release? What each upgrade needs, held against the evidence.
+//! Checks whether a cluster can be upgraded to the next minor release, by comparing the upgrade's requirements with the evidence.
 
 mod auth;
 mod flags;
@@ -20,25 +20,24 @@ use crate::{
     words::{UpgradeWords, Values, Words, fill},
 };
 
-/// A file system that is fuller than this has no room for a snapshot beside the database: the kubelet warns at 85 % as well
-/// (`imageGCHighThresholdPercent`).
+/// Usage, in percent, from which a file system has no space for a snapshot next to the database. The kubelet uses 85 % as well (`imageGCHighThresholdPercent`).
 const FULL: u8 = 85;
 
-/// Learners that a cluster may have: `--max-learners`, 1 by default.
+/// The maximum number of learners: the default of `--max-learners`.
 const MOST_LEARNERS: usize = 1;
 
-/// What is asked: the facts, and the release that is wanted.
+/// The inputs of an upgrade check: the facts and the target release.
 struct Check<'a> {
     facts: &'a Facts,
     words: &'a UpgradeWords,
-    /// Between names.
+    /// The separator in lists of names.
     between: &'static str,
     to: Release,
     /// The members, with the releases that they run.
     members: Vec<(MemberAt, Option<Release>)>,
 }
 
-/// Whether a cluster may be upgraded to a series. None where nothing is known of that series.
+/// Checks whether the cluster can be upgraded to the release `to`. Returns `None` if there are no checks for that series.
 pub fn check(facts: &Facts, diagnosis: &Diagnosis, to: Release, words: &Words) -> Option<Upgrade> {
     let hop = hop(to)?;
     let expected: Vec<MemberAt> = facts.expected().collect();
@@ -64,11 +63,11 @@ impl Check<'_> {
             return Upgrade { to, answer: Readiness::Ready, downgrade: false, headline, requirements, steps };
         }
         let mut requirements = vec![self.version(hop, lowest), self.health(diagnosis)];
-        // What the release after the next one needs is asked for when its turn comes: 3.5 does not start with the flags that 3.7 wants.
+        // If the target skips a release, leave its requirements for later: 3.5 does not start with the flags that 3.7 needs.
         if !lowest.is_some_and(|lowest| self.skips_from(lowest)) {
             requirements.extend(self.of_release(hop));
         }
-        // Stable: what stands in the way comes first, in the order of the checks.
+        // Unmet requirements come first. The sort is stable, so the order of the checks is otherwise kept.
         requirements.sort_by_key(|requirement| std::cmp::Reverse(requirement.state));
         let answer = requirements.first().map_or(Readiness::CannotTell, |first| first.state);
         let first = requirements.first().map(|first| first.says.clone()).unwrap_or_default();
@@ -91,7 +90,7 @@ impl Check<'_> {
         Upgrade { to, answer, downgrade: false, headline: fill(headline, &values), requirements, steps }
     }
 
-    /// What there is instead where members run a later release: the way back, which leads one minor release at a time.
+    /// Returns the downgrade steps for a cluster that runs a later release. A downgrade goes back one minor release at a time.
     fn downgrade(&self, to: String, from: Release) -> Upgrade {
         let is_later = |release: Release| release.series() == from.series();
         let later = self.members.iter().filter(|(_, release)| release.is_some_and(is_later)).map(|(at, _)| *at);
@@ -100,20 +99,20 @@ impl Check<'_> {
         let mut values = Values::from([("to", to.clone()), ("from", written(from)), ("next", next.clone())]);
         values.insert("members", self.names(later));
         let headline = fill(headline, &values);
-        // The steps lead to the release that can be reached.
+        // The steps lead to the previous minor release, even if the target is older.
         values.insert("to", next);
         values.insert("guide", steps::guide("downgrade", from));
         let steps = self.steps_down(from).into_iter().map(|step| fill(step, &values)).collect();
         Upgrade { to, answer: Readiness::NotYet, downgrade: true, headline, requirements: Vec::new(), steps }
     }
 
-    /// Whether there is a minor release between one of the cluster and the wanted one.
+    /// Whether upgrading from `release` to the target would skip a minor release.
     fn skips_from(&self, release: Release) -> bool {
         let (major, minor) = self.to.series();
         release.series() < (major, minor.saturating_sub(1))
     }
 
-    /// What the new release itself needs.
+    /// Checks the requirements specific to the target release.
     fn of_release(&self, hop: &Hop) -> Vec<Requirement> {
         let mut requirements = self.flags();
         requirements.extend(hop.changes_auth.then(|| self.auth()));
@@ -126,7 +125,7 @@ impl Check<'_> {
         requirements
     }
 
-    /// A requirement in words; `{to}` is the wanted release everywhere.
+    /// Builds a requirement from a sentence template. `{to}` is always filled with the target release.
     fn say(&self, name: &'static str, state: Readiness, sentence: &str, values: &[(&'static str, String)]) -> Requirement {
         let mut all = Values::from([("to", format!("{}.{}", self.to.major, self.to.minor))]);
         all.extend(values.iter().cloned());
@@ -138,7 +137,7 @@ impl Check<'_> {
         keys.iter().map(|key| key.escaped().to_string()).collect::<Vec<_>>().join(self.between)
     }
 
-    /// Lines in which members say which release they run.
+    /// Returns up to three lines in which members report their version.
     fn version_lines(&self) -> Vec<Evidence> {
         let of = |(at, status): &(MemberAt, crate::facts::Known<crate::parse::etcdctl::Status>)| {
             status.value.version.is_some().then(|| Evidence::of(status.quote.clone()).member(Some(self.facts.key(*at))))
@@ -191,7 +190,7 @@ impl Check<'_> {
         self.say("version", Readiness::Ready, self.words.version_fine, &[from()])
     }
 
-    /// Whether a finding is only that some members are upgraded and others are not yet: to go on ends it.
+    /// Whether a finding is only the version skew of an upgrade in progress, which finishing the upgrade resolves.
     fn is_of_upgrade(&self, finding: &Finding) -> bool {
         let is_done = |release: Release| release.series() >= self.to.series();
         let has_begun = self.members.iter().any(|(_, release)| release.is_some_and(is_done));
@@ -221,10 +220,10 @@ impl Check<'_> {
         requirement
     }
 
-    /// Flags that the new release refuses, each with the members that have it.
+    /// Returns a requirement for each flag that the new release rejects, naming the members that use it.
     fn refused_flags(&self) -> Vec<Requirement> {
         let mut found: Vec<(flags::Refused, Vec<Option<MemberAt>>, Quote)> = Vec::new();
-        // Members that were started with others before have them in their logs.
+        // Take one set of flags per member, because its log also contains the flags of earlier starts.
         let members: BTreeSet<Option<MemberAt>> = self.facts.flags.iter().map(|(at, _)| *at).collect();
         for (at, flags) in members.iter().filter_map(|at| Some((at, self.facts.flags_of(*at)?))) {
             for refused in flags::refused(&flags.value, self.to.series()) {
@@ -274,8 +273,7 @@ impl Check<'_> {
         self.say("learners", Readiness::NotYet, self.words.learners_many, &[members])
     }
 
-    /// Members that are there, and that 3.5 has noted as removed: it does so after an upgrade from 3.4 where no key was ever written by API v3. 3.5 itself
-    /// goes on; 3.6 goes by that note and refuses them, and they end.
+    /// Checks for current members that 3.5 has marked as removed. It does so after an upgrade from 3.4 if no key was ever written through the v3 API. 3.5 keeps running, but 3.6 trusts the mark and rejects these members, which then exit.
     fn struck_off(&self) -> Option<Requirement> {
         let noted: Vec<&Quote> = self
             .facts
@@ -294,12 +292,12 @@ impl Check<'_> {
         Some(requirement)
     }
 
-    /// The first release of the new series that reads an older write-ahead log.
+    /// Returns the first release of the new series that can read an older WAL.
     fn reader(&self, hop: &Hop) -> String {
         written(Release { patch: Some(hop.reads_old_log), ..self.to })
     }
 
-    /// A snapshot that each member has saved on its present release.
+    /// Checks that each member has saved a snapshot on its current release.
     fn snapshot(&self, hop: &Hop) -> Requirement {
         let saved = |at: MemberAt| {
             let mut logs = self.facts.logs.iter().filter(|log| log.member == Some(at));
@@ -322,7 +320,7 @@ impl Check<'_> {
         requirement
     }
 
-    /// File systems of data directories that are nearly full.
+    /// Returns a requirement for each nearly full file system that holds a data directory.
     fn space(&self) -> Vec<Requirement> {
         let is_of_data = |mount: &str| {
             self.facts

@@ -6,7 +6,7 @@ use crate::diagnosis::Readiness;
 /// The edition of etcd's documentation that the steps were compared with. It has the guides of all earlier releases.
 const EDITION: (u64, u64) = (3, 7);
 
-/// The address of etcd's guide: to the `upgrade` to a release, or to the `downgrade` from it.
+/// Returns the URL of etcd's guide for the `upgrade` to a release, or the `downgrade` from it.
 pub(super) fn guide(direction: &str, release: Release) -> String {
     let (major, minor) = EDITION.max(release.series());
     format!("https://etcd.io/docs/v{major}.{minor}/{direction}s/{direction}_{}_{}/", release.major, release.minor)
@@ -25,7 +25,7 @@ impl Check<'_> {
         steps
     }
 
-    /// The steps from a release to the minor release before it.
+    /// Returns the steps from a release to the previous minor release.
     pub(super) fn steps_down(&self, from: Release) -> Vec<&'static str> {
         let words = self.words;
         let ([by_etcdctl, by_flag], [flags_of_3_5, flags_of_3_6]) = (words.step_down, words.step_down_flags);

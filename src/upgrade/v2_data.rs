@@ -1,4 +1,4 @@
-//! Data of the v2 API, which etcd 3.6 refuses at its start.
+//! Checks for data of the v2 API, which prevents etcd 3.6 from starting.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +45,7 @@ impl Check<'_> {
         requirement
     }
 
-    /// Members without a clean check. A member that already runs the new release has passed etcd's own check.
+    /// Returns the members without a clean check. A member that already runs the new release has passed etcd's own check.
     fn unchecked(&self, clean: &[&Shown]) -> Vec<MemberAt> {
         let member = |shown: &Shown| self.facts.member_on(shown.host.as_ref()?);
         let checked: BTreeSet<MemberAt> = clean.iter().filter_map(|shown| member(shown)).collect();
