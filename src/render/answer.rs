@@ -1,4 +1,4 @@
-//! The answer in sentences, which all forms of the report share: the impact in a word, what clients notice, how sure it is, what comes next.
+//! Builds the summary that all report formats share: the status word, the effect on clients, the certainty and the next step.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -14,29 +14,29 @@ use crate::{
     words::{AnswerWords, Values, Words, fill},
 };
 
-/// Most columns of the next step: one that somebody wrote is shorter, and a hostile bundle has one of a megabyte.
+/// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile bundle can supply a megabyte.
 const MOST_NEXT: usize = 160;
 
-/// Most reasons why something is harmless.
+/// Maximum number of explanations of harmless lines.
 const MOST_REASONS: usize = 2;
 
-/// Most cut inputs that are named under the headline, and most columns of the reason: it may quote a name from the evidence.
+/// Maximum number of truncated inputs named under the headline. The reason for each is limited too, since it may quote a name from the evidence.
 const MOST_CUTS: usize = 2;
 const MOST_WHY: usize = 400;
 
-/// Diagnoses of requests that etcd refuses while it serves all others.
+/// Diagnoses in which etcd rejects some requests but serves all others.
 const REFUSED: &[Code] = &[Code::CLIENT_AUTH, Code::LOAD_LARGE_REQUEST];
 
-/// Of what colour an answer is.
+/// The category of an answer, which selects its colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tone {
-    /// Clients are affected, or data.
+    /// There is an outage, or data is at risk.
     Bad,
     /// Something is wrong.
     Warn,
-    /// Nothing is.
+    /// Nothing is wrong.
     Good,
-    /// Nobody can tell.
+    /// The evidence is inconclusive.
     Unsure,
 }
 
@@ -61,13 +61,13 @@ impl<'a> Answer<'a> {
         self.diagnosis.verdict.primary.is_some() && !self.is_healthy()
     }
 
-    /// The impact in a word.
+    /// Returns the status word that opens the report, such as `OUTAGE`.
     pub(super) fn state(&self) -> &'static str {
         let name = match self.diagnosis.verdict.impact {
             Impact::Unknown if self.has_cause() && self.diagnosis.verdict.confidence == Confidence::Low => "likely",
             _ if self.diagnosis.verdict.is_calm => "calm",
             Impact::None | Impact::Unknown if self.has_cause() => "problem",
-            // Clients are served, and something is wrong all the same.
+            // Clients are served, but there is no healthy verdict.
             Impact::None if self.diagnosis.verdict.primary.is_none() => "unknown",
             impact => impact_name(impact),
         };
@@ -84,12 +84,12 @@ impl<'a> Answer<'a> {
         }
     }
 
-    /// What is wrong, on which member, with the number that matters.
+    /// Returns the headline: the problem, the affected member and the key number.
     pub(super) fn headline(&self) -> String {
         in_sentence(&self.diagnosis.verdict.headline)
     }
 
-    /// The finding that the verdict names; of a fault that is over the one that it was.
+    /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault, if any.
     pub(super) fn finding(&self) -> Option<&'a Finding> {
         let verdict = &self.diagnosis.verdict;
         let code = if self.is_healthy() { verdict.because.first().copied() } else { verdict.primary };
@@ -97,7 +97,7 @@ impl<'a> Answer<'a> {
         self.diagnosis.findings.iter().find(of_code)
     }
 
-    /// The sentences under the headline: why it is harmless, what clients notice, how sure it is, other causes, and inputs that were cut.
+    /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes and truncated inputs.
     pub(super) fn sentences(&self) -> Vec<String> {
         let since = self.since();
         let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
@@ -106,7 +106,7 @@ impl<'a> Answer<'a> {
         self.reasons().chain(impact).chain(self.sure()).chain(self.also()).chain(self.cuts()).collect()
     }
 
-    /// Where and why the reading broke off. Any answer may have missed something there.
+    /// Returns sentences on where and why reading stopped early, since any answer may have missed something there.
     fn cuts(&self) -> Vec<String> {
         let (marks, more) = (self.language.marks, self.language.text.more);
         let rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_cut).collect();
@@ -121,7 +121,7 @@ impl<'a> Answer<'a> {
         rows.iter().take(MOST_CUTS).enumerate().map(told).collect()
     }
 
-    /// Why lines that frighten somebody are harmless, where that is all that is known of the cluster.
+    /// Returns explanations of why alarming lines are harmless, unless there is proof of health.
     fn reasons(&self) -> impl Iterator<Item = String> {
         let grounds = &self.diagnosis.verdict.grounds;
         let is_all = grounds.iter().all(|ground| ground.weight != Weight::Proof);
@@ -129,11 +129,11 @@ impl<'a> Answer<'a> {
         grounds.iter().filter(move |ground| is_all && ground.is_excuse).take(MOST_REASONS).map(told)
     }
 
-    /// What clients notice, and how many more members can fail; nothing where the evidence does not tell.
+    /// Describes the effect on clients and how many more members can fail. Returns `None` if the impact is unknown.
     fn impact(&self) -> Option<String> {
         let words = self.words;
         let mut says = match self.diagnosis.verdict.impact {
-            // Whom etcd refuses is hurt, though the cluster is well.
+            // Rejected clients are affected even though the cluster is healthy.
             Impact::None if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) => vec![self.clients()],
             Impact::None if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) => {
                 vec![self.noticed().to_owned()]
@@ -154,7 +154,7 @@ impl<'a> Answer<'a> {
         Some(says.join(words.list[2]))
     }
 
-    /// Since when clients notice it; with its day where that is not the last one of the evidence. What the evidence begins with may have begun earlier.
+    /// Returns the time at which the impact began, with the date unless it is the last day of the evidence. Returns `None` if the evidence begins with the fault, which may then be older.
     fn since(&self) -> Option<String> {
         let (verdict, coverage) = (&self.diagnosis.verdict, &self.diagnosis.coverage);
         let cause = verdict.primary.filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
@@ -168,7 +168,7 @@ impl<'a> Answer<'a> {
         Some(if edge(&coverage.to).starts_with(day) { clock.to_owned() } else { began.clone() })
     }
 
-    /// The clients whom alone it hurts.
+    /// Returns a sentence that names the only affected clients.
     fn clients(&self) -> String {
         let clients = self.finding().into_iter().flat_map(|f| &f.clients);
         let clients: Vec<String> = clients.map(|client| wrap::cut(&client.escaped().to_string(), MOST_NEXT)).collect();
@@ -176,7 +176,7 @@ impl<'a> Answer<'a> {
         fill(self.words.only_clients, &Values::from([("members", self.listed(&clients))]))
     }
 
-    /// Whether a step says to save the data.
+    /// Whether any step backs up the data.
     fn begins_with_a_copy(&self) -> bool {
         let commands = self.steps().into_iter().filter_map(|step| step.command.as_deref());
         commands.into_iter().any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
@@ -191,7 +191,7 @@ impl<'a> Answer<'a> {
             (Some((_, says)), _) => says,
             (None, Some((healthy, voters))) if healthy < voters => words.short,
             (None, Some(_)) => words.slow,
-            // Nobody saw a member answer, so writes may fail too.
+            // No member is known to have answered, so writes may fail too.
             (None, None) => words.felt,
         }
     }
@@ -205,12 +205,12 @@ impl<'a> Answer<'a> {
         }
     }
 
-    /// How many members a cluster of several can still lose.
+    /// Returns how many more members can fail, or `None` for a single-member cluster.
     fn margin(&self) -> Option<i64> {
         self.diagnosis.cluster.as_ref().filter(|row| row.voters > 1)?.spare()
     }
 
-    /// Whether all members were asked, and are well.
+    /// Whether the verdict is healthy and every voter reported healthy.
     pub(super) fn are_all_healthy(&self) -> bool {
         let row = self.diagnosis.cluster.as_ref();
         self.is_healthy()
@@ -218,7 +218,7 @@ impl<'a> Answer<'a> {
             && row.is_some_and(|row| row.healthy == Some(row.voters))
     }
 
-    /// `a`, `a and b`, `a, b and c`, as the language has it.
+    /// Joins items in the report's language: `a`, `a and b`, `a, b and c`.
     pub(super) fn listed(&self, items: &[&str]) -> String {
         match items.split_last() {
             Some((last, first)) if !first.is_empty() => {
@@ -228,7 +228,7 @@ impl<'a> Answer<'a> {
         }
     }
 
-    /// The same on other members.
+    /// Returns the active findings with the same code as the named one, but on other members.
     pub(super) fn alike(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
         let own = self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
         let is_alike = move |f: &&Finding| {
@@ -240,7 +240,7 @@ impl<'a> Answer<'a> {
         self.diagnosis.findings.iter().filter(is_alike)
     }
 
-    /// Independent causes beside the one that is named, a sentence each: the same on other members first.
+    /// Returns one sentence for each further independent cause, starting with the same fault on other members.
     fn also(&self) -> Vec<String> {
         const MOST_ALIKE: usize = 2;
         let all = &self.diagnosis.findings;
@@ -254,15 +254,15 @@ impl<'a> Answer<'a> {
         alike.chain(self.diagnosis.verdict.also.iter().filter_map(of)).map(told).collect()
     }
 
-    /// Steps that belong on the first page: nothing that can destroy data.
+    /// Returns the steps for the first page, which excludes any that can destroy data.
     pub(super) fn steps(&self) -> Vec<&'a Step> {
         self.finding().into_iter().flat_map(|f| &f.steps).filter(|step| step.risk != Risk::Dangerous).collect()
     }
 
-    /// The next step in a few words.
+    /// Returns the first sentence of the next step, shortened for the last line.
     pub(super) fn next(&self) -> Option<String> {
         let steps = self.steps();
-        // What etcdctl has to be told is no step by itself.
+        // Setting up etcdctl does not count as a step.
         let first = steps.iter().find(|step| !step.is_setup)?;
         let ends = |(at, c): (usize, char)| {
             let behind = first.step.get(at + c.len_utf8()..).unwrap_or_default();
@@ -279,11 +279,11 @@ impl<'a> Answer<'a> {
         Some(if is_word { begins.to_lowercase().chain(sentence.chars().skip(1)).collect() } else { sentence.to_owned() })
     }
 
-    /// The command that decides an open question.
+    /// Returns an instruction to run the command that settles the first open question.
     fn question(&self) -> Option<String> {
         let ask = &self.diagnosis.undecided.first()?.ask;
         let command = *commands::lines(ask).last()?;
-        // The first of several commands, without what it is told and where its output goes.
+        // Keep only the first command, without variable assignments and redirections.
         let command = command.split(['|', ';', '#']).next().unwrap_or(command);
         let command = [" >", " 2>"].iter().fold(command, |command, to| command.split(to).next().unwrap_or(command)).trim();
         let is_told =
@@ -292,16 +292,15 @@ impl<'a> Answer<'a> {
         (!words.is_empty()).then(|| fill(self.words.run, &Values::from([("command", words.join(" "))])))
     }
 
-    /// The first clause of a sentence: `find the client`, of `find the client, and stop it`.
+    /// Returns the first clause of a sentence: `find the client` for `find the client, and stop it`.
     fn first_clause(step: &str) -> &str {
         step.find(", ").or_else(|| step.find('，')).and_then(|end| step.get(..end)).unwrap_or(step)
     }
 
-    /// The last line: the answer once more, for those who see the end of a screen, and for a chat. A next step for which there is no `room` is told by its
-    /// first clause; it is never cut, so the line may be longer.
+    /// Returns the report's last line, which repeats the answer for the bottom of a screen or for a chat. A next step that does not fit in `width` is reduced to its first clause, so the line may still be wider.
     pub(super) fn last(&self, room: usize) -> String {
         let words = self.words;
-        // What nobody knows to be well is not called so.
+        // Do not print a healthy code if the impact is unknown.
         let is_open = self.is_healthy() && self.diagnosis.verdict.impact == Impact::Unknown;
         let code = self.diagnosis.verdict.primary.filter(|_| !is_open).map_or(words.undecided, Code::as_str);
         let values = |next: String| {
@@ -313,7 +312,7 @@ impl<'a> Answer<'a> {
             ])
         };
         let is_urgent = self.diagnosis.findings.iter().any(|f| f.state == State::Active && f.severity > Severity::Info);
-        // Where little was sent, "nothing urgent" would say more than anybody knows.
+        // With little evidence, "nothing urgent" would be an overstatement.
         let is_sure =
             self.diagnosis.verdict.confidence > Confidence::Low || self.diagnosis.undecided.is_empty() || self.are_all_healthy();
         let is_quiet = self.is_healthy() && !is_urgent || self.diagnosis.verdict.is_calm;
@@ -331,7 +330,7 @@ impl<'a> Answer<'a> {
     }
 }
 
-/// A step without the place where it is done: the headline names the host.
+/// Removes the leading clause that says where to perform a step, since the headline names the host.
 fn without_place(step: String, [begins, end]: [&str; 2]) -> String {
     let is_place = |clause: &str| begins.split('|').any(|begin| clause.starts_with(begin));
     let rest = step.split_once(end).filter(|(clause, _)| is_place(clause)).map(|(_, rest)| rest.to_owned());

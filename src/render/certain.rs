@@ -1,4 +1,4 @@
-//! How sure the answer is, with the reason: the kinds of evidence that agree, or what is missing.
+//! Describes the certainty of the answer with its reason: the kinds of evidence that agree, or the evidence that is missing.
 
 use super::{answer::Answer, instant::in_sentence, names::named};
 use crate::{
@@ -6,22 +6,22 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most files that are named in a sentence.
+/// Maximum number of unreadable files named in a sentence.
 const MOST_LOST: usize = 3;
 
-/// How sure it is: the words for it have this order.
+/// The certainty of an answer. The variants are indexes into `AnswerWords::sure`.
 #[derive(Clone, Copy)]
 enum Sure {
     Certain,
     Likely,
-    /// Nothing is named.
+    /// No cause is named.
     Open,
-    /// A cause is named, and not proved.
+    /// A cause is named but not proved.
     Doubtful,
 }
 
 impl Answer<'_> {
-    /// How sure it is, with the reason; nothing where the headline says what is open.
+    /// Returns the sentence on certainty with its reason, or `None` if the headline already states the open question.
     pub(super) fn sure(&self) -> Option<String> {
         let (verdict, first) = (&self.diagnosis.verdict, self.diagnosis.undecided.first());
         if verdict.primary.is_none() && first.is_some_and(|gap| gap.why == verdict.headline) {
@@ -59,11 +59,11 @@ impl Answer<'_> {
         self.diagnosis.cluster.as_ref().is_some_and(|row| row.healthy.is_none_or(|healthy| healthy == 0))
     }
 
-    /// Which files were sent and could not be read, or only in part.
+    /// Returns a sentence that names the files that could not be read completely, if there are any.
     fn lost(&self) -> Option<String> {
         let mut rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_lost).collect();
         rows.dedup_by_key(|row| &row.path);
-        // The files that a cut archive lacks say more than the archive itself.
+        // Naming the files missing from a truncated archive is more useful than naming the archive.
         if rows.iter().any(|row| !row.path.is_empty()) {
             rows.retain(|row| !row.path.is_empty());
         }
@@ -83,7 +83,7 @@ impl Answer<'_> {
         Some(fill(self.words.lost, &Values::from([("files", files)])))
     }
 
-    /// What speaks for the cause that is named. Several kinds of evidence that agree prove it, and so does one where the others were sent, too.
+    /// Returns the certainty of the named cause and the evidence for it. Several agreeing kinds of evidence prove a cause, and so does one kind if the others were provided too.
     fn seen(&self) -> (Sure, String) {
         let (words, confidence) = (self.words, self.diagnosis.verdict.confidence);
         let Some(own) = self.finding() else { return (Sure::Open, words.open.to_owned()) };
@@ -103,7 +103,7 @@ impl Answer<'_> {
         if confidence == Confidence::Medium && kinds.len() > 1 {
             return (Sure::Likely, told(words.seen_only, &kinds));
         }
-        // What follows from a cause agrees with it, and is told where nothing else does.
+        // The evidence of a consequence also supports the cause. Mention it only if the cause has fewer than two kinds of its own.
         let is_alone = kinds.len() < 2;
         let follow = self.diagnosis.findings.iter().filter(|f| is_alone && f.explained_by == Some(own.code));
         for kind in follow.flat_map(|f| self::kinds(&f.evidence)).filter(|kind| *kind != "text") {
@@ -120,7 +120,7 @@ impl Answer<'_> {
         }
     }
 
-    /// What was not sent, and could show the same as these kinds of evidence.
+    /// Returns a sentence about evidence that was not provided and could confirm these kinds.
     fn missing(&self, kinds: &[&'static str]) -> Option<String> {
         let (words, missing) = (self.words, &self.language.coverage);
         let lacks = |sentence: &str| self.diagnosis.coverage.gaps.iter().any(|gap| gap == sentence);
@@ -142,7 +142,7 @@ impl Answer<'_> {
     }
 }
 
-/// The kinds of evidence of some lines, each once.
+/// Returns the distinct kinds of evidence among the lines.
 fn kinds(evidence: &[Evidence]) -> Vec<&'static str> {
     let mut kinds = Vec::new();
     for kind in evidence.iter().filter_map(|shown| shown.kind) {

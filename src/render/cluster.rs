@@ -1,4 +1,4 @@
-//! The cluster as a whole, in sentences: its majority, who led, who cannot reach whom, clocks, and how far each log reaches.
+//! Describes the whole cluster in sentences: quorum, leaders, broken links, clock differences, and the extent of each raft log.
 
 use super::{
     instant::{readable, span},
@@ -10,22 +10,21 @@ use crate::{
     words::{ClusterWords, Values, fill},
 };
 
-/// Most elections, and most links and clocks that are told; the JSON has all.
+/// Limits on the number of elections, links and clocks in a report. The JSON has all of them.
 #[derive(Clone, Copy)]
 pub(super) struct Most {
-    /// Elections.
+    /// The maximum number of elections.
     pub(super) elections: usize,
-    /// Links, and clocks.
+    /// The maximum number of links, and of clock differences.
     pub(super) links: usize,
 }
 
 impl Most {
-    /// As many as a reader takes in.
+    /// Limits that keep a report readable.
     pub(super) const USUAL: Self = Self { elections: 4, links: 8 };
 }
 
-/// The sentences; none where there is nothing that the members' table does not show. How far logs reach matters only where one must be
-/// chosen to recover from.
+/// Returns sentences about the cluster that add to the member table. The extent of the raft logs is included only with `is_recovery`, when a member to recover from must be chosen.
 pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, most: Most, words: &ClusterWords) -> Vec<String> {
     let mut out = Vec::new();
     out.extend(majority(row, words));
@@ -33,7 +32,7 @@ pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, most: Most, words: 
     let down = row.links.iter().filter(|link| !link.up_again);
     let mut told: Vec<&LinkRow> = Vec::new();
     for link in down {
-        // Of a link that is down both ways one sentence says it.
+        // One sentence covers a link that is down in both directions.
         if !told.iter().any(|other| link.both_ways && other.from == link.to && other.to == link.from) {
             told.push(link);
         }
@@ -127,7 +126,7 @@ fn reach(row: &ClusterRow, words: &ClusterWords) -> Option<String> {
     (!row.reach.is_empty()).then(|| fill(sentence, &values))
 }
 
-/// `7 min`, `2.5 s`, `12 h`.
+/// Formats microseconds as `2.5 s`, `7 min` or `12 h`.
 fn seconds(us: u64) -> String {
     let seconds = us / 1_000_000;
     match seconds {

@@ -1,7 +1,6 @@
-//! Commands as they are shown: what etcdctl is told has lines of its own, and what to see stands behind. No other break of a line is
-//! one, for its words may come out of a bundle.
+//! Splits commands for display: etcdctl setup goes on separate lines, and the expected result follows the command. No other newline starts a line, because it may come from a bundle.
 
-/// A line for each thing to paste.
+/// Splits a command into its etcdctl setup lines and the command itself.
 pub(super) fn lines(command: &str) -> Vec<&str> {
     let (mut lines, mut rest) = (Vec::new(), command);
     while let Some((line, behind)) = rest.split_once('\n').filter(|(line, _)| is_told_before(line)) {
@@ -12,7 +11,7 @@ pub(super) fn lines(command: &str) -> Vec<&str> {
     lines
 }
 
-/// `command: what to see`, taken apart at the first colon with a blank that stands in no quotation marks.
+/// Splits `command: expected result` at the first unquoted colon that is followed by a space.
 pub(super) fn split(line: &str) -> Option<(&str, &str)> {
     let mut open = None;
     for (at, c) in line.char_indices() {
@@ -29,7 +28,7 @@ pub(super) fn split(line: &str) -> Option<(&str, &str)> {
 }
 
 fn is_told_before(line: &str) -> bool {
-    // Who runs etcdctl elsewhere. A word out of a bundle stands in quotation marks, so a break within it leaves them open.
+    // A shell function that runs etcdctl elsewhere. Text from a bundle is quoted, so a newline inside it leaves a quote open.
     if line.starts_with("etcdctl() { ") && line.ends_with(" \"$@\"; }") {
         return is_closed(line);
     }
@@ -38,7 +37,7 @@ fn is_told_before(line: &str) -> bool {
     told.is_some_and(|told| told.chars().all(is_plain))
 }
 
-/// Whether no quotation mark is open at the end, as a shell reads it.
+/// Whether all shell quotes are closed at the end of the line.
 fn is_closed(line: &str) -> bool {
     let (mut open, mut chars) = (None, line.chars());
     while let Some(c) = chars.next() {

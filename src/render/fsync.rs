@@ -1,4 +1,4 @@
-//! The share of fast WAL fsyncs, which a healthy report shows: it is the figure by which operators judge a disk.
+//! The share of fast WAL fsyncs. A healthy report shows it because operators judge a disk by this figure.
 
 use crate::{
     diagnosis::{Diagnosis, Measurement, Within},
@@ -12,14 +12,14 @@ fn fast(measured: &Measurement) -> Option<&Within> {
     measured.within.iter().find(|within| measured.name == "wal_fsync" && (within.le - FAST).abs() < 1e-9 && within.of > 0)
 }
 
-/// `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`; nothing for another histogram.
+/// Returns a sentence like `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`, or `None` for other histograms.
 pub(super) fn share(measured: &Measurement, words: &TextWords) -> Option<String> {
     let within = fast(measured)?;
     let values = [("percent", within.percent()), ("n", within.n.to_string()), ("of", within.of.to_string())];
     Some(fill(words.fsync_share, &Values::from(values)))
 }
 
-/// The histogram with the smallest share. For each member the time between two samples counts, if it was measured.
+/// Returns the histogram with the smallest share of fast fsyncs. For each member, the window between two samples is used if it was measured.
 pub(super) fn slowest(diagnosis: &Diagnosis) -> Option<&Measurement> {
     let all = || diagnosis.measurements.iter().filter_map(|measured| Some((measured, fast(measured)?)));
     let is_recent = |measured: &Measurement| measured.window == "between samples";

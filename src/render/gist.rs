@@ -1,21 +1,21 @@
-//! A quoted line in brief: its message, without the time, the host and the writer that stand before it.
+//! Shortens a quoted line to its message, without the leading time, host and process name.
 
 use serde_json::{Map, Value};
 
 use super::units::bytes;
 
-/// Fields of a zap record that say nothing of what happened.
+/// Fields of a zap record that are not listed after the message.
 const ASIDE: &[&str] = &["level", "ts", "logger", "caller", "msg", "stacktrace", "errorVerbose"];
 
-/// Fields that tell the reason.
+/// Fields that hold the error.
 const REASONS: &[&str] = &["error", "err", "reason", "errors"];
 
-/// What etcdctl calls its alarms by number.
+/// The alarm numbers in etcdctl's JSON, with their names.
 const ALARMS: &[(&str, &str)] = &[("1", "NOSPACE"), ("2", "CORRUPT")];
 
-/// The message of a line. Words that are no record of a log stay as they are.
+/// Returns the message of a line. Text that is not a log record is kept as it is.
 pub(super) fn gist(line: &str) -> String {
-    // A page of the web that was pasted as its source has entities for quotation marks.
+    // In the pasted source of a web page, quotation marks are entities.
     let line = &if line.contains("{&quot;") { line.replace("&quot;", "\"") } else { line.to_owned() };
     let line = &of_journal(line).unwrap_or_else(|| line.clone());
     let told = || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
@@ -25,7 +25,7 @@ pub(super) fn gist(line: &str) -> String {
     words.join(" ")
 }
 
-/// The message in a record of the journal as JSON, which may be cut.
+/// Extracts the message from a journal record in JSON, which may be truncated.
 fn of_journal(line: &str) -> Option<String> {
     let (_, behind) = line.split_once("\"MESSAGE\":\"")?;
     let (mut message, mut chars) = (String::new(), behind.chars());
@@ -35,7 +35,7 @@ fn of_journal(line: &str) -> Option<String> {
     Some(message)
 }
 
-/// An alarm as etcdctl prints it, in words or in JSON.
+/// Summarizes an alarm printed by etcdctl, as text or JSON.
 fn alarm(line: &str) -> Option<String> {
     if let Some((_, kind)) = line.strip_prefix("memberID:").and_then(|told| told.split_once(" alarm:")) {
         return Some(format!("alarm {}", kind.trim()));
@@ -44,7 +44,7 @@ fn alarm(line: &str) -> Option<String> {
     Some(format!("alarm {}", ALARMS.iter().find(|(number, _)| *number == kind).map_or(kind, |(_, name)| name)))
 }
 
-/// The status of a member: its errors, or else what it says of its data. The line may be cut.
+/// Summarizes a member's status by its errors, or else by its version, size, term and index. The line may be truncated.
 fn status(line: &str) -> Option<String> {
     let (_, status) = line.split_once("\"Status\":{")?;
     if let Some((_, errors)) = line.split_once("\"errors\":[") {
@@ -61,21 +61,21 @@ fn status(line: &str) -> Option<String> {
     (!told.is_empty()).then(|| format!("{endpoint}{}", told.join(", ")))
 }
 
-/// What a member's data hash to, and at which revision, where the answer has it (3.6 on). That of its header is where the member is now.
+/// Summarizes a `HashKV` answer: the hash, and its revision if present (3.6 and later). The revision in the header is the member's current one, not that of the hash.
 fn hash(line: &str) -> Option<String> {
     let (_, answer) = line.split_once("\"HashKV\":{")?;
     let at = value(answer, "hash_revision").map(|revision| format!(", revision {revision}")).unwrap_or_default();
     Some(format!("hash {}{at}", value(answer, "hash")?))
 }
 
-/// A row of `df`, whose columns nobody knows by heart. Its unit is that of the command: blocks of any size, or inodes.
+/// Summarizes a row of `df`, which is hard to read without its header. The unit depends on the command: blocks of any size, or inodes.
 fn file_system(line: &str) -> Option<String> {
     let [_, all, _, free, share, mount] = line.split_whitespace().collect::<Vec<_>>()[..] else { return None };
     let is_row = share.ends_with('%') && mount.starts_with('/') && all.starts_with(|c: char| c.is_ascii_digit());
     is_row.then(|| format!("{mount}: {share} used, {free} of {all} free"))
 }
 
-/// The plain value of a field, also of a record that was cut behind it.
+/// Returns the scalar value of a JSON field, even if the record is truncated after it.
 fn value<'a>(record: &'a str, name: &str) -> Option<&'a str> {
     let (_, behind) = record.split_once(&format!("\"{name}\":"))?;
     let value = match behind.strip_prefix('"') {
@@ -85,7 +85,7 @@ fn value<'a>(record: &'a str, name: &str) -> Option<&'a str> {
     Some(value.trim()).filter(|value| !value.is_empty())
 }
 
-/// A file in a listing: its name first, as that is what the line is quoted for.
+/// Summarizes a line of a file listing. The name comes first, because the line is quoted for it.
 fn file(line: &str) -> Option<String> {
     let is_mode = |mode: &str| mode.len() >= 10 && mode.chars().all(|c| "-dlrwxsStT.+@".contains(c));
     let words: Vec<&str> = line.split_whitespace().collect();
@@ -95,17 +95,17 @@ fn file(line: &str) -> Option<String> {
     Some(format!("{name} ({}, {day} {clock})", bytes(size)))
 }
 
-/// A record of zap: its message, the reason, then its other fields.
+/// Summarizes a zap record: its message, its error, then the other fields.
 fn structured(line: &str) -> Option<String> {
     let record = line.get(line.find('{')?..)?;
     let Ok(fields) = serde_json::from_str::<Map<String, Value>>(record) else {
-        // A record that was cut still has its beginning.
+        // A truncated record is not valid JSON, but its beginning can still be used.
         let (_, behind) = record.split_once("\"msg\":\"")?;
         let behind = behind.split("\",\"stacktrace\":").next().unwrap_or(behind);
-        // Quotation marks of the record go, and those in its texts stay.
+        // Remove the JSON quotation marks, but keep the escaped ones inside values.
         let plain = |part: &str| part.replace("\",\"", ", ").replace("\":\"", ": ").replace(['"', '}'], "");
         let told = |part: &str| part.split("\\\"").map(plain).collect::<Vec<_>>().join("\"");
-        // The reason stands last in it, and what is shown may end before.
+        // Move the error forward: it comes last in the record and could be cut off in the report.
         return Some(
             match behind.split_once("\",\"").and_then(|(message, rest)| Some((message, rest, rest.split_once("error\":\"")?))) {
                 Some((message, _, (before, reason))) => {
@@ -120,7 +120,7 @@ fn structured(line: &str) -> Option<String> {
     let shown = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let reasons = || REASONS.iter().filter_map(|name| fields.get(*name));
     let Some(message) = fields.get("msg").map(shown) else {
-        // An answer of etcdctl: its error says more than all that stands before it.
+        // Without `msg` this is etcdctl output, where the error matters most.
         return reasons().next().map(shown);
     };
     let mut out = message;
@@ -134,7 +134,7 @@ fn structured(line: &str) -> Option<String> {
     Some(out)
 }
 
-/// What stands behind the head of a line of the journal, of syslog or of capnslog.
+/// Strips the header from a journal, syslog or capnslog line.
 fn plain(line: &str) -> &str {
     let is_writer = |head: &str| head.len() < 80 && head.ends_with(|c: char| c.is_ascii_digit());
     let behind = match line.split_once("]: ").or_else(|| line.split_once("]：")) {
@@ -153,14 +153,14 @@ fn plain(line: &str) -> &str {
     without_raft(message).unwrap_or(message)
 }
 
-/// Behind `raft2026/12/21 02:42:26 INFO: `, with which raft begins its own lines up to 3.4.
+/// Strips a prefix such as `raft2026/12/21 02:42:26 INFO: `, which raft adds to its lines up to etcd 3.4.
 fn without_raft(message: &str) -> Option<&str> {
     let (_, behind) = message.strip_prefix("raft20")?.split_once(' ')?;
     let (_, said) = behind.split_once(' ')?;
     Some(["INFO: ", "WARN: ", "ERROR: ", "DEBUG: "].iter().find_map(|level| said.strip_prefix(level)).unwrap_or(said))
 }
 
-/// Behind `Aug 28 09:36:01 db-1 etcd: `.
+/// Strips a syslog header such as `Aug 28 09:36:01 db-1 etcd: `.
 fn behind_syslog(line: &str) -> Option<&str> {
     let is_date = line.get(..15)?.bytes().zip(*b"Aaa 00 00:00:00").all(|(byte, like)| match like {
         b'A' => byte.is_ascii_uppercase(),

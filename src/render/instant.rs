@@ -1,16 +1,16 @@
-//! Times as people read them: `2026-11-22 16:22:24 UTC`, and the second of two without the date that both have.
+//! Formats times for people, such as `2026-11-22 16:22:24 UTC`. In a range, a shared date is printed once.
 
-/// Months as syslog has them.
+/// Month names as syslog writes them.
 const MONTHS: &[&str] = &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/// An instant without the fraction of its second; anything else stays as it is.
+/// Formats a time without fractional seconds. Other text is returned unchanged.
 pub(super) fn readable(time: &str) -> String {
     match instant_at(time) {
         Some(end) if end == time.len() => {
             let (day, clock) = time.split_at_checked(10).unwrap_or((time, ""));
             format!("{day} {} UTC", clock.get(1..9).unwrap_or_default())
         }
-        // A time without a zone, as a log has it.
+        // A time without a zone, as written in a log.
         _ => match time.rsplit_once('.') {
             Some((whole, fraction)) if whole.contains(':') && fraction.bytes().all(|b| b.is_ascii_digit()) => whole.to_owned(),
             _ => time.to_owned(),
@@ -18,7 +18,7 @@ pub(super) fn readable(time: &str) -> String {
     }
 }
 
-/// A sentence with its instants as people read them.
+/// Reformats every timestamp in a sentence for readability.
 pub(super) fn in_sentence(words: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(words.len()), words);
     while let Some(c) = rest.chars().next() {
@@ -31,13 +31,13 @@ pub(super) fn in_sentence(words: &str) -> String {
     out
 }
 
-/// Where a time of Kubernetes' logs ends, with which these words begin: `1023 12:26:55.231545`.
+/// Returns the length of a klog timestamp, such as `1023 12:26:55.231545`, at the start of `words`.
 fn klog_time_at(words: &str) -> Option<usize> {
     const FORM: &str = "0000 00:00:00.000000";
     (begins_like(words, FORM) && day_of(words.get(..4)?).is_some()).then_some(FORM.len())
 }
 
-/// `Oct 23 12:26:55` for `1023 12:26:55`, which nobody takes for a date outside of its line.
+/// Turns klog's `1023 12:26:55`, which is not recognizable as a date outside its line, into `Oct 23 12:26:55`.
 fn with_month(time: String) -> String {
     let named = time.split_once(' ').filter(|(date, _)| date.len() == 4).and_then(|(date, clock)| {
         let (_, (month, day)) = day_of(date)?;
@@ -46,13 +46,13 @@ fn with_month(time: String) -> String {
     named.unwrap_or(time)
 }
 
-/// Whether words begin with a form in which `0` is any digit.
+/// Whether `words` begins with the pattern `form`, in which `0` matches any digit.
 fn begins_like(words: &str, form: &str) -> bool {
     let is_like = |(byte, like): (u8, u8)| if like == b'0' { byte.is_ascii_digit() } else { byte == like };
     words.len() >= form.len() && words.bytes().zip(form.bytes()).all(is_like)
 }
 
-/// Where an RFC 3339 instant in UTC ends, with which these words begin.
+/// Returns the length of an RFC 3339 UTC timestamp at the start of `words`.
 fn instant_at(words: &str) -> Option<usize> {
     const FORM: &str = "0000-00-00T00:00:00";
     if !begins_like(words, FORM) {
@@ -64,7 +64,7 @@ fn instant_at(words: &str) -> Option<usize> {
     Some(words.len() - zone.len() + utc.len())
 }
 
-/// From one time to another, the day and the zone told once. Of one moment, both are the whole time.
+/// Formats both ends of a time range, printing a shared date and zone only once. If the ends are equal, both are complete.
 pub(super) fn span(from: &str, to: &str) -> [String; 2] {
     let (from, to) = in_one_form(readable(from), readable(to));
     let (from, to) = (with_month(from), with_month(to));
@@ -80,11 +80,11 @@ pub(super) fn span(from: &str, to: &str) -> [String; 2] {
     }
 }
 
-/// Two ends as `2025-06-12 01:10:45`, where different programs wrote them and one of them told the year: `0612 01:10:45`, `6月 12 01:10:45`.
+/// Formats both ends like `2025-06-12 01:10:45` if only one has a year and the other looks like `0612 01:10:45` or `6月 12 01:10:45`.
 fn in_one_form(from: String, to: String) -> (String, String) {
     let [begin, end] = [&from, &to].map(|time| time.split_once(':').and_then(|(head, _)| day_of(head.rsplit_once(' ')?.0)));
     let (Some((first, day)), Some((last, other))) = (begin, end) else { return (from, to) };
-    // The end is the later one: a year that is not told is that of the other end, unless a new year came between.
+    // A missing year is that of the other end, unless the range crosses a New Year.
     let turn = i16::from(other < day);
     let years = match (first, last) {
         (Some(first), None) => (first, first.saturating_add(turn)),
@@ -98,7 +98,7 @@ fn in_one_form(from: String, to: String) -> (String, String) {
     (in_form(&from, years.0, day), in_form(&to, years.1, other))
 }
 
-/// The year, the month and the day of `2025-06-12`, `Jun 12`, `6月 12` and `0612`.
+/// Parses the year, if any, month and day of `2025-06-12`, `Jun 12`, `6月 12` or `0612`.
 fn day_of(date: &str) -> Option<(Option<i16>, (u8, u8))> {
     let (year, month, day) = match date.split(['-', '/', ' ']).filter(|part| !part.is_empty()).collect::<Vec<_>>()[..] {
         [year, month, day] => (Some(year.parse().ok()?), month.parse().ok()?, day),
@@ -110,7 +110,7 @@ fn day_of(date: &str) -> Option<(Option<i16>, (u8, u8))> {
     ((1..=12).contains(&month) && (1..=31).contains(&day)).then_some((year, (month, day)))
 }
 
-/// `Jun` or `6月`.
+/// Parses a month name such as `Jun` or `6月`.
 fn month_of(name: &str) -> Option<u8> {
     let known = || MONTHS.iter().zip(1..).find_map(|(known, month)| (*known == name).then_some(month));
     name.strip_suffix('月').and_then(|month| month.parse().ok()).or_else(known)

@@ -10,7 +10,7 @@ use crate::{
     text::{is_harmless, is_hostile},
 };
 
-/// Writes a diagnosis, indented, with a line end.
+/// Writes a diagnosis as indented JSON, followed by a newline.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -18,7 +18,7 @@ pub fn write(diagnosis: &Diagnosis, out: &mut dyn io::Write) -> io::Result<()> {
     write_value(diagnosis, out)
 }
 
-/// Writes any value in the same form: sorted expectations of fixtures, the answer of `inspect`.
+/// Writes any value as indented JSON, followed by a newline, such as the expectation of a fixture.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -28,7 +28,7 @@ pub fn write_value(value: &impl Serialize, out: &mut dyn io::Write) -> io::Resul
     out.write_all(b"\n")
 }
 
-/// Writes any value in one line, with a line end.
+/// Writes any value as one line of JSON, followed by a newline.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -38,8 +38,7 @@ pub fn write_line(value: &impl Serialize, out: &mut dyn io::Write) -> io::Result
     out.write_all(b"\n")
 }
 
-/// JSON lets C1 controls, DEL and bidirectional overrides stand in strings; a terminal that shows the file obeys them. Text from a bundle
-/// is escaped before it comes here; this is the second lock on that door.
+/// A formatter that also escapes C1 controls, DEL and bidirectional overrides. JSON allows them in strings, but a terminal would act on them. Text from a bundle is already escaped, so this is a second line of defence.
 struct Careful<F>(F);
 
 impl<F: Formatter> Formatter for Careful<F> {

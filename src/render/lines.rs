@@ -1,4 +1,4 @@
-//! The lines that show it, in brief: whose each is, what it says, and where it stands.
+//! Builds the short evidence lines of a report: member, message and location.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -17,54 +17,53 @@ use crate::{
     words::{TextWords, Values, fill},
 };
 
-/// Most lines of evidence on the first page.
+/// Maximum number of evidence lines on the first page.
 pub(super) const MOST: usize = 5;
 
-/// Most hosts that are named, and the most columns that their names take.
+/// Maximum number of hosts listed by name, and the maximum width of that list.
 const MOST_HOSTS: usize = 3;
 const WIDEST_HOSTS: usize = 21;
 
-/// Most columns of a member's name and of a place.
+/// Maximum widths of a member's name and of a path.
 pub(super) const WIDEST_MEMBER: usize = 20;
 const WIDEST_PLACE: usize = 28;
 
-/// Columns from which on a line is long.
+/// The width above which a command line is reduced to its relevant flags.
 const LONG: usize = 80;
 
-/// A line of evidence. All words are escaped.
+/// A line of evidence. All text is escaped.
 pub(super) struct Line {
-    /// Whose it is, where that is known.
+    /// The member that the line belongs to; empty if unknown.
     pub(super) member: String,
-    /// What it says.
+    /// The text to show: the message with its time and note.
     pub(super) fact: String,
-    /// Path and line.
+    /// The path and line number.
     pub(super) place: String,
-    /// Who says the same, and how often it was said.
+    /// A suffix with the number of repetitions and the other members that have the same line.
     pub(super) tail: String,
-    /// What it says without its time, as the same message may come again and again.
+    /// The message without its time, for detecting repetitions.
     said: String,
-    /// What all lines have that say this; none where each stands for itself.
+    /// The key by which similar lines are merged; `None` if the line is never merged.
     kind: Option<String>,
-    /// Others who say the same.
+    /// Other members that have a similar line.
     others: Vec<String>,
-    /// Whether a line of the same one was left out for it.
+    /// Whether a similar line of the same member was merged into this one.
     is_repeated: bool,
 }
 
-/// The lines of the finding that is named, then one of the same on other members, and of each that it accounts for; of a healthy cluster what speaks for it,
-/// and without a verdict those on which the open question rests.
+/// Returns the evidence of the named finding, then one line for each occurrence on other members and for each consequence. For a healthy cluster, returns the reasons for that verdict; without a verdict, the lines behind the open question.
 pub(super) fn lines(diagnosis: &Diagnosis, answer: &Answer<'_>, words: &TextWords) -> Vec<Line> {
     let is_its = |f: &&Finding| f.state == State::Active && answer.finding().is_some_and(|own| f.explained_by == Some(own.code));
     let follow = answer.alike().chain(diagnosis.findings.iter().filter(is_its)).filter_map(|f| f.evidence.first());
     told_once(diagnosis, answer, words, follow)
 }
 
-/// The same without what follows from it.
+/// Returns the evidence like `lines`, but without other members' findings and consequences.
 pub(super) fn signs(diagnosis: &Diagnosis, answer: &Answer<'_>, words: &TextWords) -> Vec<Line> {
     told_once(diagnosis, answer, words, std::iter::empty())
 }
 
-/// The first line of a finding.
+/// Returns the first evidence line of a finding.
 pub(super) fn line_of(diagnosis: &Diagnosis, finding: &Finding, words: &TextWords) -> Option<Line> {
     finding.evidence.first().map(|shown| line(diagnosis, words, Some(finding), shown))
 }
@@ -76,20 +75,20 @@ fn told_once<'d>(
     follow: impl Iterator<Item = &'d Evidence>,
 ) -> Vec<Line> {
     let own = answer.finding();
-    // What proves health is told by its ground, in one line for all members.
+    // Lines that prove health are shown through their ground, as one line for all members.
     let place_of = |shown: &Evidence| (shown.quote.citation().path().to_owned(), shown.quote.citation().line());
     let proofs = diagnosis.verdict.grounds.iter().filter(|ground| ground.weight == Weight::Proof);
     let proofs: Vec<(String, u64)> = proofs.flat_map(|ground| &ground.evidence).map(place_of).collect();
     let is_new = |shown: &&Evidence| !proofs.contains(&place_of(shown));
     let of_findings = own.into_iter().flat_map(|f| &f.evidence).chain(follow).chain(&diagnosis.verdict.signs).filter(is_new);
     let of_findings = of_findings.map(|shown| line(diagnosis, words, own, shown));
-    // Where somebody is told why a line is harmless, that line is enough.
+    // If the report explains why a line is harmless, that line is enough.
     let is_excused = diagnosis.verdict.grounds.iter().any(|ground| ground.is_excuse) && proofs.is_empty();
     let grounds = diagnosis.verdict.grounds.iter().filter(|ground| ground.is_excuse || !is_excused);
     let grounds = grounds.filter_map(|ground| of_ground(diagnosis, words, ground, proofs.is_empty()));
     let mut out: Vec<Line> = Vec::new();
     for line in of_findings.chain(grounds) {
-        // Buckets of one histogram become one line, and a line that is quoted with its member and without is told once.
+        // Show the buckets of one histogram as one line, and a line quoted both with and without its member only once.
         let is_same = |other: &Line| {
             let is_nameless = other.member.is_empty() || line.member.is_empty();
             other.said == line.said && (other.member == line.member || is_nameless && other.place == line.place)
@@ -113,7 +112,7 @@ fn told_once<'d>(
     out
 }
 
-/// Puts the smallest share of fast fsyncs among the lines of the first page, even if it is too small to speak for health.
+/// Puts the smallest share of fast fsyncs on the first page, even if it is too small to count as a sign of health.
 fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextWords) {
     let Some(measured) = fsync::slowest(diagnosis) else { return };
     let Some(share) = fsync::share(measured, words) else { return };
@@ -123,7 +122,7 @@ fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextW
     lines.insert(at.unwrap_or(lines.len()).min(MOST - 1), line);
 }
 
-/// What a finding counts: lines of a log that all say the same.
+/// Returns the merge key of the log lines that a finding counts, if they all have the same one.
 fn counted(diagnosis: &Diagnosis, words: &TextWords, own: &Finding) -> Option<String> {
     let logged = own.evidence.iter().filter(|shown| shown.when.is_some());
     let mut kinds: Vec<String> = logged.filter_map(|shown| line(diagnosis, words, Some(own), shown).kind).collect();
@@ -132,16 +131,16 @@ fn counted(diagnosis: &Diagnosis, words: &TextWords, own: &Finding) -> Option<St
 }
 
 impl Line {
-    /// A line that stands for itself.
+    /// Creates a line that is never merged with others.
     fn new(member: String, fact: String, place: String, said: String) -> Self {
         Self { member, fact, place, said, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
     }
 
-    /// Takes in a line that says the same.
+    /// Merges a similar line into this one.
     fn join(&mut self, line: Line) {
         if line.member == self.member || line.member.is_empty() {
             self.is_repeated = true;
-            // Of several that tell one reason the shortest has the most room for it.
+            // Among lines with the same reason, keep the shortest, which leaves the most space for it.
             if wrap::reason(&line.said).is_some() && line.fact.width() < self.fact.width() {
                 (self.fact, self.place, self.said) = (line.fact, line.place, line.said);
             }
@@ -150,7 +149,7 @@ impl Line {
         }
     }
 
-    /// ` (16 times, also on db-2, db-3)`.
+    /// Formats a suffix like ` (16 times, also on db-2, db-3)`.
     fn told_by_others(&self, count: Option<u64>, words: &TextWords) -> String {
         let count = count.filter(|count| self.is_repeated && *count > 1);
         let times = count.map(|n| fill(words.times, &Values::from([("n", grouped(n))])));
@@ -165,14 +164,14 @@ impl Line {
     }
 }
 
-/// What lines have in common that say the same: the reason that they tell. Without one, lines of a log may differ in names and numbers, and others in nothing.
+/// Returns the key for merging similar lines: their reason, if they have one. Otherwise log lines may differ in words with digits, and other lines must be identical.
 fn kind_of(shown: &Evidence, said: &str) -> String {
     let is_value = |word: &str| shown.when.is_some() && word.contains(|c: char| c.is_ascii_digit());
     let pattern = || said.split(' ').map(|word| if is_value(word) { "#" } else { word }).collect::<Vec<_>>().join(" ");
     wrap::reason(said).map_or_else(pattern, str::to_owned)
 }
 
-/// A command line with all settings of a member is told by those of which the finding speaks.
+/// Reduces a long command line to the flags that the finding mentions.
 fn settings(own: Option<&Finding>, said: &str) -> Option<String> {
     const FEWEST: usize = 4;
     let is_command = said.split(' ').filter(|word| word.starts_with("--")).count() >= FEWEST;
@@ -196,7 +195,7 @@ fn line(diagnosis: &Diagnosis, words: &TextWords, own: Option<&Finding>, shown: 
         told.or_else(|| trip(diagnosis, words, shown)).or_else(|| size(words, &excerpt)).or_else(|| absence(words, &excerpt));
     let mut said = told.clone().unwrap_or_else(|| gist(&excerpt));
     let note = shown.note.as_ref().map(|note| escape(note).to_string());
-    // A line with all settings of a member is told by the one that matters.
+    // Reduce a member's full command line to the relevant flag.
     let setting = note.clone().filter(|note| note.starts_with("--") && said.width() > LONG);
     let setting = setting.or_else(|| settings(own, &said).filter(|_| note.is_none()));
     let note = note.filter(|_| setting.is_none()).map(|note| words.marks.aside(&note));
@@ -206,8 +205,7 @@ fn line(diagnosis: &Diagnosis, words: &TextWords, own: Option<&Finding>, shown: 
     Line { kind, ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), said) }
 }
 
-/// What speaks for health: a proof in its own sentence, a measurement with its figures. Lines that are harmless are shown where nothing proves health: then the
-/// answer says why they are.
+/// Returns the line for a reason for health: a proof as its sentence, a measurement with its figures. Harmless lines are shown only if nothing proves health; the answer then explains them.
 fn of_ground(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, is_all: bool) -> Option<Line> {
     let shown = ground.evidence.first()?;
     if ground.weight != Weight::Proof {
@@ -233,13 +231,13 @@ fn key(member: &Untrusted) -> String {
     wrap::cut(&member.escaped().to_string(), WIDEST_MEMBER)
 }
 
-/// Path and line as they stand beside the member's name.
+/// Formats the path and line number for display next to the member's name.
 pub(super) fn place(shown: &Evidence, member: Option<&Untrusted>) -> String {
     let place = shown.quote.citation();
     format!("{}:{}", short(place.path(), member), place.line())
 }
 
-/// The histogram of which a line is a bucket: a bucket alone says nothing to a reader. Whose a pasted one is, the finding knows.
+/// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a reader. A pasted histogram is attributed to the finding's member.
 fn measured<'a>(diagnosis: &'a Diagnosis, own: Option<&Finding>, shown: &Evidence) -> Option<&'a Measurement> {
     let metric = match shown.quote.excerpt().raw().split_once("_bucket{")?.0 {
         name if name.contains("fsync") => "wal_fsync",
@@ -249,13 +247,13 @@ fn measured<'a>(diagnosis: &'a Diagnosis, own: Option<&Finding>, shown: &Evidenc
     let of_finding = || own.and_then(|f| f.members.first());
     let member = shown.member.as_ref().or_else(of_finding);
     let is_its = |m: &&Measurement| m.name == metric && m.member.as_ref() == member;
-    // Of what is over the present tells nothing.
+    // For a recovered fault, prefer the window since start: the recent one does not show it.
     let is_past = own.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
     diagnosis.measurements.iter().filter(is_its).min_by_key(|m| (m.window != "between samples") != is_past)
 }
 
 fn told(measured: &Measurement, words: &TextWords) -> String {
-    // What is measured between two samples is the present.
+    // The window between two samples describes the current state.
     if let Some(p99) = measured.p99.filter(|_| measured.window == "between samples") {
         let values = [("name", named(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
         return fill(words.measured_now, &Values::from(values));
@@ -270,7 +268,7 @@ fn figures(words: &TextWords, name: &str, window: &'static str, count: u64, p99:
     fill(if p99.is_some() { words.measured } else { words.measured_few }, &values)
 }
 
-/// The round trips of which a line is a bucket.
+/// Describes the round-trip histogram that a quoted bucket belongs to.
 fn trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidence) -> Option<String> {
     let (_, labels) = shown.quote.excerpt().raw().split_once("peer_round_trip_time_seconds_bucket{")?;
     let id = labels.split_once("To=\"")?.1.split('"').next()?;
@@ -283,7 +281,7 @@ fn trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidence) -> Option<St
     Some(figures(words, &name, trip.window, trip.count, trip.p99))
 }
 
-/// A size among the metrics, in the unit in which people read it.
+/// Formats a size metric in a readable unit.
 fn size(words: &TextWords, excerpt: &str) -> Option<String> {
     let (name, value) = excerpt.split_once(' ')?;
     let (_, shown) = words.metrics.iter().find(|(known, _)| *known == name && name.ends_with("_bytes"))?;
@@ -291,14 +289,14 @@ fn size(words: &TextWords, excerpt: &str) -> Option<String> {
     Some(format!("{shown} {}", bytes(size as u64)))
 }
 
-/// The head of a list of processes is quoted where etcd is missing below it.
+/// Describes the header of a process list, which is quoted when etcd is missing from the list.
 fn absence(words: &TextWords, excerpt: &str) -> Option<String> {
     let columns: Vec<&str> = excerpt.split_whitespace().collect();
     let is_head = columns.contains(&"PID") && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
     is_head.then(|| words.no_process.to_owned())
 }
 
-/// The message with the time of day at which it was written.
+/// Prefixes a message with its time of day, unless it already contains it.
 fn with_clock(shown: &Evidence, words: &str) -> String {
     let time = shown.when.as_ref().map(|when| when.at.map_or_else(|| when.as_read.escaped().to_string(), |at| at.to_string()));
     let clock = time.as_deref().and_then(clock_of).filter(|clock| !words.contains(clock));
@@ -311,8 +309,7 @@ fn clock_of(time: &str) -> Option<&str> {
     time.get(at..at + 8).filter(|clock| clock.bytes().all(|b| b.is_ascii_digit() || b == b':'))
 }
 
-/// A path as it is found beside its member's name: without the folders that all have and that of the member, and not wider than a
-/// third of the screen.
+/// Shortens a path for display next to its member's name. Removes the common folders and the member's folder, and limits it to about a third of the screen.
 fn short(path: &str, member: Option<&Untrusted>) -> String {
     let path = escape(path).to_string();
     let path = path.rsplit_once("nodes/").map_or(path.as_str(), |(_, rest)| rest);
@@ -330,7 +327,7 @@ fn short(path: &str, member: Option<&Untrusted>) -> String {
     if rest.contains('/') { format!("…/{rest}") } else { rest.to_owned() }
 }
 
-/// The title of the evidence: whose it is, and of what time.
+/// Returns the title of the evidence section, with its hosts and time range.
 pub(super) fn source(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let (input, coverage) = (&diagnosis.input, &diagnosis.coverage);
     let hosts: Vec<String> =
@@ -352,7 +349,7 @@ pub(super) fn source(diagnosis: &Diagnosis, words: &TextWords) -> String {
     if parts.is_empty() { words.evidence.to_owned() } else { [words.evidence, &parts.join(" · ")].join(words.marks.colon) }
 }
 
-/// The end of the evidence: the hosts were read when their logs had ended.
+/// Returns the end of the evidence: the collection time if it is later than the last log line.
 fn later<'t>(logged: &'t str, collected: Option<&'t str>) -> &'t str {
     let at = |time: &str| time.parse::<jiff::Timestamp>().ok();
     let is_later = |collected: &&str| at(collected).zip(at(logged)).is_some_and(|(collected, logged)| collected > logged);

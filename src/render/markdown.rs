@@ -1,7 +1,6 @@
-//! The answer as Markdown, for a ticket: what is wrong, what to do, the lines that show it, who is who; the rest folded.
+//! Renders the report as Markdown for a ticket: the problem, the steps, the evidence and the members. The rest is folded.
 //!
-//! GitHub's Markdown: tables, and `<details>` for what is folded. Commands stand in fenced blocks whose fence is longer than any run of
-//! backticks in them; all other words are escaped.
+//! The dialect is GitHub's, with tables and `<details>`. Commands go in fenced blocks with a fence longer than any run of backticks in them. All other text is escaped.
 
 use std::io::{self, Write};
 
@@ -20,11 +19,11 @@ use crate::{
     words::{Marks, Values, Words, fill},
 };
 
-/// Most characters of any piece of text, and of a line of evidence: a ticket is no report.
+/// Maximum lengths of any piece of text and of an evidence line, to keep the ticket short.
 const MOST: usize = 2000;
 const MOST_FACT: usize = 160;
 
-/// Most of what else was found, and of what is missing.
+/// Maximum number of other findings, and of gaps in the evidence.
 const MOST_OTHER: usize = 8;
 
 /// Writes the ticket.
@@ -73,7 +72,7 @@ impl Ticket<'_> {
         Ok(())
     }
 
-    /// Whoever reads a ticket or a knowledge base has no `explain` at hand.
+    /// Writes the meaning of the finding, because readers of a ticket or knowledge base cannot run `explain`.
     fn means(&self, out: &mut dyn Write) -> io::Result<()> {
         match self.answer.finding().filter(|finding| !finding.means.is_empty()) {
             Some(finding) => writeln!(out, "\n### {}\n\n{}", plain(self.words.text.means), prose(&finding.means)),
@@ -119,7 +118,7 @@ impl Ticket<'_> {
         who.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
     }
 
-    /// What else was found, what the evidence leaves open, and what was not collected.
+    /// Writes the folded section: other findings, open questions and missing evidence.
     fn folded(&self, out: &mut dyn Write) -> io::Result<()> {
         let (text, gaps) = (&self.words.text, &self.diagnosis.coverage.gaps);
         let is_named = |f: &&Finding| self.answer.finding().is_some_and(|named| std::ptr::eq(named, *f));
@@ -148,7 +147,7 @@ impl Ticket<'_> {
         writeln!(out, "\n</details>")
     }
 
-    /// Why the verdict is what it is, where that was asked.
+    /// Writes the explanation of the verdict, if it was requested.
     fn why(&self, out: &mut dyn Write) -> io::Result<()> {
         let Some(why) = &self.diagnosis.why else { return Ok(()) };
         writeln!(out, "\n<details>\n<summary>{}</summary>", plain(self.words.why.title))?;
@@ -180,7 +179,7 @@ impl Ticket<'_> {
     }
 }
 
-/// A table, in which no cell can end itself or its row.
+/// Writes a table. Cells are escaped, so their text cannot end a cell or a row.
 fn table<R: AsRef<[String]>>(out: &mut dyn Write, head: &[impl AsRef<str>], rows: impl Iterator<Item = R>) -> io::Result<()> {
     let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
     writeln!(out, "{}", line(head.iter().map(|name| plain(name.as_ref())).collect()))?;
@@ -188,7 +187,7 @@ fn table<R: AsRef<[String]>>(out: &mut dyn Write, head: &[impl AsRef<str>], rows
     rows.into_iter().try_for_each(|row| writeln!(out, "{}", line(row.as_ref().iter().map(|cell| inline(cell)).collect())))
 }
 
-/// Lines in a block that nothing in them can end: its fence is longer than any run of backticks.
+/// Writes a fenced code block. The fence is longer than any run of backticks, so the content cannot close it.
 fn fenced(out: &mut dyn Write, indent: &str, language: &str, lines: &[String]) -> io::Result<()> {
     let lines: Vec<String> = lines.iter().map(|line| escape(line).to_string()).collect();
     let longest = lines.iter().flat_map(|line| line.split(|c| c != '`')).map(str::len).max().unwrap_or(0);
@@ -211,7 +210,7 @@ fn cut(words: &str, most: usize) -> String {
     }
 }
 
-/// `Impact: none.` with its first word in bold.
+/// Formats a sentence like `Impact: none.` with the part before the colon in bold.
 fn strong(says: &str, marks: Marks) -> String {
     match says.split_once(marks.colon) {
         Some((word, rest)) => titled(&plain(word), marks, &prose(rest)),
@@ -219,7 +218,7 @@ fn strong(says: &str, marks: Marks) -> String {
     }
 }
 
-/// A title in bold, and what it says. Between Chinese characters, bold words do not end behind a mark: GitHub would show the asterisks.
+/// Formats a bold title followed by text. A Chinese colon stays outside the bold part, or GitHub would show the asterisks.
 pub(super) fn titled(title: &str, marks: Marks, says: &str) -> String {
     match marks.colon.strip_suffix(' ') {
         Some(colon) => format!("**{title}{colon}** {says}"),
@@ -227,7 +226,7 @@ pub(super) fn titled(title: &str, marks: Marks, says: &str) -> String {
     }
 }
 
-/// A sentence: what stands between backticks stays code, everything else is escaped.
+/// Escapes a sentence, but keeps spans between backticks as code.
 fn prose(words: &str) -> String {
     let words = cut(words, MOST);
     let (mut out, mut rest) = (String::new(), words.as_str());
@@ -241,11 +240,11 @@ fn prose(words: &str) -> String {
     out
 }
 
-/// Words without a mark-up of their own: no emphasis, link, picture, table, tag, entity, formula or heading.
+/// Escapes inline markup: emphasis, links, images, tables, tags, entities, formulas and headings.
 fn inline(words: &str) -> String {
     let mut out = String::new();
     for c in escape(&cut(words, MOST)).to_string().chars() {
-        // An address is no link: who clicks on what a hostile log names?
+        // Prevent automatic links, since a URL may come from a hostile log.
         let is_link = c == ':' && !out.is_empty();
         if matches!(c, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '~' | '&' | '$' | '#' | '!')
             || (is_link && ends_as_scheme(&out))
@@ -257,10 +256,10 @@ fn inline(words: &str) -> String {
     out
 }
 
-/// The same at the beginning of a line, where words could begin a list, too.
+/// Escapes text like `inline`, and also list markers, for use at the start of a line.
 pub(super) fn plain(words: &str) -> String {
     let mut out = inline(words);
-    // At the beginning of a line these would begin a list or a line of a heading.
+    // At the start of a line, these would begin a list or underline a heading.
     let begins_list = out.starts_with(['+', '-', '=']);
     let number = out.bytes().take_while(u8::is_ascii_digit).count();
     if begins_list {

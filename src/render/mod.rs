@@ -1,4 +1,4 @@
-//! One file for each output format. A presenter prints what the diagnosis says and looks nothing up.
+//! Renders a diagnosis, with one file or folder for each output format. Renderers print only the contents of the diagnosis and look nothing up.
 
 mod answer;
 mod certain;

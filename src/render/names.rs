@@ -1,8 +1,8 @@
-//! Names of the scales, by which the words of a language are looked up.
+//! The names of impacts, severities and states, used as keys into a language's tables.
 
 use crate::diagnosis::{Impact, Severity, State};
 
-/// The sentence or word that a table has for a name; the name itself where it has none.
+/// Looks up the text for `name` in a table, falling back to the name itself.
 pub(super) fn named<'a>(table: &[(&str, &'a str)], name: &'a str) -> &'a str {
     table.iter().find(|(key, _)| *key == name).map_or(name, |(_, words)| *words)
 }

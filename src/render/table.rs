@@ -1,4 +1,4 @@
-//! Tables without lines, laid out by `comfy-table`: columns as wide as their words, wrapped where the room ends.
+//! Borderless tables, laid out by `comfy-table`. Columns fit their content and wrap if the table is too wide.
 
 use std::io::{self, Write};
 
@@ -9,13 +9,13 @@ use unicode_width::UnicodeWidthStr;
 use super::wrap;
 use crate::text::escape;
 
-/// Columns between two columns.
+/// The number of spaces between columns.
 const GAP: u16 = 2;
 
-/// Most columns of one cell, wrapped or not: a name of a megabyte is not a table any more.
+/// Maximum display width of a cell's text, before wrapping. Without it, a name of a megabyte would ruin the table.
 const MOST: usize = 240;
 
-/// A cell and how it looks.
+/// The text of a table cell and its style.
 #[derive(Clone, Debug, Default)]
 pub struct Cell {
     text: String,
@@ -23,12 +23,12 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// Words in a style; hostile characters are made visible.
+    /// Creates a styled cell. Characters that could control a terminal are escaped.
     pub fn styled(text: &str, style: Style) -> Self {
         Self { text: wrap::cut(&escape(text).to_string(), MOST), style }
     }
 
-    /// Whether it has no words.
+    /// Whether the cell has no text.
     pub(super) fn is_empty(&self) -> bool {
         self.text.is_empty()
     }
@@ -56,7 +56,7 @@ impl From<&str> for Cell {
     }
 }
 
-/// Writes rows below each other, laid out for `width` columns.
+/// Writes rows as a table that fits in `width` columns.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -66,7 +66,7 @@ pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]
     }
     let mut table = Table::new();
     table.load_style(NOTHING).set_content_arrangement(ContentArrangement::Dynamic).enforce_styling().style_text_only();
-    // The gap behind the last column is no room that is taken.
+    // The gap after the last column is trimmed, so it does not count towards the width.
     let room = width.saturating_sub(indent.len()) + usize::from(GAP);
     table.set_width(u16::try_from(room).unwrap_or(u16::MAX));
     table.add_rows(rows.iter().map(|row| row.iter().map(Cell::laid).collect::<Vec<_>>()));
@@ -76,14 +76,14 @@ pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]
     table.lines().try_for_each(|line| writeln!(out, "{}", format!("{indent}{line}").trim_end()))
 }
 
-/// The width that the rows take if nothing is wrapped.
+/// Returns the width of the table if nothing is wrapped.
 pub fn natural_width(rows: &[Vec<Cell>]) -> usize {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let widest = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.text.width()).max().unwrap_or(0);
     (0..columns).map(widest).sum::<usize>() + usize::from(GAP) * columns.saturating_sub(1)
 }
 
-/// Rows without the columns in which no cell says anything.
+/// Returns the rows without the columns in which every cell is empty.
 pub(super) fn without_empty_columns(rows: &[Vec<Cell>]) -> Vec<Vec<Cell>> {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let is_told = |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(|cell| !cell.is_empty()));

@@ -1,14 +1,14 @@
-//! Durations, sizes and shares as a reader says them.
+//! Formats durations, sizes and percentages for people.
 
 use crate::diagnosis::Quantile;
 
-/// `100 µs`, `8 ms`, `1.024 s`. Bounds of etcd's buckets are printed whole.
+/// Formats seconds as `100 µs`, `8 ms` or `1.024 s`. The bounds of etcd's buckets are printed exactly.
 pub(super) fn seconds(seconds: f64) -> String {
     let (factor, unit) = unit(seconds);
     format!("{} {unit}", rounded(seconds * factor))
 }
 
-/// A bound as the mark of an axis: `8 ms`, `0.5 s`, `4 s`.
+/// Formats a bucket bound as a short axis label: `8 ms`, `0.5 s`, `4 s`.
 pub(super) fn about(bound: f64) -> String {
     match bound {
         ..0.4 => seconds(bound),
@@ -17,7 +17,7 @@ pub(super) fn about(bound: f64) -> String {
     }
 }
 
-/// A quantile's bucket: `≤ 1 ms`, `8–16 ms`, `0.512–1.024 s`, `> 8.192 s`.
+/// Formats the bucket of a quantile: `≤ 1 ms`, `8–16 ms`, `0.512–1.024 s`, `> 8.192 s`.
 pub(super) fn bucket(quantile: Quantile) -> String {
     match quantile.le {
         None => format!("> {}", seconds(quantile.gt)),
@@ -34,12 +34,12 @@ fn unit(seconds: f64) -> (f64, &'static str) {
     }
 }
 
-/// Four decimals of a bound like 0.0128 s; the rounding takes off what binary fractions add.
+/// Rounds to four decimals, which keeps a bound like 0.0128 s and removes floating-point noise.
 fn rounded(value: f64) -> f64 {
     (value * 1e4).round() / 1e4
 }
 
-/// `20.5 kB`, `2.1 GB`: thousands, as the sentences of the rules have it.
+/// Formats a size as `20.5 kB` or `2.1 GB`, in powers of 1000 like the sentences of the rules.
 pub fn bytes(bytes: u64) -> String {
     const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
     match UNITS.iter().find(|(size, _)| bytes >= *size) {
@@ -48,7 +48,7 @@ pub fn bytes(bytes: u64) -> String {
     }
 }
 
-/// `45 s`, `12 min`, `3 h`, `6 d`: how long a gap is.
+/// Formats a time span in microseconds as `45 s`, `12 min`, `3 h` or `6 d`.
 pub(super) fn span(us: u64) -> String {
     match us {
         0..1_000_000 => format!("{} ms", us / 1000),
@@ -59,7 +59,7 @@ pub(super) fn span(us: u64) -> String {
     }
 }
 
-/// `99.95 %`, `< 0.01 %`; never rounded up to all of it.
+/// Formats `n` out of `of` as `99.95 %` or `< 0.01 %`. Never rounds up to 100 %.
 pub(super) fn share(n: u64, of: u64) -> String {
     if n == 0 || of == 0 {
         return "0 %".to_owned();
@@ -74,7 +74,7 @@ pub(super) fn share(n: u64, of: u64) -> String {
     }
 }
 
-/// `292 001`: groups of three, with a narrow space that does not break.
+/// Formats a count like `292 001`, in groups of three digits separated by a narrow no-break space.
 pub(super) fn grouped(count: u64) -> String {
     let digits = count.to_string();
     let mut out = String::new();

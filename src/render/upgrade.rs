@@ -1,4 +1,4 @@
-//! Whether a cluster may be upgraded, as text for a terminal and as Markdown for a ticket.
+//! Renders the result of an upgrade check as terminal text or as Markdown.
 
 use std::io::{self, Write};
 
@@ -12,14 +12,14 @@ use crate::{
     words::UpgradeWords,
 };
 
-/// The answers in the order in which their requirements are told, each with the place of its title.
+/// The requirement states in report order, each with the index of its title.
 const PARTS: [(Readiness, usize); 3] = [(Readiness::NotYet, 0), (Readiness::CannotTell, 1), (Readiness::Ready, 2)];
 
 fn answer(upgrade: &Upgrade, words: &UpgradeWords) -> &'static str {
     let ([ready, cannot_tell, not_yet], [downgrade, _]) = (words.answers, words.downgrade);
     match upgrade.answer {
         _ if upgrade.downgrade => downgrade,
-        // Nothing is required where all members run the release already.
+        // There are no requirements if all members already run the release.
         Readiness::Ready if upgrade.requirements.is_empty() => words.up_to_date,
         Readiness::Ready => ready,
         Readiness::CannotTell => cannot_tell,
@@ -27,7 +27,7 @@ fn answer(upgrade: &Upgrade, words: &UpgradeWords) -> &'static str {
     }
 }
 
-/// Requirements by their state, with the title above them.
+/// Groups the requirements by state, with a title for each group.
 fn parts<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> Vec<(&'static str, Vec<&'u Requirement>)> {
     let of = |(state, title): (Readiness, usize)| {
         let all: Vec<&Requirement> = upgrade.requirements.iter().filter(|requirement| requirement.state == state).collect();
@@ -36,14 +36,14 @@ fn parts<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> Vec<(&'static str, V
     PARTS.into_iter().map(of).filter(|(_, all)| !all.is_empty()).collect()
 }
 
-/// How to upgrade, told once nothing stands in the way, or to go back, below its title.
+/// Returns the title and the steps of the upgrade or downgrade. Upgrade steps are shown only once all requirements are met.
 fn steps<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> (&'static str, &'u [String]) {
     let ([.., up], [_, down]) = (words.titles, words.downgrade);
     let is_told = upgrade.downgrade || upgrade.answer == Readiness::Ready;
     (if upgrade.downgrade { down } else { up }, if is_told { &upgrade.steps } else { &[] })
 }
 
-/// The answer for a terminal: first what it is, then what to do.
+/// Writes the result for a terminal: first the answer, then the requirements and steps.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -69,7 +69,7 @@ pub fn text(upgrade: &Upgrade, words: &UpgradeWords, width: usize, out: &mut dyn
     Ok(())
 }
 
-/// The same for a ticket.
+/// Writes the result as Markdown, for a ticket.
 ///
 /// # Errors
 /// When the output cannot be written.

@@ -1,4 +1,4 @@
-//! Who is who: the members with the value that decides, without columns that say nothing.
+//! Builds the member table, with the value that the verdict compares and without empty columns.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -13,48 +13,48 @@ use crate::{
     words::{TextWords, Values, fill},
 };
 
-/// Widest that a name is shown, in columns: a hostile bundle has one of a megabyte.
+/// Maximum display width of a name. A hostile bundle can supply a name of a megabyte.
 const WIDEST: usize = 80;
 
-/// Columns of the first page: name, role, the compared value, version, address and id.
+/// The number of columns on the first page: name, role, the compared value, version, address and id.
 const FIRST: usize = 6;
 
-/// The columns of the name, of how a member is, and of its id.
+/// The column indexes of a member's name, state and id.
 const NAME: usize = 0;
 const STATE: usize = 1;
 const ID: usize = 5;
 
-/// Columns whose value can be the compared one, by its name: the table then has it there.
+/// The columns that can duplicate the compared value, by that value's name. A duplicate is dropped.
 const COMPARED: [(&str, usize); 2] = [("db", 6), ("index", 8)];
 
-/// Columns that are left out first where a row does not fit.
+/// The order in which columns are dropped if a row does not fit.
 const LEAST: &[usize] = &[8, 7, 6, 3, 5];
 
-/// The members' table. All words are escaped.
+/// The member table. All text is escaped.
 pub(super) struct Who {
-    /// How many there are, and how many of them are healthy.
+    /// The title, with the number of members and of healthy ones.
     pub(super) title: String,
-    /// Names of the columns.
+    /// The column headings.
     pub(super) head: Vec<String>,
     /// A row for each member.
     pub(super) rows: Vec<Row>,
-    /// Hosts that may be one of them, a sentence each.
+    /// One sentence for each host that may be one of the members.
     pub(super) notes: Vec<String>,
     columns: Vec<usize>,
 }
 
-/// A member.
+/// The row of one member.
 pub(super) struct Row {
-    /// Its cells; empty where nothing is known.
+    /// The cells; empty if the value is unknown.
     pub(super) cells: Vec<String>,
-    /// Whether it answered that it is not healthy, or did not answer.
+    /// Whether the member reported unhealthy or did not answer.
     pub(super) is_ill: bool,
-    /// Whether another cell has its name: it is called after its address or its id.
+    /// Whether another cell repeats the name, because the member is named after its address or id.
     is_named_twice: bool,
 }
 
 impl Who {
-    /// The members of a diagnosis, with all columns or those of the first page.
+    /// Builds the table with all columns, or with only those of the first page.
     pub(super) fn of(diagnosis: &Diagnosis, words: &TextWords, is_whole: bool) -> Self {
         let is_known = |row: &&MemberRow| row.maybe.is_empty() || row.id.is_some() || !row.endpoints.is_empty();
         let (mut known, maybe): (Vec<&MemberRow>, Vec<&MemberRow>) = diagnosis.members.iter().partition(is_known);
@@ -64,7 +64,7 @@ impl Who {
         let has_roles = known.iter().all(|row| !is_ill(row)) && known.iter().any(|row| row.role.is_some());
         let compared = diagnosis.verdict.compare.map_or("", |by| named(words.compared, by));
         let [member, version, client, id, db, term, index] = words.columns;
-        // The address for peers is none for clients.
+        // Use the heading for client addresses only if no row falls back to a peer address.
         let address = if known.iter().all(|row| !row.endpoints.is_empty()) { client } else { words.address };
         let head = [member, if has_roles { words.role } else { words.state }, compared, version, address, id, db, term, index];
         let rows = known.iter().map(|row| Row::of(diagnosis, words, row)).collect();
@@ -84,19 +84,19 @@ impl Who {
         if !is_whole && who.rows.iter().all(|row| row.is_named_twice) {
             who.drop(NAME);
         }
-        // Names alone, or ids, tell nothing that a reader does not know.
+        // A table of only names or ids would add nothing.
         if !is_whole && who.columns.len() < 2 && diagnosis.cluster.as_ref().is_none_or(|row| row.healthy.is_none()) {
             who.rows.clear();
         }
         who
     }
 
-    /// Where the column is that says how a member is.
+    /// Returns the index of the state column, if it is shown.
     pub(super) fn state(&self) -> Option<usize> {
         self.columns.iter().position(|column| *column == STATE)
     }
 
-    /// Without the columns for which there is no room.
+    /// Drops optional columns until the table fits in `width`.
     pub(super) fn within(mut self, room: usize) -> Self {
         let is_named = self.columns.contains(&NAME);
         for column in LEAST.iter().filter(|column| is_named || **column != ID) {
@@ -120,8 +120,7 @@ impl Who {
     }
 }
 
-/// Takes out rows that say no more than an id, where there are enough others for all members: a log names ids that are none of them.
-/// Whom a finding names stays.
+/// Removes rows that have only an id if there are enough other rows for all voters, since logs also mention ids of non-members. Keeps rows that a finding names.
 fn leave_out_ids(diagnosis: &Diagnosis, rows: &mut Vec<&MemberRow>) {
     let says_more = |row: &MemberRow| {
         let is_somewhere = !row.endpoints.is_empty() || !row.addresses.is_empty();
@@ -154,7 +153,7 @@ fn is_ill(row: &MemberRow) -> bool {
     row.state.is_some() || row.health.is_some_and(|health| health != "healthy")
 }
 
-/// Diagnoses whose members are not there.
+/// Diagnoses that mean that their members are down.
 const GONE: &[Code] = &[Code::MEMBER_DOWN, Code::QUORUM_LOST];
 
 fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
@@ -167,7 +166,7 @@ fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     };
     let is_voter = |row: &&MemberRow| row.role.is_none_or(|role| role != "learner");
     let ill = diagnosis.members.iter().filter(is_voter).filter(|row| is_ill(row) || is_named(row)).count() as u64;
-    // Who was not asked is not ill.
+    // Members that were not asked count as unknown, not as unhealthy.
     let unknown = row.voters.saturating_sub(healthy).saturating_sub(ill);
     let count = |n: u64| n.to_string();
     let values =
@@ -182,7 +181,7 @@ fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
 
 fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<String> {
     let address = |url: &Untrusted| name(url).split("://").last().unwrap_or_default().to_owned();
-    // The port for peers is none for clients.
+    // Show a peer address without its port, which clients cannot use.
     let of_host = |url: &Untrusted| address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned());
     let address = row.endpoints.first().map(address).or_else(|| row.addresses.first().map(of_host));
     let cells = [
@@ -199,9 +198,9 @@ fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<Strin
     cells.map(Option::unwrap_or_default).to_vec()
 }
 
-/// A healthy member is told by its role.
+/// Returns the text of the state column. A healthy member shows its role.
 fn state(words: &TextWords, row: &MemberRow) -> String {
-    // That a member was a follower says nothing where it is ill.
+    // Omit the role of an unhealthy follower, which adds nothing.
     let role = row.role.filter(|role| !is_ill(row) || *role != "follower").map(|role| named(words.roles, role));
     let health = row.state.map(|state| named(words.conditions, state));
     let health = health.or_else(|| row.health.map(|health| named(words.healths, health)));
@@ -213,7 +212,7 @@ fn state(words: &TextWords, row: &MemberRow) -> String {
     }
 }
 
-/// The value by which the verdict tells the members apart.
+/// Returns the member's value for the metric that the verdict compares.
 fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option<String> {
     match diagnosis.verdict.compare? {
         "db" => {
@@ -226,7 +225,7 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
     }
 }
 
-/// The 99th percentile of a member's histogram: between two samples, where there are enough operations for one.
+/// Returns the 99th percentile of a member's histogram. Prefers the window between two samples if it has enough operations.
 pub(super) fn tail(diagnosis: &Diagnosis, member: &Untrusted, metric: &str) -> Option<Quantile> {
     let of = diagnosis.measurements.iter().filter(|m| m.name == metric && m.member.as_ref() == Some(member));
     of.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != "between samples")?.p99

@@ -1,4 +1,4 @@
-//! Why the verdict is what it is, in sentences that all forms of the report share.
+//! Builds the explanation of the verdict that all report formats share.
 
 use super::{
     answer::Answer,
@@ -11,50 +11,50 @@ use crate::{
     words::{Marks, Values, WhyWords, Words, fill, listed},
 };
 
-/// Most of what follows, of other causes and of kinds of evidence: all of it fits on a screen.
+/// Maximum number of consequences. This and the following limits keep the explanation on one screen.
 const MOST_FOLLOW: usize = 6;
 const MOST_OTHERS: usize = 5;
 const MOST_KINDS: usize = 5;
 const MOST_OPEN: usize = 3;
 
-/// Most causes that are named of those that a kind of evidence would have shown.
+/// Maximum number of causes listed for one kind of evidence.
 const MOST_CODES: usize = 3;
 
-/// Reasons of one kind, below their title.
+/// A titled section of the explanation.
 pub(super) struct Part {
     pub(super) title: &'static str,
     pub(super) items: Vec<Item>,
 }
 
 impl Item {
-    /// Its name with the mark behind it, where it has one.
+    /// Returns the name followed by a colon, or an empty string if there is no name.
     pub(super) fn title(&self, marks: Marks) -> String {
         if self.name.is_empty() { String::new() } else { format!("{}{}", self.name, marks.colon) }
     }
 }
 
-/// A reason.
+/// One entry in a section of the explanation.
 #[derive(Default)]
 pub(super) struct Item {
-    /// What it is about: a code, a kind of evidence, or nothing but what it says.
+    /// The subject: a code or a kind of evidence. May be empty.
     pub(super) name: String,
     pub(super) says: String,
-    /// Path and line; escaped.
+    /// The path and line number, escaped.
     pub(super) place: String,
-    /// The command whose output would tell.
+    /// The command that collects the deciding evidence.
     pub(super) command: Option<String>,
-    /// What follows from it.
+    /// The consequences of this entry.
     pub(super) below: Vec<Item>,
 }
 
-/// All reasons but the lines that show it, without empty parts.
+/// Returns the non-empty sections of the explanation, except the evidence lines.
 pub(super) fn parts(diagnosis: &Diagnosis, why: &Why, answer: &Answer<'_>, words: &Words) -> Vec<Part> {
     let told = Telling { diagnosis, words, why: &words.why };
     let is_healthy = matches!(diagnosis.verdict.primary, Some(Code::HEALTHY | Code::TRANSIENT));
-    // Of a cluster that is surely healthy nobody asks what else it could have.
+    // For a cluster that is certainly healthy, do not list causes that lack evidence.
     let is_certain = is_healthy && diagnosis.verdict.confidence == Confidence::High;
     let follow = told.follow(&why.tree, answer);
-    // What follows is told there, a fault that is over by a healthy answer itself, and what could still be is told by the leads.
+    // Skip causes shown elsewhere: among the consequences, in a healthy answer that names a past fault, or among the leads.
     let is_new = |other: &&Other| match &other.against {
         Against::Missing { .. } => diagnosis.verdict.primary.is_some() && !is_certain,
         Against::Follows { .. } => !is_healthy && !is_among(&follow, other.code),
@@ -79,7 +79,7 @@ pub(super) fn parts(diagnosis: &Diagnosis, why: &Why, answer: &Answer<'_>, words
     parts.into_iter().filter(|part| !part.items.is_empty()).collect()
 }
 
-/// Whether a code is told among these, or below them.
+/// Whether a code appears in these items or their consequences.
 fn is_among(items: &[Item], code: Code) -> bool {
     items.iter().any(|item| item.name == code.as_str() || is_among(&item.below, code))
 }
@@ -91,7 +91,7 @@ struct Telling<'a> {
 }
 
 impl Telling<'_> {
-    /// What follows from the finding that is named.
+    /// Returns the consequences of the finding that the verdict names.
     fn follow(&self, tree: &[Branch], answer: &Answer<'_>) -> Vec<Item> {
         let at = answer.finding().and_then(|named| self.diagnosis.findings.iter().position(|f| std::ptr::eq(f, named)));
         let mut room = MOST_FOLLOW;
@@ -154,7 +154,7 @@ impl Telling<'_> {
     }
 }
 
-/// The branch of a finding, wherever it is.
+/// Finds the branch of the finding with index `at`, at any depth.
 fn branch_of(tree: &[Branch], at: usize) -> Option<&Branch> {
     tree.iter().find_map(|branch| if branch.finding == at { Some(branch) } else { branch_of(&branch.follows, at) })
 }

@@ -1,4 +1,4 @@
-//! Words laid out in columns: broken at blanks, wide characters counted as two.
+//! Wraps and truncates text by display width. Wide characters count as two columns.
 
 use std::io::{self, Write};
 
@@ -6,16 +6,16 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::text::escape;
 
-/// Least room for words, however narrow the terminal is and however wide the mark.
+/// Minimum width of the text, however narrow the terminal or wide the prefix.
 const LEAST: usize = 20;
 
-/// Marks that end words of Chinese and Japanese; no line begins with one.
+/// Chinese and Japanese closing punctuation, which must not begin a line.
 const CLOSING: &str = "，。、；：！？）」』》〉】〕…";
 
-/// Marks that open; no line ends with one.
+/// Chinese and Japanese opening punctuation, which must not end a line.
 const OPENING: &str = "（「『《〈【〔";
 
-/// Words behind a mark, wrapped at `width` columns, the further lines below the first word.
+/// Writes `words` after the prefix `mark`, wrapped at `width` columns, with further lines indented by the width of the prefix.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -29,7 +29,7 @@ pub fn item(out: &mut dyn Write, width: usize, mark: &str, words: &str) -> io::R
     Ok(())
 }
 
-/// Breaks at blanks and between wide characters; a word that is longer than a line stands alone on one.
+/// Wraps text at spaces and between wide characters. A word longer than a line gets its own line.
 pub fn lines(words: &str, room: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in words.split_whitespace() {
@@ -48,7 +48,7 @@ pub fn lines(words: &str, room: usize) -> Vec<String> {
     lines
 }
 
-/// Most Chinese words have two characters: none of them stands alone on the last line.
+/// Moves one character down if the last line would hold a single Chinese character, since most Chinese words have two.
 fn keep_company(lines: &mut [String]) {
     let [.., before, last] = lines else { return };
     let is_letter = |c: &char| is_wide(*c) && !CLOSING.contains(*c) && !OPENING.contains(*c);
@@ -61,7 +61,7 @@ fn keep_company(lines: &mut [String]) {
     }
 }
 
-/// The pieces of a word between which a line may break: beside wide characters, as Chinese is written without blanks.
+/// Splits a word at the possible line breaks next to wide characters, since Chinese is written without spaces.
 fn pieces(word: &str) -> Vec<&str> {
     let (mut pieces, mut start, mut before) = (Vec::new(), 0, None);
     for (at, c) in word.char_indices() {
@@ -80,13 +80,13 @@ fn is_wide(c: char) -> bool {
     c.width() == Some(2)
 }
 
-/// Breaks a quoted line so that nothing of it is lost and its blanks stay: where words end if that is near the edge, else anywhere.
+/// Wraps a quoted line, keeping all of its text and its inner spacing. Breaks at a separator near the right edge, or else anywhere.
 pub(super) fn quoted(words: &str, room: usize) -> Vec<String> {
     let room = room.max(2);
     let (mut lines, mut rest) = (Vec::new(), words);
     loop {
         let (mut taken, mut edge, mut good) = (0, 0, 0);
-        // Only as much is measured as fits: a line of a megabyte is passed once.
+        // Measure only as much as fits, so that a line of a megabyte is scanned once.
         for (at, c) in rest.char_indices() {
             taken += c.width().unwrap_or(0);
             if taken > room {
@@ -109,7 +109,7 @@ pub(super) fn quoted(words: &str, room: usize) -> Vec<String> {
     lines
 }
 
-/// Cuts to a width in columns, with a mark.
+/// Truncates text to `width` columns, marking the cut with an ellipsis.
 pub fn cut(words: &str, room: usize) -> String {
     if words.width() <= room {
         return words.to_owned();
@@ -126,17 +126,17 @@ pub fn cut(words: &str, room: usize) -> String {
     out
 }
 
-/// Columns that are left for the beginning at least, where a reason is kept.
+/// Minimum columns left for the beginning of a line when its reason is kept.
 const BEGINNING: usize = 12;
 
-/// The reason that words tell, as errors do that name it last: `context: context: reason`.
+/// Returns the final reason of an error chain of the form `context: context: reason`.
 pub(super) fn reason(words: &str) -> Option<&str> {
     let is_reason = |part: &&str| part.contains(' ') && part.chars().all(|c| c.is_alphabetic() || " '/-.".contains(c));
     let parts = words.split(": ").skip(1).map(|part| part.split(['"', '(', ')', ',']).next().unwrap_or_default().trim());
     parts.filter(is_reason).last()
 }
 
-/// Cuts to a width in columns; where the words tell a reason, the middle is left out.
+/// Truncates text to `width` columns. If it contains a reason, keeps the reason and cuts the text before it.
 pub(super) fn cut_within(words: &str, room: usize) -> String {
     match reason(words).filter(|reason| reason.width() + BEGINNING < room) {
         Some(reason) if words.width() > room => format!("{} {reason}", cut_at_word(words, room - reason.width() - 1)),
@@ -144,7 +144,7 @@ pub(super) fn cut_within(words: &str, room: usize) -> String {
     }
 }
 
-/// Cuts to a width in columns where a word ends, unless that takes half of it.
+/// Truncates text to `width` columns at a word boundary, unless that would waste half of the width.
 pub(super) fn cut_at_word(words: &str, room: usize) -> String {
     let cut = cut(words, room);
     let whole = cut.strip_suffix('…').filter(|_| cut != words).and_then(|cut| Some(cut.rsplit_once(' ')?.0));

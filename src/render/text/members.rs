@@ -1,4 +1,4 @@
-//! The members' table.
+//! Prints the member table.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Quoted lines below what they show, each with its path and line, and its time where the line does not say it.
+//! Prints quoted evidence with its path and line number, and with its time if the text does not contain it.
 
 use std::io::{self, Write};
 
@@ -11,14 +11,14 @@ use crate::{
     text::escape,
 };
 
-/// Most lines of the report that one quoted line takes.
+/// Maximum number of output lines for one quote.
 const MOST_LINES: usize = 3;
 
-/// Least room beside the place in which a cut line still says something.
+/// Minimum width next to the location at which a truncated quote is still useful.
 const LEAST_BESIDE: usize = 40;
 
 impl Page<'_> {
-    /// Up to so many quotes, each in a few lines.
+    /// Writes up to `limit` quotes, each on a few lines.
     pub(super) fn quotes(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence], most: usize) -> io::Result<()> {
         let (most, lines) = (self.most(most), self.most(MOST_LINES));
         let mut path = "";
@@ -29,7 +29,7 @@ impl Page<'_> {
         self.more(out, indent, evidence.len(), most)
     }
 
-    /// One quote in a line or two, for what is told in brief.
+    /// Writes the first quote on one or two lines, or all quotes in verbose mode.
     pub(super) fn brief_quote(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence]) -> io::Result<()> {
         if self.is_verbose {
             return self.quotes(out, indent, evidence, usize::MAX);
@@ -53,7 +53,7 @@ impl Page<'_> {
             let words = wrap::cut(&words, self.width - taken);
             return writeln!(out, "{indent}{FAINT}{place}{time}{FAINT:#}  {words}");
         }
-        // What belongs to the place goes below the words where there is no room beside it.
+        // The time and the note go below the quote if they do not fit next to the location.
         let (mut beside, mut below) = (String::new(), String::new());
         for part in [time, note] {
             let fits = indent.width() + place.width() + beside.width() + part.width() <= self.width;
@@ -67,7 +67,7 @@ impl Page<'_> {
             lines = vec![wrap::cut(&words, room)];
         } else if lines.len() > most {
             lines.truncate(most);
-            // The mark takes the place of the last character where there is no room for it.
+            // The ellipsis replaces the last character if the line is full.
             lines.iter_mut().skip(most - 1).for_each(|line| *line = wrap::cut(&format!("{line}…"), room));
         }
         lines.iter().try_for_each(|line| writeln!(out, "{inner}{line}"))?;
@@ -75,7 +75,7 @@ impl Page<'_> {
     }
 }
 
-/// A record of zap from its message on, where only one line of it is shown: what stands before says less.
+/// Drops the part of a zap record before its message, for quotes limited to one line.
 fn from_message(words: &str) -> String {
     match words.find("\"msg\":\"").filter(|at| *at > LEAST_BESIDE) {
         Some(at) => format!("… {}", words.get(at..).unwrap_or_default()),
@@ -83,7 +83,7 @@ fn from_message(words: &str) -> String {
     }
 }
 
-/// `path:line`; of a path that stood just above only its end, as `…/end:line`.
+/// Formats `path:line`. A path equal to the previous one is shortened to `…/name:line`.
 fn place(shown: &Evidence, above: &str) -> String {
     let place = shown.quote.citation();
     let path = match place.path().rsplit_once('/') {
@@ -93,11 +93,11 @@ fn place(shown: &Evidence, above: &str) -> String {
     format!("{}:{}", escape(&path), place.line())
 }
 
-/// The line's time, where the words that are shown do not hold it.
+/// Returns the line's time, unless the displayed text already contains it.
 fn time_beside(shown: &Evidence, words: &str) -> Option<String> {
     let when = shown.when.as_ref()?;
     let as_read = when.as_read.escaped().to_string();
-    // Of a time with a fraction the whole seconds are enough to find it in the line.
+    // Search the line for the time without its fractional seconds.
     let clock = as_read.split(['.', ',']).next().unwrap_or(&as_read);
     if clock.is_empty() || words.contains(clock) {
         return None;

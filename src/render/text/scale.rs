@@ -1,4 +1,4 @@
-//! How findings look by their place on the scales, whose names the formats share.
+//! Terminal styles for findings by state and severity, and the shared names of these scales.
 
 use anstyle::Style;
 
@@ -7,7 +7,7 @@ pub(super) use crate::render::names::{named, severity_name as severity, state_na
 
 use crate::diagnosis::{Finding, Severity, State};
 
-/// How a finding's code looks.
+/// Returns the style for a finding's code.
 pub(super) fn style(finding: &Finding) -> Style {
     match (finding.state, finding.severity) {
         (State::Recovered, _) => GOOD,

@@ -1,4 +1,4 @@
-//! Why the verdict is what it is, on one screen.
+//! Prints the explanation of the verdict on one screen.
 
 use std::io::{self, Write};
 
@@ -12,14 +12,14 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most lines that one fact takes.
+/// Maximum number of output lines for one evidence line.
 const MOST_FACT_LINES: usize = 2;
 
-/// Most commands: whoever has run three decides anew.
+/// Maximum number of commands. After running three, the user should reassess.
 const MOST_COMMANDS: usize = 3;
 
 impl Page<'_> {
-    /// The answer, the lines that show it, what follows from it, and why it is nothing else.
+    /// Writes the answer, its evidence, its consequences, and the reasons against other causes.
     pub(super) fn why(&self, out: &mut dyn Write, why: &Why) -> io::Result<()> {
         let words = &self.words.answer;
         let state = self.answer.state();
