@@ -303,7 +303,7 @@ fn with_clock(shown: &Evidence, words: &str) -> String {
     clock.map_or_else(|| words.to_owned(), |clock| format!("{clock} {words}"))
 }
 
-/// `16:22:25` of a time in any form.
+/// Extracts the time of day, such as `16:22:25`, from a timestamp in any format.
 fn clock_of(time: &str) -> Option<&str> {
     let at = time.find(':')?.checked_sub(2)?;
     time.get(at..at + 8).filter(|clock| clock.bytes().all(|b| b.is_ascii_digit() || b == b':'))

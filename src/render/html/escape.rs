@@ -1,13 +1,13 @@
-//! The only way into the page: tags are words of this program, and everything else is escaped for text and for attributes alike.
+//! The only way to write to the page. Markup must be a literal of this program; everything else is escaped for both text and attributes.
 
 use std::fmt::Write as _;
 
 use crate::{render::units::grouped, text::escape};
 
-/// Most characters that are shown of one piece of text; whoever needs more has the place where it stands.
+/// Maximum number of characters shown of one piece of text. The cited file has the rest.
 const MOST: usize = 4000;
 
-/// Most parts of a path between which it may be broken.
+/// Maximum number of line-break opportunities in a path.
 const MOST_PARTS: usize = 32;
 
 /// A page that is being written.
@@ -17,18 +17,18 @@ pub(super) struct Html {
 }
 
 impl Html {
-    /// Tags. They cannot hold a word out of a bundle: those are not `'static`.
+    /// Appends markup. It cannot contain text from a bundle, which is never `'static`.
     pub(super) fn tag(&mut self, tag: &'static str) -> &mut Self {
         self.out.push_str(tag);
         self
     }
 
-    /// Words, between tags or between the quotation marks of an attribute.
+    /// Appends escaped text, for use between tags or in a quoted attribute.
     pub(super) fn text(&mut self, words: &str) -> &mut Self {
         self.short(words, MOST)
     }
 
-    /// Words of which at most so many characters are shown.
+    /// Appends escaped text, truncated to `max_chars` characters.
     pub(super) fn short(&mut self, words: &str, most: usize) -> &mut Self {
         let end = words.char_indices().nth(most).map_or(words.len(), |(at, _)| at);
         for c in escape(words.get(..end).unwrap_or_default()).to_string().chars() {
@@ -40,10 +40,10 @@ impl Html {
         self
     }
 
-    /// A path, which may be broken behind each slash.
+    /// Appends a path that may wrap after each slash.
     pub(super) fn path(&mut self, path: &str) -> &mut Self {
         let mut rest = path;
-        // Of a path that has thousands of parts the tail has no places to break at; it is cut anyway.
+        // The tail of a path with thousands of parts gets no breaks; it is truncated anyway.
         for _ in 0..MOST_PARTS {
             let Some((part, after)) = rest.split_once('/') else { break };
             self.text(part).tag("/<wbr>");
@@ -52,7 +52,7 @@ impl Html {
         self.text(rest)
     }
 
-    /// A sentence: what stands between backticks is set as code.
+    /// Appends a sentence, rendering spans between backticks as code.
     pub(super) fn prose(&mut self, words: &str) -> &mut Self {
         let mut rest = words;
         while let Some((before, behind)) = rest.split_once('`') {
@@ -63,7 +63,7 @@ impl Html {
         self.text(rest)
     }
 
-    /// A number of at most two decimals, as coordinates are written.
+    /// Appends a number with at most two decimals, for coordinates.
     pub(super) fn number(&mut self, number: f64) -> &mut Self {
         let number = (number * 100.0).round() / 100.0;
         // A negative zero would be printed with its sign.
@@ -72,17 +72,17 @@ impl Html {
         self
     }
 
-    /// A whole number, its digits in groups of three.
+    /// Appends an integer with its digits in groups of three.
     pub(super) fn count(&mut self, count: u64) -> &mut Self {
         self.text(&grouped(count))
     }
 
-    /// An element that holds words alone.
+    /// Appends an element that contains only text.
     pub(super) fn element(&mut self, open: &'static str, words: &str, close: &'static str) -> &mut Self {
         self.tag(open).text(words).tag(close)
     }
 
-    /// The page.
+    /// Returns the finished page.
     pub(super) fn into_string(self) -> String {
         self.out
     }

@@ -1,4 +1,4 @@
-//! Findings: each cause with its lines, what to do, what settles it, and folded below it what it accounts for.
+//! Renders the findings: each cause with its evidence, steps and checks, and its consequences folded below.
 
 use super::{Html, Report, named, severity_name, state_name, to_the_second};
 use crate::{
@@ -8,18 +8,18 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Quoted lines that are seen without unfolding, of what goes on and of what is over.
+/// The number of quotes visible without unfolding, for an active and for a recovered finding.
 const SEEN_QUOTES: usize = 4;
 const SEEN_PAST_QUOTES: usize = 2;
 
-/// What a finding at the top of the tree is to the reader.
+/// The section in which a top-level finding is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Group {
-    /// It goes on.
+    /// An active fault.
     Cause,
-    /// It is over.
+    /// A recovered fault.
     Past,
-    /// It is a note.
+    /// A finding of severity `Info`.
     Note,
 }
 
@@ -31,7 +31,7 @@ fn group(finding: &Finding) -> Group {
     }
 }
 
-/// The findings of a group, each with all that follows from it.
+/// Returns the findings of a group, each with all of its consequences.
 pub(super) fn of_group(all: &[Finding], wanted: Group) -> Vec<(&Finding, Vec<&Finding>)> {
     let tops = tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
     tops.filter(|(finding, _)| group(finding) == wanted).collect()
@@ -52,14 +52,14 @@ pub(super) fn notes(html: &mut Html, report: &Report<'_>) {
 fn whole(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Finding]) {
     html.tag("<article class=\"finding ").tag(tone(finding)).tag("\">\n");
     heading(html, report, finding);
-    // The headline has said it already.
+    // Do not repeat the headline.
     if finding.says != report.diagnosis.verdict.headline {
         html.tag("<p class=\"says\">").prose(&in_sentence(&finding.says)).tag("</p>\n");
     }
     meta(html, report, finding);
     html.element("<h4>", report.words.evidence, "</h4>\n");
     quotes_of(html, report, finding);
-    // Those of the finding that is named stand in the answer.
+    // The steps of the finding that the verdict names are already in the answer.
     if !finding.steps.is_empty() && !report.answer.finding().is_some_and(|named| std::ptr::eq(named, finding)) {
         html.element("<h4>", report.text.do_, "</h4>\n<ol class=\"steps\">\n");
         finding.steps.iter().for_each(|step| self::step(html, report, step));
@@ -75,7 +75,7 @@ fn whole(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Fin
     html.tag("</article>\n");
 }
 
-/// What this one accounts for, folded.
+/// Writes a finding's consequences, folded.
 fn below(html: &mut Html, report: &Report<'_>, its: &[&Finding]) {
     let [one, many] = report.words.accounts_for;
     let title = match its.len() {
@@ -113,7 +113,7 @@ fn tone(finding: &Finding) -> &'static str {
 }
 
 fn heading(html: &mut Html, report: &Report<'_>, finding: &Finding) {
-    // Of several findings with one code the first has its name as an anchor, so that a ticket can link to it.
+    // The first finding with each code gets the code as its anchor, so that a ticket can link to it.
     let is_first = report.diagnosis.findings.iter().find(|f| f.code == finding.code).is_some_and(|f| std::ptr::eq(f, finding));
     html.tag(if is_first { "<h3 id=\"" } else { "<h3" });
     if is_first {
@@ -124,7 +124,7 @@ fn heading(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     html.text(named(report.text.states, state_name(finding.state))).tag("</span></h3>\n");
 }
 
-/// Where it is, when it was seen, and how often.
+/// Writes a finding's members, time range and count, with any links, clients and cause.
 fn meta(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     let mut parts: Vec<String> = Vec::new();
     let shown = |key: &Untrusted| key.escaped().to_string();
@@ -157,7 +157,7 @@ fn meta(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     }
 }
 
-/// `command: what to see`, the command as one that can be selected.
+/// Writes `command: expected result`, with the command in its own selectable block.
 fn confirm(html: &mut Html, line: &str) {
     html.tag("<li>");
     match commands::split(line) {
@@ -186,7 +186,7 @@ pub(super) fn step(html: &mut Html, report: &Report<'_>, step: &Step) {
     html.tag("</li>\n");
 }
 
-/// The codes of a family of what goes on at a member, beside its name.
+/// Writes the codes of a member's active faults in one family, to follow its name.
 pub(super) fn codes_at(html: &mut Html, report: &Report<'_>, family: &str, member: Option<&Untrusted>) {
     let is_at = |f: &&Finding| {
         f.state == State::Active && f.severity > Severity::Info && member.is_some_and(|key| f.members.contains(key))
@@ -196,7 +196,7 @@ pub(super) fn codes_at(html: &mut Html, report: &Report<'_>, family: &str, membe
     }
 }
 
-/// The mark of a risk; none where there is none.
+/// Writes the label for a risk, unless it is `Risk::None`.
 pub(super) fn risk(html: &mut Html, report: &Report<'_>, risk: Risk) {
     let name = match risk {
         Risk::None => return,
@@ -206,7 +206,7 @@ pub(super) fn risk(html: &mut Html, report: &Report<'_>, risk: Risk) {
     html.tag("<strong class=\"risk ").tag(name).tag("\">").text(named(report.text.risks, name)).tag("</strong> ");
 }
 
-/// A command, which one click selects. The prompt is drawn by the style, so that it is not copied.
+/// Writes a command that one click selects. The prompt comes from the stylesheet, so that it is not copied.
 pub(super) fn command(html: &mut Html, command: &str) {
     for line in commands::lines(command) {
         html.element("<pre class=\"command\"><code>", line, "</code></pre>");
@@ -218,13 +218,13 @@ fn quotes_of(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     folded(html, report, &finding.evidence, seen);
 }
 
-/// Quoted lines, of which the first are seen.
+/// Writes quotes, folding all but the first few.
 pub(super) fn quotes(html: &mut Html, report: &Report<'_>, evidence: &[Evidence]) {
     folded(html, report, evidence, SEEN_QUOTES);
 }
 
 fn folded(html: &mut Html, report: &Report<'_>, evidence: &[Evidence], seen: usize) {
-    // One line more than is seen takes no more room than to say so.
+    // A single extra quote takes no more space than its fold would.
     let (seen, more) = if evidence.len() <= seen + 1 { (evidence, [].as_slice()) } else { evidence.split_at(seen) };
     list(html, seen);
     if !more.is_empty() {

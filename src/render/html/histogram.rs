@@ -1,6 +1,6 @@
-//! Histograms of one kind, a picture for each member: since the start beside between two samples.
+//! Draws the histograms of one metric: a chart per member, showing the windows since start and between two samples.
 //!
-//! Both axes are logarithmic. Across, since etcd's buckets double; up, since what matters is the one operation in a thousand.
+//! Both axes are logarithmic: the x-axis because etcd's buckets double, and the y-axis because one operation in a thousand matters.
 
 use super::{
     Html, Report, findings,
@@ -13,18 +13,18 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Heights in pixels: room above the plot, the plot, and the picture with the words below.
+/// Heights in pixels: the top margin, the plot, and the whole chart with its labels.
 const ABOVE: f64 = 30.0;
 const PLOT: f64 = 120.0;
 const HEIGHT: f64 = 186.0;
 
-/// Where the plot begins, in percent of the width; the names of the grid's lines stand before it.
+/// The left edge of the plot, in percent of the width. The grid labels are to its left.
 const LEFT: f64 = 14.0;
 
-/// Tens between the whole and the bottom of the plot: one operation in 100 000.
+/// The number of powers of ten on the y-axis, so that the bottom is one operation in 100 000.
 const DECADES: f64 = 5.0;
 
-/// The mark that the since-start window has in the diagnosis.
+/// The diagnosis's name for the window since etcd started.
 const PAST: &str = "since start";
 
 pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
@@ -57,7 +57,7 @@ pub(super) fn group(html: &mut Html, report: &Report<'_>, kind: &Kind, all: &[&M
     html.tag("</div>\n");
 }
 
-/// What stands in one picture: the windows of one member. Of several members that are not known each has its own.
+/// Groups measurements into charts, one for the windows of each member. Unidentified members each get their own.
 fn figures<'a>(all: &[&'a Measurement]) -> Vec<Vec<&'a Measurement>> {
     let mut out: Vec<Vec<&Measurement>> = Vec::new();
     for m in all {
@@ -69,7 +69,7 @@ fn figures<'a>(all: &[&'a Measurement]) -> Vec<Vec<&'a Measurement>> {
     out
 }
 
-/// The bounds that any member has, so that pictures side by side compare.
+/// Returns the bucket bounds of all members, so that their charts share one axis.
 fn bounds(all: &[&Measurement]) -> Vec<f64> {
     let mut out: Vec<f64> = all.iter().flat_map(|m| &m.buckets).map(|b| b.le).filter(|le| *le > 0.0 && le.is_finite()).collect();
     out.sort_by(f64::total_cmp);
@@ -77,7 +77,7 @@ fn bounds(all: &[&Measurement]) -> Vec<f64> {
     out
 }
 
-/// How the 99th percentile stands to what is wished: a histogram tells a bucket, so there is a case between within and beyond.
+/// The position of a 99th percentile relative to a threshold. A histogram gives only a bucket, which may straddle the threshold.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Against {
     Within,
@@ -93,15 +93,15 @@ fn against(quantile: Quantile, wish: f64) -> Against {
     }
 }
 
-/// Fewest operations of which a 99th percentile says anything (`docs/contracts.md`, "Histograms").
+/// Minimum number of operations for a meaningful 99th percentile (`docs/contracts.md`, "Histograms").
 const FEWEST: u64 = 100;
 
-/// How a window stands to a threshold, as far as it can be judged.
+/// Compares a window's p99 with a threshold. Returns `None` if there are too few operations.
 fn judged(m: &Measurement, threshold: f64) -> Option<Against> {
     m.p99.filter(|_| m.count >= FEWEST).map(|p99| against(p99, threshold))
 }
 
-/// How bad it is: beyond what the mixin warns of, or beyond the wish.
+/// Returns the CSS class: `bad` above the mixin's alert threshold, `warn` above the recommended one.
 fn tone(m: &Measurement, kind: &Kind) -> &'static str {
     match (judged(m, kind.wish), judged(m, kind.alert)) {
         (_, Some(Against::Beyond)) => "bad",
@@ -110,7 +110,7 @@ fn tone(m: &Measurement, kind: &Kind) -> &'static str {
     }
 }
 
-/// The cell of a p99, in the colour of how it stands to the limits.
+/// Returns the opening tag of a p99 cell, coloured by the thresholds that it exceeds.
 pub(super) fn cell(p99: Quantile, kind: &Kind) -> &'static str {
     match (against(p99, kind.wish), against(p99, kind.alert)) {
         (_, Against::Beyond) => "<td class=\"p99-cell bad\">",
@@ -120,11 +120,11 @@ pub(super) fn cell(p99: Quantile, kind: &Kind) -> &'static str {
     }
 }
 
-/// A window in words: 99 %, how that stands to the wish, half, how many.
+/// Writes a window's caption: the p99 compared with the threshold, the median and the count.
 fn told(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     let words = &report.all.charts;
     let [within, beyond, around, too_few] = words.against;
-    // Beyond what the mixin warns of says more than beyond the wish.
+    // Mention the alert threshold rather than the recommended one if both are exceeded.
     let (sentence, threshold) = match (judged(m, kind.alert), judged(m, kind.wish)) {
         (Some(Against::Beyond), _) => (beyond, kind.alert),
         (_, Some(Against::Beyond)) => (beyond, kind.wish),
@@ -145,7 +145,7 @@ fn told(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     html.text(&fill(words.told, &values)).tag("</span>");
 }
 
-/// Where a duration stands, in percent of the width: the first bucket begins a step before its bound, the last one is beyond all bounds.
+/// Returns the x position of a duration, in percent of the width. The axis extends one doubling below the first bound and one beyond the last.
 fn across(duration: f64, bounds: &[f64]) -> f64 {
     let (Some(first), Some(last)) = (bounds.first(), bounds.last()) else { return LEFT };
     let steps = (last / first).log2() + 2.0;
@@ -153,7 +153,7 @@ fn across(duration: f64, bounds: &[f64]) -> f64 {
     LEFT + (100.0 - LEFT) * step / steps
 }
 
-/// How high a share stands, 0 to 1: its logarithm.
+/// Returns the height of a share on the logarithmic y-axis, from 0 to 1.
 fn up(share: f64) -> f64 {
     if share <= 0.0 { 0.0 } else { ((share.log10() + DECADES) / DECADES).clamp(0.02, 1.0) }
 }
@@ -186,15 +186,15 @@ fn grid(html: &mut Html) {
     html.tag("\n");
 }
 
-/// One window: a bar for each bucket that holds something. Those beyond the wish are coloured where more than 1 % are.
+/// Draws a bar for each non-empty bucket of a window. Bars above the recommended threshold are coloured if they hold more than 1 %.
 fn bars(html: &mut Html, kind: &Kind, m: &Measurement, bounds: &[f64]) {
     let Some(last) = bounds.last().copied() else { return };
     let (mut below, mut from) = (0_u64, 0.0_f64);
-    // The present is drawn inside the past: half as wide.
+    // Draw the recent window inside the one since start, half as wide.
     let (class, inset) = if m.window == PAST { ("past", 0.06) } else { ("recent", 0.3) };
     let tone = tone(m, kind);
     let kept = m.buckets.iter().filter(|b| b.le > 0.0 && b.le.is_finite()).map(|b| (b.le, b.n));
-    // What lies beyond the last bound stands in a column of its own.
+    // Operations beyond the last bound get their own bar.
     for (le, n) in kept.chain([(last * 2.0, m.count)]) {
         let share = n.saturating_sub(below) as f64 / m.count.max(1) as f64;
         let left = if from > 0.0 { across(from, bounds) } else { LEFT };
@@ -210,7 +210,7 @@ fn bars(html: &mut Html, kind: &Kind, m: &Measurement, bounds: &[f64]) {
     html.tag("\n");
 }
 
-/// Bounds under the plot, as many as there is room for.
+/// Labels the x-axis with as many bounds as fit.
 fn ticks(html: &mut Html, bounds: &[f64]) {
     let y = ABOVE + PLOT;
     shapes::line(html, "axis", (LEFT, y), (100.0, y));
@@ -226,7 +226,7 @@ fn ticks(html: &mut Html, bounds: &[f64]) {
     html.tag("\n");
 }
 
-/// The same as a table: how many took at most so long.
+/// Writes the cumulative bucket counts as a table.
 fn numbers(html: &mut Html, report: &Report<'_>, name: &str, of: &[&Measurement], bounds: &[f64]) {
     let words = &report.all.charts;
     html.element(

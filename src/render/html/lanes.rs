@@ -1,4 +1,4 @@
-//! The picture of the timeline. Its coordinates across are shares of its width, so that words keep their size on a phone and on paper.
+//! Draws the timeline chart. Its x coordinates are shares of the width, so that text keeps its size on a phone and on paper.
 
 use super::{
     Html, Report, named,
@@ -17,22 +17,21 @@ use crate::{
 const LANE: f64 = 46.0;
 const AXIS: f64 = 44.0;
 
-/// Room above the lanes, in pixels: where there is an incident, for its name.
+/// Returns the top margin in pixels, which is larger if the incident's label needs space.
 fn top(picture: &Picture<'_>) -> f64 {
     if picture.window.is_some() { 20.0 } else { 2.0 }
 }
 
-/// Marks nearer than this share of the width become one: on a phone it is a mark's width.
+/// Marks closer than `1 / SLOTS` of the width are merged. That is the width of a mark on a phone.
 const SLOTS: f64 = 36.0;
 
-/// The form of a mark for several events, with their number in it: that of none of them, for they can be of any kind. It is empty where all of them are
-/// ordinary.
+/// The shape of a merged mark, which shows the number of events. It differs from all other shapes, since the events can be of any kind. It is hollow if all are ordinary.
 const SEVERAL: &str = "<rect x=\"-11\" y=\"-8\" width=\"22\" height=\"16\" rx=\"8\"/>";
 
-/// Labels of the axis nearer than this are left out.
+/// Minimum distance between axis labels, as a share of the width.
 const APART: f64 = 0.24;
 
-/// From 0…1 to the share of the picture's width, in percent, with room for half a mark on both sides.
+/// Converts a position from 0 to 1 into percent of the width, leaving half a mark of margin on both sides.
 fn across(place: f64) -> f64 {
     1.5 + 97.0 * place
 }
@@ -66,7 +65,7 @@ fn name_of(report: &Report<'_>, lane: Option<&Untrusted>) -> String {
     lane.map_or_else(|| report.all.timeline.nobody.to_owned(), |key| key.escaped().to_string())
 }
 
-/// What the picture shows, in a sentence.
+/// Returns a one-sentence description of the chart.
 fn described(report: &Report<'_>) -> String {
     let words = &report.all.timeline;
     let placed = || report.diagnosis.timeline.iter().filter(|event| event.elapsed_us.is_some());
@@ -79,21 +78,21 @@ fn described(report: &Report<'_>) -> String {
     fill(words.describes, &values)
 }
 
-/// The incident's window.
+/// Draws the band that highlights the incident.
 fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let Some(window) = picture.window else { return };
     let (left, right) = (across(picture.scale.place(window.from)), across(picture.scale.place(window.to)));
-    // A moment is a band, too.
+    // Widen the band so that a single moment is visible too.
     let left = (left - 1.0).max(0.0);
     let width = (right + 1.0 - left).min(100.0 - left);
     let height = LANE * picture.lanes.len() as f64 + 6.0;
     shapes::bar(html, ["window", verdict::tone(report)], (left, top(picture) - 4.0), width, height);
-    // The word stands on the side on which there is room for it.
+    // Align the label to the side that has space.
     let (anchor, x) = if left > 60.0 { (Anchor::End, left + width) } else { (Anchor::Start, left) };
     shapes::word(html, "window", anchor, (x, 11.0), report.all.timeline.window);
 }
 
-/// The axis with its cuts and times.
+/// Draws the axis with its cuts and time labels.
 fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>) {
     let y = top(picture) + LANE * picture.lanes.len() as f64 + 8.0;
     for stretch in &picture.scale.stretches {
@@ -117,14 +116,13 @@ fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>) {
     html.tag("\n");
 }
 
-/// A time below the axis.
+/// A time label below the axis.
 struct Label {
     place: f64,
     words: String,
 }
 
-/// Times that have room: beginnings of stretches, then the end, then round times between them. Where two would read alike, they have
-/// thousandths of a second.
+/// Returns the labels that fit, preferring the starts of stretches, then the ends, then round times. Adds precision if two labels would be identical.
 fn labels(diagnosis: &Diagnosis, picture: &Picture<'_>) -> Vec<Label> {
     let labels = labels_with(diagnosis, picture, false);
     let are_alike = |pair: &[Label]| pair.iter().zip(pair.iter().skip(1)).any(|(a, b)| a.words == b.words);
@@ -148,7 +146,7 @@ fn labels_with(diagnosis: &Diagnosis, picture: &Picture<'_>, is_fine: bool) -> V
     out
 }
 
-/// The time of day, with the day where another one began; as it stands in the log where the time is no instant.
+/// Formats an axis label: the time of day, with the date if the axis spans a day or more. Without absolute times, uses the time as written in the log.
 fn word(diagnosis: &Diagnosis, picture: &Picture<'_>, at: u64, is_fine: bool) -> Option<String> {
     if let Some(base) = picture.base_us {
         let instant = jiff::Timestamp::from_microsecond(base.checked_add(i64::try_from(at).ok()?)?).ok()?;
@@ -176,7 +174,7 @@ fn round_times(picture: &Picture<'_>, from: u64, to: u64) -> Vec<u64> {
     (0..8).map(|n| first + n * step).filter(|at| *at <= to).collect()
 }
 
-/// How bad an event is: nothing known, a note, over, a warning, critical.
+/// Ranks an event: 0 ordinary, 1 an error without a fault finding, 2 recovered, 3 warning, 4 critical.
 fn weight(diagnosis: &Diagnosis, event: &Event) -> u8 {
     let of = |code| diagnosis.findings.iter().find(|f| f.code == code);
     match event.code.and_then(of).map(|f| (f.state, f.severity)) {
@@ -201,7 +199,7 @@ fn marks(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, events: &[
     html.tag("\n");
 }
 
-/// Events that have one mark together, and where it stands.
+/// The events that share one mark, and its position.
 struct Slot<'e> {
     place: f64,
     events: Vec<&'e Event>,
@@ -231,7 +229,7 @@ fn class(weight: u8) -> &'static str {
     }
 }
 
-/// One mark, for one event or several: its colour is that of the worst. Its words show where a pointer rests on it.
+/// Draws the mark for one or more events, in the colour of the worst one and with a tooltip.
 fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f64) {
     let Some(worst) = slot.iter().max_by_key(|event| weight(report.diagnosis, event)) else { return };
     html.tag("<svg class=\"mark ")
@@ -256,7 +254,7 @@ fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f6
     html.text(&format!("{time} · {}", worst.what)).tag("</title>").tag(form(worst.kind)).tag("</svg>");
 }
 
-/// A form for each kind, so that colour is not all that tells them apart.
+/// Returns the shape for a kind of event, so that kinds do not differ by colour alone.
 fn form(kind: &str) -> &'static str {
     match kind {
         "start" => "<path d=\"M-5 -6L7 0L-5 6Z\"/>",
@@ -266,7 +264,7 @@ fn form(kind: &str) -> &'static str {
     }
 }
 
-/// What forms and colours mean.
+/// Writes the legend of shapes and colours.
 pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let is_there = |kind: &str| report.diagnosis.timeline.iter().any(|event| event.kind == kind);
     html.tag("<ul class=\"legend\">\n");
@@ -288,7 +286,7 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
     html.tag("</ul>\n");
 }
 
-/// What an empty and a full mark for several events mean.
+/// Writes the legend entries for hollow and filled merged marks.
 fn legend_of_several(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let of_lane = |lane: &Option<&Untrusted>| slots(picture, &of_lane(report.diagnosis, *lane));
     let several: Vec<Slot<'_>> = picture.lanes.iter().flat_map(of_lane).filter(|slot| slot.events.len() > 1).collect();

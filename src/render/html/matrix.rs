@@ -1,4 +1,4 @@
-//! Round trips between members as a matrix: who measured in the rows, to whom in the columns.
+//! Shows round-trip times as a matrix, with the measuring member in the rows and its peers in the columns.
 
 use super::{Html, Report};
 use crate::render::units::bucket;
@@ -11,7 +11,7 @@ use crate::{
 /// The mixin's `etcdMemberCommunicationSlow` (3.4 to 3.7) fires above this 99th percentile, in seconds.
 const SLOW: f64 = 0.15;
 
-/// Most members in the matrix, and most characters of a name in its head.
+/// Maximum number of members in the matrix, and of characters in a heading.
 const MOST: usize = 16;
 const MOST_NAME: usize = 40;
 
@@ -50,7 +50,7 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
     html.tag("</tbody></table></div>\n");
 }
 
-/// Those who measured, or to whom it was measured, in the order of the members.
+/// Returns the distinct sources or targets of the round trips, in the order of the member table.
 fn in_order<'a>(report: &Report<'a>, of: &dyn Fn(&'a RoundTrip) -> Option<&'a Untrusted>) -> Vec<Option<&'a Untrusted>> {
     let trips = &report.diagnosis.round_trips;
     let known = report.diagnosis.members.iter().map(|row| Some(&row.key)).filter(|key| trips.iter().any(|trip| of(trip) == *key));
@@ -70,7 +70,7 @@ fn name(html: &mut Html, report: &Report<'_>, key: Option<&Untrusted>) {
     };
 }
 
-/// One way; several where more than one member measured it and nothing tells who.
+/// Writes the cell for one direction. It has several values if several unidentified members measured the same peer.
 fn cell(html: &mut Html, report: &Report<'_>, trips: &[&RoundTrip]) {
     let is_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.gt >= SLOW);
     let may_be_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.le.is_none_or(|le| le > SLOW));

@@ -1,4 +1,4 @@
-//! What was measured: histograms of the disk, round trips, sizes of the database.
+//! Renders the measurements: disk histograms, round trips and database sizes.
 
 use super::{Html, Report, histogram, matrix, sizes};
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most characters of a name.
+/// Maximum number of characters shown of a name.
 const MOST_NAME: usize = 80;
 
 /// Whether there is anything to show.
@@ -19,21 +19,20 @@ pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
     !diagnosis.measurements.is_empty() || !diagnosis.round_trips.is_empty() || sizes::has_any(diagnosis)
 }
 
-/// A kind of histogram, with what is wished of it.
+/// A histogram metric with its thresholds.
 pub(super) struct Kind {
     /// The metric as the diagnosis names it.
     pub(super) metric: &'static str,
     pub(super) title: &'static str,
-    /// The wish in a sentence, with who says so.
+    /// A sentence that states the thresholds and their source.
     pub(super) note: &'static str,
-    /// The 99th percentile should lie below this, in seconds.
+    /// The recommended upper limit of the 99th percentile, in seconds.
     pub(super) wish: f64,
-    /// The mixin warns where it lies above this, in seconds.
+    /// The 99th percentile above which the mixin alerts, in seconds.
     pub(super) alert: f64,
 }
 
-/// etcd's FAQ (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats and slow applies) wishes for these as the
-/// 99th percentile of `wal_fsync_duration_seconds` and `backend_commit_duration_seconds`, in seconds.
+/// The limits that etcd's FAQ recommends for the 99th percentile of `wal_fsync_duration_seconds` and `backend_commit_duration_seconds` (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats and slow applies).
 const FSYNC_WISH: f64 = 0.010;
 const COMMIT_WISH: f64 = 0.025;
 
@@ -66,7 +65,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     }
 }
 
-/// Each member's p99 of the newest window against what is recommended: the answer before the pictures.
+/// Writes the table above the charts, which compares each member's most recent p99 with the recommended limit.
 fn now(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     let (words, all) = (&report.all.charts, &report.diagnosis.measurements);
     let mut members: Vec<&Untrusted> = Vec::new();

@@ -1,4 +1,4 @@
-//! Who is who, the cluster in sentences, what stays open, and what was read.
+//! Renders the member table, the cluster summary, the open questions and the coverage.
 
 use super::{Html, Report, findings, named, to_the_second};
 use crate::{
@@ -8,10 +8,10 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most characters of a path.
+/// Maximum number of characters shown of a path.
 const MOST_PATH: usize = 200;
 
-/// Most entries that are named as not read.
+/// Maximum number of unread entries listed.
 const MOST_UNREAD: usize = 200;
 
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
@@ -52,7 +52,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     }
 }
 
-/// What could not be decided, with the command that would settle it.
+/// Writes the open questions with the commands that settle them.
 pub(super) fn open(html: &mut Html, report: &Report<'_>) {
     html.tag("<ul class=\"gaps\">\n");
     for Gap { code, why, ask, .. } in &report.diagnosis.undecided {
@@ -67,7 +67,7 @@ pub(super) fn open(html: &mut Html, report: &Report<'_>) {
     html.tag("</ul>\n");
 }
 
-/// What was read, and what not.
+/// Writes the coverage: the evidence that was read, its gaps and the unread entries.
 pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
     let coverage = &report.diagnosis.coverage;
     let mut values = Values::from([

@@ -1,6 +1,6 @@
-//! The diagnosis as one page for a browser: the verdict first, then causes, what to do, pictures of what was measured, and what stays open.
+//! Renders the diagnosis as one HTML page: the verdict, then causes, steps, charts of the measurements, and open questions.
 //!
-//! It holds no script, asks for nothing from outside, and its own policy forbids both. Each picture has its numbers beside it as text.
+//! The page has no scripts and loads no external resources, and its Content Security Policy forbids both. The numbers of each chart are also given as text.
 
 mod escape;
 mod findings;
@@ -40,7 +40,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     out.write_all(page::whole(&report).as_bytes())
 }
 
-/// What every part of the page is made of.
+/// The diagnosis and the texts from which every part of the page is rendered.
 struct Report<'a> {
     diagnosis: &'a Diagnosis,
     answer: Answer<'a>,
@@ -49,12 +49,12 @@ struct Report<'a> {
     text: &'a TextWords,
 }
 
-/// A time without the fraction of its second: `2026-11-22 16:22:24`; as it stands where it is no instant.
+/// Formats an RFC 3339 time to the second, as `2026-11-22 16:22:24`. Other text is returned unchanged.
 fn to_the_second(time: &str) -> String {
     to_the_digits(time, 0)
 }
 
-/// A time to the thousandth of a second.
+/// Formats an RFC 3339 time to the millisecond.
 fn to_the_millisecond(time: &str) -> String {
     to_the_digits(time, 3)
 }

@@ -1,4 +1,4 @@
-//! The page as a whole: its head with the policy, its landmarks, and the order of its sections.
+//! Assembles the page: the head with its Content Security Policy, the landmarks, and the sections in order.
 
 use super::{Report, escape::Html, findings, findings::Group, measured, members, style, timeline, verdict, why};
 use crate::{
@@ -7,10 +7,10 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most characters of the last line, which is there for a chat.
+/// The width available to the last line, which is meant for pasting into a chat.
 const WIDEST: usize = 160;
 
-/// The page, byte for byte the same for equal diagnoses.
+/// Renders the page. Equal diagnoses give identical bytes.
 pub(super) fn whole(report: &Report<'_>) -> String {
     let mut html = Html::default();
     head(&mut html, report);
@@ -42,7 +42,7 @@ fn head(html: &mut Html, report: &Report<'_>) {
     ]);
     html.tag("<!DOCTYPE html>\n<html lang=\"").text(report.words.lang);
     html.tag("\">\n<head>\n<meta charset=\"utf-8\">\n");
-    // The style of this page is the only thing that may be used: no script, no picture, font or request from anywhere.
+    // Allow only this page's own style: no scripts, and no images, fonts or other requests from anywhere.
     html.tag("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'sha256-");
     html.text(&style::digest());
     html.tag("'; img-src data:; base-uri 'none'; form-action 'none'\">\n");
@@ -53,7 +53,7 @@ fn head(html: &mut Html, report: &Report<'_>) {
     html.tag("<link rel=\"icon\" href=\"data:,\">\n<style>").tag(style::STYLE).tag("</style>\n</head>\n");
 }
 
-/// What was looked at: the members and the time.
+/// Writes the header, with the hosts and time range of the evidence.
 fn header(html: &mut Html, report: &Report<'_>) {
     html.tag("<header class=\"top\"><span class=\"brand\">").text(report.diagnosis.tool.name);
     html.element("</span> <span class=\"source\">", &source(report.diagnosis, report.text), "</span></header>\n");
@@ -72,14 +72,14 @@ fn footer(html: &mut Html, report: &Report<'_>) {
 }
 
 struct Section {
-    /// The tag with the name that the contents link to, open before the end of its class.
+    /// The opening tag with the id that the table of contents links to. It ends inside the `class` attribute.
     body: &'static str,
     link: &'static str,
     title: &'static str,
     write: fn(&mut Html, &Report<'_>),
 }
 
-/// The sections that have something to say, in their order.
+/// Returns the non-empty sections in order.
 fn sections(report: &Report<'_>) -> Vec<Section> {
     let (diagnosis, text) = (report.diagnosis, report.text);
     let mut out = Vec::new();

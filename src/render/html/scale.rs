@@ -1,12 +1,12 @@
-//! The axis of the timeline: time from left to right, cut where nothing happened for long.
+//! The time axis of the timeline, with long quiet periods cut out.
 
-/// Most cuts of an axis: more would leave no room for what lies between.
+/// Maximum number of cuts in the axis. More would leave no space for the events between them.
 const MOST_CUTS: usize = 3;
 
-/// A gap is cut out where it takes more than this share of what is left: then the rest gains four times its room.
+/// A gap is cut out if it exceeds this share of the remaining time. The rest then gets four times as much space.
 const WORTH: f64 = 0.75;
 
-/// Room of a cut, and least room of what lies between two, as shares of the whole.
+/// The width of a cut and the minimum width of a stretch, as shares of the axis.
 const CUT: f64 = 0.08;
 const LEAST: f64 = 0.14;
 
@@ -16,19 +16,19 @@ pub(super) struct Stretch {
     /// First and last time in it, in microseconds.
     pub(super) from: u64,
     pub(super) to: u64,
-    /// Where it begins and ends, 0 to 1.
+    /// The positions of the left and right edge, from 0 to 1.
     pub(super) left: f64,
     pub(super) right: f64,
 }
 
-/// Where each time stands.
+/// Maps times to positions on the axis.
 #[derive(Debug)]
 pub(super) struct Scale {
     pub(super) stretches: Vec<Stretch>,
 }
 
 impl Scale {
-    /// The axis for these times; none without any.
+    /// Builds the axis for these times. Returns `None` if there are none.
     pub(super) fn of(mut times: Vec<u64>) -> Option<Self> {
         times.sort_unstable();
         times.dedup();
@@ -52,7 +52,7 @@ impl Scale {
         Some(Self { stretches: ends.iter().copied().map(stretch).collect() })
     }
 
-    /// Where a time stands, 0 to 1. A time in a cut stands at its nearer edge.
+    /// Returns the position of a time, from 0 to 1. A time inside a cut maps to the start of the next stretch.
     pub(super) fn place(&self, time: u64) -> f64 {
         let after = |s: &&Stretch| time <= s.to;
         let Some(stretch) = self.stretches.iter().find(after).or(self.stretches.last()) else { return 0.5 };
@@ -64,14 +64,14 @@ impl Scale {
         stretch.left + (stretch.right - stretch.left) * share
     }
 
-    /// The cuts: where each begins and ends, 0 to 1, and how much time it leaves out.
+    /// Returns the left and right position of each cut, from 0 to 1, and the time that it omits.
     pub(super) fn cuts(&self) -> Vec<(f64, f64, u64)> {
         let pairs = self.stretches.iter().zip(self.stretches.iter().skip(1));
         pairs.map(|(a, b)| (a.right, b.left, b.from - a.to)).collect()
     }
 }
 
-/// The gaps that are worth a cut, the longest first.
+/// Returns the gaps that are long enough to cut out, longest first.
 fn cuts(times: &[u64], span: u64) -> Vec<(u64, u64)> {
     let mut gaps: Vec<(u64, u64)> = times.iter().copied().zip(times.iter().copied().skip(1)).collect();
     gaps.sort_by_key(|(before, after)| std::cmp::Reverse(after - before));
@@ -79,7 +79,7 @@ fn cuts(times: &[u64], span: u64) -> Vec<(u64, u64)> {
     let mut out = Vec::new();
     for (before, after) in gaps.into_iter().take(MOST_CUTS) {
         let gap = (after - before) as f64;
-        // Two moments far apart are two marks on a line, and need no cut.
+        // Two distant times are just two marks on a line and need no cut.
         if gap <= left * WORTH || times.len() < 3 {
             break;
         }

@@ -1,12 +1,11 @@
-//! Lines, bars and words of the pictures. Across they are placed in percent of the width, down in pixels: so a picture fits a phone and a
-//! sheet of paper, and its words keep their size.
+//! Draws the SVG lines, bars and labels of charts. The x coordinates are in percent and the y coordinates in pixels, so a chart fits both a phone and paper while its text keeps its size.
 
 use super::Html;
 
 /// A point: percent of the width, and pixels from the top.
 pub(super) type Point = (f64, f64);
 
-/// On which side of its point a word stands.
+/// The alignment of a label relative to its point.
 #[derive(Clone, Copy)]
 pub(super) enum Anchor {
     Start,
@@ -25,7 +24,7 @@ pub(super) fn line(html: &mut Html, class: &'static str, from: Point, to: Point)
     html.tag("/>");
 }
 
-/// A bar from its upper left corner, as wide as some percent of the picture and as high as some pixels.
+/// Draws a bar from its top left corner, with `width` in percent and `height` in pixels.
 pub(super) fn bar(html: &mut Html, classes: [&'static str; 2], corner: Point, width: f64, height: f64) {
     html.tag("<rect class=\"").tag(classes[0]).tag(" ").tag(classes[1]).tag("\" x=\"").number(corner.0).tag("%\" y=\"");
     html.number(corner.1).tag("\" width=\"").number(width).tag("%\" height=\"").number(height).tag("\"/>");
@@ -40,5 +39,5 @@ pub(super) fn word(html: &mut Html, class: &'static str, anchor: Anchor, at: Poi
     html.number(at.0).tag("%\" y=\"").number(at.1).tag("\">").short(words, MOST_WORDS).tag("</text>");
 }
 
-/// Most characters of a word in a picture.
+/// Maximum number of characters in a label.
 const MOST_WORDS: usize = 40;

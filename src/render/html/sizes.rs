@@ -1,4 +1,4 @@
-//! The database of each member as a bar: what is in use, what the file takes, and where the quota is.
+//! Draws each member's database as a bar that shows the size in use, the file size and the quota.
 
 use super::{Html, Report, findings, shapes};
 use crate::render::units::bytes;
@@ -7,7 +7,7 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most characters of a member's name.
+/// Maximum number of characters shown of a member's name.
 const MOST_NAME: usize = 80;
 
 pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
@@ -16,7 +16,7 @@ pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
 
 pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
     let rows = || report.diagnosis.members.iter().filter_map(|row| Some((row, row.db_bytes?)));
-    // One scale for all, so that they compare.
+    // Use one scale for all members, so that the bars are comparable.
     let all = rows().map(|(row, file)| file.max(row.db_quota_bytes.unwrap_or(0))).max().unwrap_or(1).max(1);
     html.element("<h3>", report.all.charts.sizes, "</h3>\n<ul class=\"legend\">\n");
     for (open, words) in
@@ -54,7 +54,7 @@ fn bar(html: &mut Html, report: &Report<'_>, row: &MemberRow, file: u64, all: u6
     let is_over = row.db_quota_bytes.is_some_and(|quota| file >= quota);
     let tone = if is_over { "over" } else { "" };
     shapes::bar(html, ["room", ""], (0.0, 3.0), 100.0, 12.0);
-    // What is too small to be seen is there all the same.
+    // A minimum width keeps tiny sizes visible.
     shapes::bar(html, ["file", tone], (0.0, 3.0), percent(file).max(0.3), 12.0);
     if let Some(used) = row.db_in_use_bytes {
         shapes::bar(html, ["used", tone], (0.0, 3.0), percent(used.min(file)).max(0.3), 12.0);

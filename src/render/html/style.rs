@@ -1,11 +1,11 @@
-//! The style of the page, and the digest by which its policy lets this style in and no other.
+//! The page's stylesheet, and the digest by which the Content Security Policy allows only this stylesheet.
 
 use sha2::{Digest as _, Sha256};
 
-/// The style. It is a file of its own so that it can be read as one.
+/// The stylesheet, kept in its own file for readability.
 pub(super) const STYLE: &str = include_str!("style.css");
 
-/// SHA-256 of the style in base64, as a policy names it (CSP 2, `hash-source`).
+/// Returns the base64 SHA-256 of the stylesheet, as a CSP 2 `hash-source` needs it.
 pub(super) fn digest() -> String {
     base64(&Sha256::digest(STYLE.as_bytes()))
 }

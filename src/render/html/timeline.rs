@@ -1,4 +1,4 @@
-//! The timeline: a picture with a lane for each member, and the same events as a table.
+//! Renders the timeline as a chart with a lane for each member, and as a table of the same events.
 
 use jiff::Timestamp;
 
@@ -9,23 +9,23 @@ use crate::{
     words::{Values, fill},
 };
 
-/// The column of the table that has the findings.
+/// The index of the table column with the diagnosis codes.
 const CODES: usize = 3;
 
-/// From when to when the incident was, on the axis, in microseconds.
+/// The start and end of the incident, in microseconds from the start of the axis.
 #[derive(Clone, Copy)]
 pub(super) struct Window {
     pub(super) from: u64,
     pub(super) to: u64,
 }
 
-/// What the picture is drawn from.
+/// The data needed to draw the timeline chart.
 pub(super) struct Picture<'a> {
     pub(super) scale: Scale,
-    /// Whose lane each is, in the order of the members' table; who is not known is the last.
+    /// The member of each lane, in the order of the member table. The lane for unknown members is last.
     pub(super) lanes: Vec<Option<&'a Untrusted>>,
     pub(super) window: Option<Window>,
-    /// The instant of the axis' beginning, in microseconds since 1970, where the times are instants.
+    /// The start of the axis in microseconds since 1970, if the events have absolute times.
     pub(super) base_us: Option<i64>,
 }
 
@@ -43,7 +43,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         "</summary>\n<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"",
     );
     html.text(words.title).tag("\"><table>\n<thead><tr>");
-    // A column without a word only takes room.
+    // Omit the code column if it would be empty.
     let has_codes = events.iter().any(|event| event.code.is_some());
     for (name, column) in words.columns.iter().zip(0..) {
         if has_codes || column != CODES {
@@ -63,7 +63,7 @@ fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {
     let mut times: Vec<u64> = placed().map(|(elapsed, _)| elapsed).collect();
     let last = times.iter().max().copied()?;
     times.extend(placed().map(|(elapsed, event)| elapsed.saturating_add(event.lasted_us.unwrap_or(0))));
-    // A window that reaches beyond all events stretches the axis; one that begins before them does not.
+    // Extend the axis for an incident that ends after the last event, but not for one that begins before the first.
     times.extend(window.map(|w| w.to).filter(|to| *to > last));
     let is_told_of = |key: &Untrusted| placed().any(|(_, event)| event.member.as_ref() == Some(key));
     let rows = diagnosis.members.iter().map(|row| &row.key).filter(|key| is_told_of(key));
@@ -78,13 +78,13 @@ fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {
     Some(Picture { scale: Scale::of(times)?, lanes, window, base_us })
 }
 
-/// The instant at which the axis begins, by an event whose clock is right.
+/// Derives the start of the axis from an event that has an absolute time and no clock offset.
 fn base(event: &Event, elapsed: u64) -> Option<i64> {
     let at: Timestamp = event.time.as_ref().filter(|_| event.clock_offset_us.is_none())?.parse().ok()?;
     at.as_microsecond().checked_sub(i64::try_from(elapsed).ok()?)
 }
 
-/// The incident: from the first to the last sign of what the verdict rests on. What goes on reaches to the end of the axis.
+/// Returns the incident's window, from the first to the last sign of the verdict's findings. An active fault extends to the end of the axis.
 fn window(diagnosis: &Diagnosis, base_us: Option<i64>) -> Option<Window> {
     let because = &diagnosis.verdict.because;
     let is_it = |f: &&Finding| because.contains(&f.code);
@@ -107,7 +107,7 @@ fn window(diagnosis: &Diagnosis, base_us: Option<i64>) -> Option<Window> {
     Some(Window { from, to: if goes_on { last.max(end) } else { last } })
 }
 
-/// Where only metrics or answers show the fault: from when on errors went on until the end, on the members that it names or on any.
+/// Returns the start and end times of errors that last until the end, for faults that only metrics or answers show. Prefers errors on the members that the findings name.
 fn lasting(diagnosis: &Diagnosis) -> Vec<u64> {
     let because = &diagnosis.verdict.because;
     let is_its = |f: &&Finding| f.state == State::Active && because.contains(&f.code);
@@ -129,7 +129,7 @@ fn lasting(diagnosis: &Diagnosis) -> Vec<u64> {
     }
 }
 
-/// Above the picture: which clock it goes by, and what is not in it.
+/// Writes the notes above the chart: the time base and anything that the chart omits.
 fn notes(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let (words, events) = (&report.all.timeline, &report.diagnosis.timeline);
     let mut sentences = vec![match dates(picture) {
@@ -156,7 +156,7 @@ fn notes(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     html.element("<p class=\"note\">", &sentences.join(report.all.answer.list[2]), "</p>\n");
 }
 
-/// The day of the axis, or the first and the last one.
+/// Returns the date of the axis, or its first and last date.
 fn dates(picture: &Picture<'_>) -> Option<String> {
     let day = |at: u64| {
         let at = picture.base_us?.checked_add(i64::try_from(at).ok()?)?;
@@ -190,7 +190,7 @@ fn row(html: &mut Html, report: &Report<'_>, event: &Event, has_codes: bool) {
     html.text(&event.line.to_string()).tag("</td></tr>\n");
 }
 
-/// When an event was: with its day, to the thousandth of a second, or as it stands there.
+/// Formats an event's date and time to the millisecond, or else as written in the evidence.
 pub(super) fn time_of(event: &Event, unknown: &str) -> String {
     let as_read = || event.time_as_read.as_ref().map(|time| time.escaped().to_string());
     event.time.as_deref().map(to_the_millisecond).or_else(as_read).unwrap_or_else(|| unknown.to_owned())

@@ -1,4 +1,4 @@
-//! The answer: what is wrong, what clients notice, how sure it is, what to do now; and why a cluster is healthy.
+//! Renders the answer (problem, impact, certainty and next steps) and the reasons for a healthy verdict.
 
 use super::{Html, Report, findings};
 use crate::{
@@ -6,10 +6,10 @@ use crate::{
     render::{answer::Tone, fsync},
 };
 
-/// Most characters of a member's name: a hostile bundle has one of a megabyte.
+/// Maximum number of characters shown of a member's name. A hostile bundle can supply a megabyte.
 const MOST_NAME: usize = 80;
 
-/// The first thing that is seen.
+/// Writes the answer at the top of the page.
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     let answer = &report.answer;
     html.tag("<section id=\"verdict\" aria-labelledby=\"headline\" class=\"verdict ").tag(tone(report)).tag("\">\n");
@@ -29,7 +29,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("</section>\n");
 }
 
-/// A healthy answer shows how fast the slowest disk is.
+/// For a healthy verdict, writes the share of fast fsyncs on the slowest disk.
 fn fsync_share(html: &mut Html, report: &Report<'_>) {
     let Some(measured) = fsync::slowest(report.diagnosis).filter(|_| report.answer.is_healthy()) else { return };
     let Some(share) = fsync::share(measured, report.text) else { return };
@@ -40,14 +40,14 @@ fn fsync_share(html: &mut Html, report: &Report<'_>) {
     html.text(&share).tag("</p>\n");
 }
 
-/// A sentence whose first word, before the colon, stands out.
+/// Writes a sentence with the part before its colon in bold.
 fn said(html: &mut Html, says: &str) {
     let at = says.find([':', '：']);
     let (mark, rest) = says.split_at(at.unwrap_or(0));
     html.element("<p class=\"said\"><strong>", mark, "</strong>").prose(rest).tag("</p>\n");
 }
 
-/// The colour says how bad it is, and nothing else.
+/// Returns the CSS class for the answer. Colour is used only for severity.
 pub(super) fn tone(report: &Report<'_>) -> &'static str {
     match report.answer.tone() {
         Tone::Bad => "bad",
@@ -57,7 +57,7 @@ pub(super) fn tone(report: &Report<'_>) -> &'static str {
     }
 }
 
-/// What speaks for health, a line each; its proof is folded.
+/// Writes one line per reason for health, with its evidence folded.
 pub(super) fn grounds(html: &mut Html, report: &Report<'_>) {
     html.tag("<div class=\"grounds\">\n");
     for ground in &report.diagnosis.verdict.grounds {

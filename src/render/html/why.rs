@@ -1,4 +1,4 @@
-//! Why the verdict is what it is, folded below the answer.
+//! Renders the explanation of the verdict, folded below the answer.
 
 use super::{Html, Report, findings};
 use crate::render::why::{Item, parts};

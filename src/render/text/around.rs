@@ -1,4 +1,4 @@
-//! What stands around the findings in the whole report: what speaks for health, what is open, the cluster, what was read.
+//! Prints the sections of the full report besides the findings: reasons for health, open questions, the cluster and the coverage.
 
 use std::io::{self, Write};
 
@@ -9,11 +9,11 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most quoted lines of a ground that proves, and most grounds that only support.
+/// Maximum number of quotes for a proving ground, and maximum number of supporting grounds.
 const MOST_QUOTES: usize = 4;
 const MOST_SUPPORTS: usize = 4;
 
-/// Most entries that are named as not read.
+/// Maximum number of unread entries listed.
 const MOST_UNREAD: usize = 8;
 
 impl Page<'_> {
@@ -82,7 +82,7 @@ impl Page<'_> {
         self.unread(out, &coverage.unread.iter().collect::<Vec<_>>())
     }
 
-    /// Files that were not read, on the first page: without an answer, or with a healthy one, they may hold the fault. The answer itself names cut inputs.
+    /// Lists unread files on the first page if the verdict is missing or healthy, since they may contain the fault. Truncated inputs are already named in the answer.
     pub(super) fn missing(&self, out: &mut dyn Write) -> io::Result<()> {
         let is_open = self.diagnosis.verdict.primary.is_none();
         let is_healthy = self.answer.is_healthy();
@@ -98,7 +98,7 @@ impl Page<'_> {
     fn unread(&self, out: &mut dyn Write, unread: &[&Unreadable]) -> io::Result<()> {
         let most = self.most(MOST_UNREAD);
         for unread in unread.iter().take(most) {
-            // What stopped the reading of an archive is in none of its files.
+            // An error in the archive itself has no path.
             let place = if unread.path.is_empty() {
                 String::new()
             } else {

@@ -1,4 +1,4 @@
-//! What only the whole report shows: the timeline and the measurements.
+//! Prints the timeline and the measurements, which only the full report shows.
 
 use std::io::{self, Write};
 
@@ -15,7 +15,7 @@ use crate::{
     text::{Untrusted, escape},
 };
 
-/// From this width on there is room for the shares of a histogram.
+/// Minimum terminal width for the column with a histogram's shares.
 const WIDE: usize = 120;
 
 impl Page<'_> {
@@ -28,7 +28,7 @@ impl Page<'_> {
         self.diagnosis.timeline.iter().try_for_each(|event| self.event(out, event))
     }
 
-    /// When, who, what; the place at the end of the line where there is room, else below it.
+    /// Writes an event's time, member and description. Its location follows on the same line if it fits, otherwise below.
     fn event(&self, out: &mut dyn Write, event: &Event) -> io::Result<()> {
         let shown = |text: Option<&Untrusted>| text.map_or_else(|| "-".to_owned(), |text| text.escaped().to_string());
         let time = event.time.as_deref().map_or_else(|| shown(event.time_as_read.as_ref()), instant::readable);
@@ -72,7 +72,7 @@ impl Page<'_> {
         let head = head.iter().map(|name| Cell::styled(name, FAINT)).collect();
         let mut rows: Vec<Vec<Cell>> = std::iter::once(head).chain(rows).collect();
         if self.width < WIDE {
-            // The last column is the widest and says least.
+            // Drop the last column, which is the widest and least informative.
             rows.iter_mut().for_each(|row| drop(row.pop()));
         }
         table::write(out, "  ", self.width, &rows)

@@ -1,4 +1,4 @@
-//! The lines that show it, one each.
+//! Prints the evidence table of the first page.
 
 use std::io::{self, Write};
 
@@ -11,11 +11,11 @@ use crate::render::{
     wrap,
 };
 
-/// A fact is not cut shorter than this, however narrow the terminal is.
+/// Minimum width of an evidence line's text, however narrow the terminal is.
 const LEAST: usize = 16;
 
 impl Page<'_> {
-    /// Each fact in so many lines at most.
+    /// Writes the evidence section, with at most `max_lines` output lines per entry.
     pub(super) fn evidence(&self, out: &mut dyn Write, lines: &[Line], most: usize) -> io::Result<()> {
         let words = &self.words.text;
         let source = source(self.diagnosis, words);
@@ -27,7 +27,7 @@ impl Page<'_> {
         self.facts(out, lines, most)
     }
 
-    /// A table of facts, below a title.
+    /// Writes the table of evidence lines, without its title.
     pub(super) fn facts(&self, out: &mut dyn Write, lines: &[Line], most: usize) -> io::Result<()> {
         if lines.is_empty() {
             return Ok(());
@@ -35,7 +35,7 @@ impl Page<'_> {
         writeln!(out)?;
         let width = |of: fn(&Line) -> &String| lines.iter().map(|line| of(line).width() + 2).max().unwrap_or(0);
         let room = self.width.saturating_sub(2 + width(|line| &line.member) + width(|line| &line.place)).max(LEAST);
-        // A line that is seen whole says more than the beginning of a long one, and words say more than data.
+        // Prefer messages over raw data, and lines that fit over truncated ones.
         let rank = |line: &Line| (line.fact.starts_with('{') || line.fact.contains(" | "), line.fact.width() > room * most);
         let mut order: Vec<usize> = (0..lines.len()).collect();
         order.sort_by_key(|at| lines.get(*at).map(rank));

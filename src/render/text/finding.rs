@@ -1,4 +1,4 @@
-//! Findings: causes with what they account for below them, what is over, notes.
+//! Prints the findings: causes with their consequences, recovered faults, and notes.
 
 use std::io::{self, Write};
 
@@ -8,12 +8,12 @@ use crate::{
     render::{commands, instant},
 };
 
-/// Most quoted lines that are shown of one finding, and of a finding that is over.
+/// Maximum number of quotes for an active finding and for a recovered one.
 const MOST_QUOTES: usize = 4;
 const MOST_PAST_QUOTES: usize = 2;
 
 impl Page<'_> {
-    /// Causes with what follows from them, then what is over; notes last.
+    /// Writes the causes with their consequences, then the recovered faults, then the notes.
     pub(super) fn findings(&self, out: &mut dyn Write) -> io::Result<()> {
         let all = &self.diagnosis.findings;
         let tops = tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
@@ -41,7 +41,7 @@ impl Page<'_> {
     fn finding(&self, out: &mut dyn Write, finding: &Finding, follow: &[&Finding], before: &[&Finding]) -> io::Result<()> {
         let words = &self.words.text;
         self.code_line(out, "  ", finding)?;
-        // Where the headline is this sentence, it stands some lines above.
+        // Do not repeat the headline.
         if finding.says != self.diagnosis.verdict.headline {
             self.item(out, "  ", &instant::in_sentence(&finding.says))?;
         }
@@ -51,7 +51,7 @@ impl Page<'_> {
             self.subtitle(out, words.follows)?;
         }
         follow.iter().try_for_each(|symptom| self.in_brief(out, "    ", symptom))?;
-        // Two causes of one code have one and the same way out.
+        // Causes with the same code share their advice, so print it only once.
         let is_told = |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
         if !finding.steps.is_empty() && !is_told(|a, b| a.steps == b.steps) {
             self.subtitle(out, words.do_)?;
@@ -78,7 +78,7 @@ impl Page<'_> {
         let words = &self.words.text;
         let style = scale::style(finding);
         let mut parts = vec![scale::named(words.severities, scale::severity(finding.severity)).to_owned()];
-        // That a note goes on needs no word.
+        // Omit the state of an active note.
         let is_told = finding.severity != Severity::Info || finding.state == State::Recovered;
         parts.extend(is_told.then(|| scale::named(words.states, scale::state(finding.state)).to_owned()));
         let members: Vec<String> = finding.members.iter().map(name).collect();
@@ -91,7 +91,7 @@ impl Page<'_> {
         step.command.as_ref().map_or(Ok(()), |command| command_line(out, "     ", command))
     }
 
-    /// `command: what to see`, the command on a line of its own, as it is there to be pasted.
+    /// Writes `command: expected result` with the command on its own line, so that it can be pasted.
     fn confirm(&self, out: &mut dyn Write, line: &str) -> io::Result<()> {
         let Some((command, see)) = commands::split(line) else { return self.item(out, "  - ", line) };
         command_line(out, "     ", command)?;

@@ -1,14 +1,14 @@
-//! The page of a diagnosis on a terminal: its Markdown laid out for the width, and each command on a line of its own, as it is there to be pasted.
+//! Prints the Markdown page of a diagnosis on a terminal. Text is wrapped, and each command gets its own line so that it can be pasted.
 
 use std::io::{self, Write};
 
 use super::{HEAD, PROSE, steps::command_line};
 use crate::render::wrap::item;
 
-/// Where a command stands below the words of its step.
+/// The indentation of a command below its step.
 const BELOW: &str = "     ";
 
-/// Writes a page, laid out for `width` columns. What is fenced stays as it is.
+/// Writes a page wrapped to `width` columns. Fenced blocks are left unchanged.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -40,7 +40,7 @@ pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result
         } else if line.is_empty() {
             writeln!(out)?;
         } else {
-            // A sentence goes on in the next line.
+            // The paragraph continues on this line.
             open.push_str(if open.is_empty() { "" } else { " " });
             open.push_str(line);
         }
@@ -48,20 +48,20 @@ pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result
     block(&open, width, out)
 }
 
-/// An item of a list, taken apart into its mark and its words.
+/// Splits a list item into its marker and its text.
 fn marked(line: &str) -> Option<(&str, &str)> {
     let number = line.len() - line.trim_start_matches(|c: char| c.is_ascii_digit()).len();
     let mark = if number > 0 { number + ". ".len() } else { "- ".len() };
     line.split_at_checked(mark).filter(|(mark, _)| mark.ends_with(if number > 0 { ". " } else { "- " }))
 }
 
-/// A paragraph or an item.
+/// Writes a paragraph or a list item.
 fn block(text: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
     if text.is_empty() {
         return Ok(());
     }
     let (mark, words) = marked(text).unwrap_or(("", text));
-    // A command, and what to see.
+    // A command followed by its expected result.
     if let Some((command, see)) = words.strip_prefix('`').and_then(|words| words.split_once("`: "))
         && !command.contains('`')
     {
@@ -69,7 +69,7 @@ fn block(text: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
         return item(out, width, "       ", see);
     }
     let end = words.strip_suffix('`').and_then(|words| words.rsplit_once('`'));
-    // A step ends with something to paste, and a paragraph after a colon: other sentences end with a name.
+    // Trailing code is a command if it ends a numbered step, follows a colon or stands alone. Otherwise it is only a name.
     let is_to_paste =
         |says: &str| mark.ends_with(". ") || mark.is_empty() && (says.is_empty() || says.trim_end().ends_with([':', '：']));
     match end.filter(|(says, _)| is_to_paste(says)) {

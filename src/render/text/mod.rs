@@ -1,4 +1,4 @@
-//! The diagnosis as text for people: on one screen the answer, what to do, the lines that show it and who is who; with `-v` all of it.
+//! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v` prints everything.
 
 mod around;
 mod detail;
@@ -29,34 +29,32 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Prose is not laid out wider than this: lines of more than a hundred characters are hard to read. Quoted lines and tables take
-/// whatever width there is.
+/// Maximum width of prose, since longer lines are hard to read. Quotes and tables use the full width.
 const PROSE: usize = 100;
 
 const BAD: Style = AnsiColor::Red.on_default().bold();
 const GOOD: Style = AnsiColor::Green.on_default().bold();
-/// No colour: yellow cannot be read on white.
+/// Bold without colour, because yellow is unreadable on white.
 const WARN: Style = Style::new().bold();
 const HEAD: Style = Style::new().bold();
 const FAINT: Style = Style::new().dimmed();
 
-/// Lines of a screen: the first page is no longer, unless its least is.
+/// The height of a screen. The first page exceeds it only if its shortest form does.
 const SCREEN: usize = 45;
 
-/// Least steps of the first page, and most lines that one fact takes there.
+/// Minimum number of steps on the first page, and maximum output lines for one evidence line there.
 const LEAST_STEPS: usize = 3;
 const MOST_FACT_LINES: usize = 3;
 
-/// Widest that a name is shown, in columns: those of hosts and members are shorter, and a hostile bundle has one of a megabyte.
+/// Maximum display width of a name. Real host and member names are shorter, but a hostile bundle can supply a megabyte.
 const WIDEST_NAME: usize = 80;
 
-/// A name as it is shown: escaped, and cut where it is none that anybody gave.
+/// Escapes a name for display, truncating it if it is implausibly long.
 fn name(name: &Untrusted) -> String {
     wrap::cut(&name.escaped().to_string(), WIDEST_NAME)
 }
 
-/// Writes the report, laid out for `width` columns. Colours are written as escape sequences; the stream takes them off where they are
-/// not wanted.
+/// Writes the one-screen report for `width` columns. Colours are written as escape sequences, which the output stream strips if they are not wanted.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -64,7 +62,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn W
     Page::new(diagnosis, words, width, false).report(out)
 }
 
-/// Writes all that the diagnosis holds: every quoted line whole, the timeline, the measurements, every list to its end.
+/// Writes the full report: complete quotes, the timeline, the measurements and untruncated lists.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -72,7 +70,7 @@ pub fn write_all(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut d
     Page::new(diagnosis, words, width, true).whole_report(out)
 }
 
-/// Writes the answer alone: what is wrong, what clients notice, how sure it is.
+/// Writes only the answer: the problem, its impact on clients, and the certainty.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -82,7 +80,7 @@ pub fn write_verdict(diagnosis: &Diagnosis, words: &Words, width: usize, out: &m
     page.last(out)
 }
 
-/// Writes why the verdict is what it is, where that was asked; else the answer alone.
+/// Writes the explanation of the verdict if the diagnosis has one, and otherwise only the answer.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -95,9 +93,9 @@ pub fn write_why(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut d
 
 struct Page<'a> {
     words: &'a Words,
-    /// Columns for quoted lines and tables.
+    /// The width for quotes and tables.
     width: usize,
-    /// Columns for sentences.
+    /// The width for sentences.
     prose: usize,
     is_verbose: bool,
     diagnosis: &'a Diagnosis,
@@ -109,7 +107,7 @@ impl<'a> Page<'a> {
         Page { words, width, prose: width.min(PROSE), is_verbose, diagnosis, answer: Answer::of(diagnosis, words) }
     }
 
-    /// What fits on a screen: all steps and each fact as a whole, or less of them. Each part is laid out once in each of its lengths.
+    /// Writes the first page. To fit the screen, it first shortens the evidence lines and then drops steps. Each part is laid out at most once per length.
     fn report(&self, out: &mut dyn Write) -> io::Result<()> {
         let (all, facts) = (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
@@ -140,7 +138,7 @@ impl<'a> Page<'a> {
         [head, steps, questions, evidence, foot].iter().try_for_each(|part| out.write_all(part))
     }
 
-    /// Everything.
+    /// Writes the full report.
     fn whole_report(&self, out: &mut dyn Write) -> io::Result<()> {
         self.first(out)?;
         self.findings(out)?;
@@ -155,7 +153,7 @@ impl<'a> Page<'a> {
         self.last(out)
     }
 
-    /// The answer, what clients notice, and how sure it is.
+    /// Writes the headline, the impact and the certainty.
     fn first(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
         let state = self.answer.state();
@@ -168,11 +166,11 @@ impl<'a> Page<'a> {
         sentences.iter().try_for_each(|says| self.item(out, "", says))
     }
 
-    /// A paragraph whose first words stand out.
+    /// Writes a paragraph with its leading words, `mark`, highlighted.
     fn marked(&self, out: &mut dyn Write, mark: &str, style: Style, says: &str) -> io::Result<()> {
         let mut written = Vec::new();
         self.item(&mut written, "", says)?;
-        // The mark stands on the first line, so it is coloured once the lines are laid out.
+        // Add the colour after wrapping. The mark is on the first line.
         write!(out, "{}", String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1))
     }
 
@@ -186,7 +184,7 @@ impl<'a> Page<'a> {
 
     fn last(&self, out: &mut dyn Write) -> io::Result<()> {
         let line = self.answer.last(self.prose);
-        // The id goes below where there is no room for it: the step stays whole.
+        // If the line is too long, move the id to the next line so that the step stays whole.
         let (answer, id) = line.rsplit_once(" · ").filter(|_| line.width() > self.prose).unwrap_or((&line, ""));
         self.marked(out, self.answer.state(), self.style(), answer)?;
         if id.is_empty() { Ok(()) } else { writeln!(out, "{}", crate::text::escape(id)) }
@@ -200,17 +198,17 @@ impl<'a> Page<'a> {
         writeln!(out, "\n  {HEAD}{title}{HEAD:#}")
     }
 
-    /// Words behind a mark, wrapped, the further lines below the first word.
+    /// Writes wrapped text after the prefix `mark`, with a hanging indent.
     fn item(&self, out: &mut dyn Write, mark: &str, words: &str) -> io::Result<()> {
         wrap::item(out, self.prose, mark, words)
     }
 
-    /// As many of a list as are shown: all where everything is wanted.
+    /// Returns the maximum length of a list: `usual`, or unlimited in verbose mode.
     fn most(&self, most: usize) -> usize {
         if self.is_verbose { usize::MAX } else { most }
     }
 
-    /// How many more there are.
+    /// Writes the number of omitted items, if there are any.
     fn more(&self, out: &mut dyn Write, indent: &str, of: usize, shown: usize) -> io::Result<()> {
         match of.checked_sub(shown) {
             None | Some(0) => Ok(()),

@@ -1,4 +1,4 @@
-//! What to do now, what the evidence leaves open, and where there is more to read.
+//! Prints the next steps, the open questions, and pointers to further information.
 
 use std::io::{self, Write};
 
@@ -10,21 +10,21 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Most open questions beside a cause.
+/// Maximum number of open questions on the first page.
 const MOST_QUESTIONS: usize = 1;
 
 impl Page<'_> {
-    /// The first steps, so many at most.
+    /// Writes the first steps, normally up to `limit` of them.
     pub(super) fn steps(&self, out: &mut dyn Write, most: usize) -> io::Result<()> {
         let steps = self.answer.steps();
         if steps.is_empty() {
             return Ok(());
         }
         self.title(out, self.words.text.do_)?;
-        // What etcdctl has to be told stands before the command that needs it, and counts as none.
+        // A step that sets up etcdctl precedes the command that needs it and does not count towards the limit.
         let is_told = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut most = most + (0..steps.len().min(most)).filter(is_told).count();
-        // Who takes a risk has to see what comes next: a member that was removed is added again.
+        // Never end on a risky step: after removing a member, the user must see how to add it again.
         while most < steps.len()
             && most.checked_sub(1).and_then(|last| steps.get(last)).is_some_and(|step| step.risk != Risk::None)
         {
@@ -45,7 +45,7 @@ impl Page<'_> {
         Ok(())
     }
 
-    /// The sentence of a step; what it can do to the cluster stands before it.
+    /// Writes the sentence of a step, preceded by its risk.
     pub(super) fn step_line(&self, out: &mut dyn Write, number: &str, step: &Step) -> io::Result<()> {
         let (risk, style) = match step.risk {
             Risk::None => return self.item(out, number, &in_sentence(&step.step)),
@@ -55,11 +55,11 @@ impl Page<'_> {
         let mark = scale::named(self.words.text.risks, risk);
         let mut written = Vec::new();
         self.item(&mut written, number, &format!("{mark}{}{}", self.words.marks.colon, in_sentence(&step.step)))?;
-        // The mark is the first word, so it stands on the first line, where it can be coloured once the line is laid out.
+        // Add the colour after wrapping. The mark is the first word, so it is on the first line.
         write!(out, "{}", String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1))
     }
 
-    /// What only more evidence can tell, with the command for it.
+    /// Writes the open questions with the commands that settle them.
     pub(super) fn questions(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.text;
         let verdict = &self.diagnosis.verdict;
@@ -71,7 +71,7 @@ impl Page<'_> {
         }
         for (n, gap) in self.diagnosis.undecided.iter().take(MOST_QUESTIONS).enumerate() {
             writeln!(out)?;
-            // The first is the reason why there is no verdict, or none that is sure, and stands at the top already.
+            // If the verdict is missing or an uncertain healthy one, the first question is already shown at the top as the reason.
             if n > 0 || !(is_open || is_healthy) {
                 let why = in_sentence(&gap.why);
                 let says = if gap.is_possible_cause { why } else { fill(words.open_question, &Values::from([("why", why)])) };
@@ -84,7 +84,7 @@ impl Page<'_> {
         Ok(())
     }
 
-    /// Where there is more.
+    /// Writes the pointer to `explain` and `-v`.
     pub(super) fn more_to_see(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.text;
         writeln!(out)?;
@@ -95,7 +95,7 @@ impl Page<'_> {
     }
 }
 
-/// Never wrapped, and without a prompt: it is there to be pasted.
+/// Writes a command without wrapping or a prompt, so that it can be pasted.
 pub(super) fn command_line(out: &mut dyn Write, indent: &str, command: &str) -> io::Result<()> {
     commands::lines(command).into_iter().try_for_each(|line| writeln!(out, "{indent}{HEAD}{}{HEAD:#}", escape(line)))
 }
