@@ -203,7 +203,7 @@ impl<'a> Page<'a> {
         wrap::item(out, self.prose, mark, words)
     }
 
-    /// Returns the maximum length of a list: `usual`, or unlimited in verbose mode.
+    /// Returns the given limit on the length of a list, or no limit in verbose mode.
     fn most(&self, most: usize) -> usize {
         if self.is_verbose { usize::MAX } else { most }
     }
