@@ -1,4 +1,4 @@
-//! A table of what was run, as collecting scripts write one beside their files: file, command, exit code, start.
+//! Parses the command table that collection scripts write next to their output: file, command, exit code and start time.
 
 use super::log::When;
 use crate::{
@@ -9,13 +9,13 @@ use crate::{
 /// One command of a table.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// The file that holds its output, relative to the table's folder.
+    /// The file that contains the command's output, relative to the table's folder.
     pub file: Untrusted,
     /// The command line.
     pub command: Untrusted,
-    /// Its exit code.
+    /// The command's exit code.
     pub exit_code: Option<i64>,
-    /// When it was started.
+    /// The start time, parsed and as written.
     pub started: Option<(When, Untrusted)>,
     /// The row.
     pub quote: Quote,
@@ -28,16 +28,16 @@ pub struct Table {
     rows: Vec<Row>,
 }
 
-/// Most rows that are kept; a collecting script runs some dozens of commands.
+/// The maximum number of rows kept. A collection script runs a few dozen commands.
 const MOST_ROWS: usize = 10_000;
 
 impl Table {
-    /// Whether the text is no such table.
+    /// Whether no table header has been seen.
     pub fn is_idle(&self) -> bool {
         self.columns.is_empty()
     }
 
-    /// Takes a line in; false if it is no line of such a table.
+    /// Parses the next line. Returns false if it is not part of a command table.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         if line.number() != 1 && self.columns.is_empty() {
             return false;

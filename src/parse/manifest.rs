@@ -1,4 +1,4 @@
-//! The manifest of a bundle, as evidence: what was asked of whom and when, what became of it, and the line that says so.
+//! Reads a bundle's manifest as evidence: which commands ran where and when, their outcome, and the line that records each.
 
 use super::{commands, log::When};
 use crate::{
@@ -6,22 +6,22 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most bytes of a manifest that are read. A row has some 500 bytes.
+/// The maximum size of a manifest, in bytes. A row takes about 500 bytes.
 const MOST: usize = 16 << 20;
 
-/// A manifest that was read.
+/// A parsed manifest.
 #[derive(Clone, Debug)]
 pub struct Planned {
-    /// What it says.
+    /// The contents of the manifest.
     pub manifest: Manifest,
-    /// Its rows as lines of a table of commands: of the outputs, and of what was said beside them.
+    /// The manifest's rows as rows of a command table: one for each output file and one for each stderr file.
     pub commands: Vec<commands::Row>,
 }
 
-/// Reads the lines of a file that is called like a manifest. `None` where it is none of ours.
+/// Parses a file that is named like a manifest. Returns `None` if it is not an etcd-triage manifest.
 ///
 /// # Errors
-/// When it is damaged, or of a newer major format.
+/// Fails if the manifest is damaged or has a newer major format version.
 pub fn read(lines: &mut Lines<'_>) -> Result<Option<Planned>, ManifestError> {
     let (mut text, mut quotes, mut head) = (String::new(), Vec::new(), None);
     while let Some(line) = lines.next_line() {
@@ -36,7 +36,7 @@ pub fn read(lines: &mut Lines<'_>) -> Result<Option<Planned>, ManifestError> {
         text.push('\n');
     }
     let (Some(manifest), Some(head)) = (Manifest::read(&text)?, head) else { return Ok(None) };
-    // A row has one path; in whatever way the file was laid out anew, their order stays.
+    // Each row has exactly one path, and reformatting the file keeps their order.
     let quote_of = |at: usize| quotes.get(at).unwrap_or(&head).clone();
     let mut commands = Vec::new();
     for (at, row) in manifest.rows.iter().enumerate() {
@@ -50,7 +50,7 @@ pub fn read(lines: &mut Lines<'_>) -> Result<Option<Planned>, ManifestError> {
 
 fn command(row: &Row, file: &str, quote: Quote) -> commands::Row {
     let started = row.started.as_deref().and_then(|text| Some((When::read(text)?, text.into())));
-    // What did not end in its time, or was ended, has no exit code, and is as little whole as what failed.
+    // A command that timed out or was killed has no exit code. Its output is incomplete too, so treat it as failed.
     let failed = matches!(row.state, Some(RowState::TimedOut | RowState::Failed)).then_some(-1);
     let exit_code = row.exit_code.map(i64::from).or(failed);
     commands::Row { file: file.into(), command: Untrusted::from(row.typed()), exit_code, started, quote }

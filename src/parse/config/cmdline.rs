@@ -1,4 +1,4 @@
-//! etcd's command line, as it stands in `/proc/PID/cmdline`, in `ps`, and in the arguments that etcd logs at its start.
+//! Parses etcd's command line from `/proc/PID/cmdline`, from `ps`, and from the arguments that etcd logs at startup.
 
 use std::{sync::LazyLock, time::Duration};
 
@@ -13,18 +13,18 @@ use crate::{
 /// Where a command line was read from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// The line is nothing but the command: no proof that it runs.
+    /// The line contains only the command, which does not prove that the process is running.
     Bare,
-    /// A row of `ps`, or of `pgrep -a`: the process ran then.
+    /// A row of `ps` or `pgrep -a`: the process was running at that time.
     Ps,
     /// `"args":[…]` of a log line (3.4 on).
     Log,
 }
 
-/// What an etcd command line sets. A flag that is not there may come from the environment or a configuration file.
+/// The flags on an etcd command line. A missing flag may still be set in the environment or in a configuration file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdFlags {
-    /// Where it was read.
+    /// Where the command line was read from.
     pub origin: Origin,
     /// `--name`.
     pub name: Option<Untrusted>,
@@ -34,7 +34,7 @@ pub struct EtcdFlags {
     pub client_urls: Vec<Untrusted>,
     /// `--initial-advertise-peer-urls`.
     pub peer_urls: Vec<Untrusted>,
-    /// `--initial-cluster`, name and URL; a name with two URLs stands there twice.
+    /// `--initial-cluster` as pairs of name and URL; a name with two URLs appears twice.
     pub initial_cluster: Vec<(Untrusted, Untrusted)>,
     /// `--quota-backend-bytes` as given: 0 means the default of 2 GiB, a negative one no quota.
     pub quota: Option<i64>,
@@ -42,30 +42,29 @@ pub struct EtcdFlags {
     pub heartbeat: Option<Duration>,
     /// `--election-timeout`, given in milliseconds.
     pub election: Option<Duration>,
-    /// All flags in their order, without dashes, misspelled ones too.
+    /// All flags in order, without their dashes, including misspelled ones.
     pub all: Vec<(Untrusted, Option<Untrusted>)>,
-    /// Of a row of `ps`: the process was stopped by a signal, and does not run until it is woken. A tracer stops it for moments (`t`), and that is
-    /// something else.
+    /// Whether `ps` shows the process as stopped by a signal (state `T`), so that it does not run until it is continued. A brief stop by a tracer (state `t`) does not count.
     pub halted: bool,
 }
 
 impl EtcdFlags {
-    /// Whether a flag that is on or off is on: its last place counts.
+    /// Whether a boolean flag is enabled. The last occurrence wins.
     pub fn is_on(&self, name: &str) -> bool {
         let last = self.all.iter().rfind(|(flag, _)| flag.raw() == name);
         last.is_some_and(|(_, value)| value.as_ref().is_none_or(|value| *value == *"true"))
     }
 
-    /// The value of a flag; as in etcd, the last one counts.
+    /// Returns the value of a flag. As in etcd, the last occurrence wins.
     pub fn value(&self, flag: &str) -> Option<&Untrusted> {
         self.all.iter().rev().find(|(name, _)| *name == flag).and_then(|(_, value)| value.as_ref())
     }
 }
 
-/// Reads the flags of an etcd command line. `None` if the text is none: `grep etcd`, other programs, prose.
+/// Parses the flags of an etcd command line. Returns `None` for any other text, such as `grep etcd`, other programs or prose.
 pub fn etcd_flags(text: &str) -> Option<EtcdFlags> {
     static ETCD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("etcd"));
-    // As the end of a word: `etcdserver`, `etcd[812]:` and `etcd-member` are others.
+    // `etcd` must end a word: `etcdserver`, `etcd[812]:` and `etcd-member` do not match.
     let is_end = |at: usize| {
         let behind = text.get(at + "etcd".len()..).unwrap_or_default();
         behind.starts_with(".exe") || !behind.starts_with(|c: char| !c.is_whitespace() && !matches!(c, '\0' | '"' | '\''))
@@ -78,7 +77,7 @@ pub fn etcd_flags(text: &str) -> Option<EtcdFlags> {
         return if is_etcd(program) { Some(read(Origin::Log, flags)) } else { None };
     }
     let words = split(text);
-    // The user may be called etcd too, so every place is tried.
+    // The user may be named etcd too, so try every position.
     (0..words.len()).find_map(|at| flags_at(&words, at))
 }
 
@@ -87,12 +86,12 @@ fn flags_at(words: &[String], at: usize) -> Option<EtcdFlags> {
     let flags = words.get(at + 1..)?;
     let origin = match at.checked_sub(1).and_then(|before| words.get(before)) {
         None => Origin::Bare,
-        // Before the command, ps has a time, a share or a PID, or the branch of a process tree.
+        // In `ps` output the command follows a time, a percentage, a PID or the branch of a process tree.
         Some(before) if before.ends_with(|c: char| c.is_ascii_digit()) || before == "\\_" => Origin::Ps,
         Some(_) => return None,
     };
     let flagged = flags.first().is_some_and(|f| f.starts_with('-'));
-    // Without flags, only a row of ps says that it is a command: etcd is then set up by its environment.
+    // Without flags, accept only a `ps` row as a command; etcd is then configured through its environment.
     let known = flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
     if known { Some(read(origin, flags)) } else { None }
 }
@@ -107,30 +106,30 @@ pub fn is_ps_header(text: &str) -> bool {
     command && words.contains(&"PID") && words.iter().all(|w| !w.contains(|c: char| c.is_ascii_lowercase()))
 }
 
-/// Reads what `ps` printed.
+/// A parser for the output of `ps`.
 #[derive(Clone, Debug, Default)]
 pub struct Ps {
-    /// The header. With a header and no etcd process, etcd did not run there.
+    /// The header line. A header without an etcd process means that etcd was not running.
     pub header: Option<Quote>,
     /// The etcd processes.
     pub etcd: Vec<Said<EtcdFlags>>,
-    /// Rows under the header, of whatever process.
+    /// The number of rows below the header, for all processes.
     pub rows: usize,
-    /// Which of the columns is the process id.
+    /// The index of the PID column.
     pid_at: Option<usize>,
-    /// Which of the columns is the state, if those before it are surely single words.
+    /// The index of the state column, if all columns before it are known to be single words.
     state_at: Option<usize>,
 }
 
 impl Ps {
-    /// Takes the next line. True if it is the header or a process.
+    /// Parses the next line. Returns true if it is the header or a process.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if is_ps_header(text) {
             self.header.get_or_insert_with(|| line.quote());
             self.pid_at = text.split_whitespace().position(|word| word == "PID");
             let state = text.split_whitespace().position(|word| matches!(word, "STAT" | "S"));
-            // The time of the start can be five words.
+            // The start time can consist of five words.
             let is_single =
                 |at: &usize| !text.split_whitespace().take(*at).any(|word| matches!(word, "STARTED" | "COMMAND" | "CMD"));
             self.state_at = state.filter(is_single);
@@ -151,12 +150,11 @@ impl Ps {
         }
     }
 
-    /// Whether the listing shows that etcd did not run: a header, and no row of etcd. A bare `ps` shows only what was started from the
-    /// same terminal.
+    /// Whether the listing shows that etcd was not running: it has a header and no etcd row. A plain `ps` proves nothing, because it lists only the processes of the current terminal.
     pub fn shows_no_etcd(&self, typed: Option<&Untrusted>) -> bool {
         let Some(header) = &self.header else { return false };
         let is_of_terminal = header.excerpt().raw().split_whitespace().eq(["PID", "TTY", "TIME", "CMD"]) && self.rows > 0;
-        // `-e`, `-A`, `ax`: of all.
+        // `-e`, `-A` and `ax` select all processes.
         let is_of_all = |word: &str| word.contains(['e', 'A', 'x']);
         let asks_all = || typed.is_some_and(|typed| typed.raw().split_whitespace().skip(1).any(is_of_all));
         self.etcd.is_empty() && (!is_of_terminal || asks_all())
@@ -168,13 +166,13 @@ fn is_etcd(word: &str) -> bool {
     !word.starts_with('-') && !word.contains('=') && matches!(name, "etcd" | "etcd.exe")
 }
 
-/// The arguments in a zap line.
+/// Returns the `args` array of a zap log line.
 fn logged_args(text: &str) -> Option<Vec<String>> {
     let (_, rest) = text.split_once("\"args\":")?;
     serde_json::Deserializer::from_str(rest).into_iter::<Vec<String>>().next()?.ok()
 }
 
-/// Splits at blanks and NULs (`/proc/PID/cmdline`), but not within quotes.
+/// Splits at whitespace and NULs (`/proc/PID/cmdline`), except within quotes.
 pub fn split(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
     for c in text.chars() {
@@ -215,7 +213,7 @@ fn read(origin: Origin, words: &[String]) -> EtcdFlags {
     }
 }
 
-/// Flags with their values: `--a=b`, `-a=b`, `--a b`. What is no flag is passed over.
+/// Pairs each flag with its value: `--a=b`, `-a=b`, `--a b`. Skips all other words.
 fn pairs(words: &[String]) -> Vec<(&str, Option<&str>)> {
     let mut pairs = Vec::new();
     let mut words = words.iter().map(String::as_str).peekable();

@@ -1,5 +1,4 @@
-//! What a member is told where it is set up: in a unit, a compose file, an environment file, etcd's YAML, or a command that goes over lines. Of it all
-//! only how members find each other, and which certificates they have.
+//! Parses a member's configuration from a systemd unit, a compose file, an environment file, etcd's YAML or a multi-line command. Only the settings for peer discovery and certificates are kept.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +9,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// What is read, by the names of the flags.
+/// The names of the flags that are kept.
 const READ: &[&str] = &[
     "name",
     "initial-cluster",
@@ -25,7 +24,7 @@ const READ: &[&str] = &[
     "peer-key-file",
 ];
 
-/// With what a line begins that sets something: prose names flags too.
+/// The prefixes of lines that can contain a setting. A prefix is required because prose mentions flags too.
 const BEGINS: &[&str] = &[
     "--",
     "-initial-",
@@ -43,47 +42,47 @@ const BEGINS: &[&str] = &[
     "sudo",
 ];
 
-/// Most members that one text sets up.
+/// The maximum number of member configurations read from one text.
 const MOST_SETUPS: usize = 64;
 
-/// What one member is told, by the names of the flags.
+/// The settings of one member, keyed by flag name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Setup(pub BTreeMap<&'static str, Said<Untrusted>>);
 
 impl Setup {
-    /// The same of a command line.
+    /// Extracts the settings from a command line.
     pub fn of(flags: &EtcdFlags, quote: &Quote) -> Self {
         let said = |flag: &&'static str| Some((*flag, Said { what: flags.value(flag)?.clone(), quote: quote.clone() }));
         Self(READ.iter().filter_map(said).collect())
     }
 
-    /// What this one does not say is taken from another.
+    /// Fills in missing settings from `other`.
     pub fn or(self, mut other: Self) -> Self {
         other.0.extend(self.0);
         other
     }
 
-    /// The value of a flag.
+    /// Returns the value of a flag.
     pub fn value(&self, flag: &str) -> Option<&str> {
         self.0.get(flag).map(|said| said.what.raw())
     }
 }
 
-/// Reads them line by line: a setting that comes again is another member's.
+/// A line-by-line parser of member configurations. A repeated setting starts the next member.
 #[derive(Clone, Debug, Default)]
 pub struct Setups {
     done: Vec<Setup>,
     open: Setup,
-    /// How far the key is indented below which the settings of the member stand.
+    /// The indentation of the key under which the current member's settings are nested.
     below: usize,
-    /// How far the last key without a value is indented.
+    /// The indentation of the last key without a value.
     key: usize,
-    /// Whether it is that of etcd's YAML for the certificates of peers.
+    /// Whether that key is `peer-transport-security`, the section for peer certificates in etcd's YAML.
     is_of_peers: bool,
 }
 
 impl Setups {
-    /// Takes the next line. True if it sets something of this.
+    /// Parses the next line. Returns true if it contains one of the kept settings.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text();
         if self.is_key(text) {
@@ -106,7 +105,7 @@ impl Setups {
         is_any
     }
 
-    /// A key without a value, as of a service in a compose file, or a header, as of a unit: what is less indented than the member's own keys ends it.
+    /// Whether the line is a key without a value (such as a service in a compose file) or a section header of a unit. `[Unit]`, or a key indented less than the member's parent key, ends the current member.
     fn is_key(&mut self, text: &str) -> bool {
         let words = text.trim();
         let is_header = words.starts_with('[') && words.ends_with(']') && !words.contains([',', '"', ' ']);
@@ -123,14 +122,14 @@ impl Setups {
 
     fn close(&mut self) {
         let setup = std::mem::take(&mut self.open);
-        // Much has a name that is no member.
+        // A name alone does not identify a member; many other things have one.
         let is_member = setup.0.keys().any(|flag| *flag != "name");
         if is_member && self.done.len() < MOST_SETUPS {
             self.done.push(setup);
         }
     }
 
-    /// The members that were set up.
+    /// Returns the configurations of all members.
     pub fn finish(mut self) -> Vec<Setup> {
         self.close();
         self.done
@@ -141,14 +140,14 @@ fn indent(text: &str) -> usize {
     text.len() - text.trim_start().len()
 }
 
-/// The settings in a line.
+/// Returns the kept settings in a line.
 fn settings(text: &str) -> Vec<(&'static str, String)> {
     let first = text.trim_start().trim_start_matches("- ").trim_start_matches(['"', '\'', ' ']);
     let word = first.split([' ', '\t', '\0']).next().unwrap_or_default();
     if !BEGINS.iter().any(|begin| first.starts_with(begin)) && word.rsplit('/').next() != Some("etcd") && !is_yaml(word) {
         return Vec::new();
     }
-    // In a list of YAML or JSON each word has its own quotation marks.
+    // In a YAML or JSON list, each word is quoted separately.
     let plain = text.replace("\",", "\" ").replace("',", "' ").replace("[\"", " \"").replace("\"]", "\" ");
     let words = split(&plain);
     let mut found = Vec::new();
@@ -157,7 +156,7 @@ fn settings(text: &str) -> Vec<(&'static str, String)> {
         let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
         let variable = name.trim_end_matches(':').strip_prefix("ETCD_").map(|name| name.to_ascii_lowercase().replace('_', "-"));
         let flag = name.strip_prefix("--").or_else(|| name.strip_prefix('-')).map(str::to_owned);
-        // Much has a name: in etcd's own YAML it is not indented.
+        // Many things have a `name:` key; in etcd's own YAML it is not indented.
         let key = || {
             (is_yaml(name) && (name != "name:" || !text.starts_with([' ', '\t', '-'])))
                 .then(|| name.trim_end_matches(':').to_owned())

@@ -1,8 +1,8 @@
-//! Heartbeat interval and election timeout where they stand outside a command line: in an environment file, a unit, or etcd's YAML.
+//! Parses the heartbeat interval and election timeout from an environment file, a systemd unit or etcd's YAML.
 
 use std::time::Duration;
 
-/// One setting of raft's clock.
+/// One raft timing setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RaftSetting {
     /// The heartbeat interval.
@@ -12,8 +12,7 @@ pub struct RaftSetting {
 }
 
 impl RaftSetting {
-    /// Reads `ETCD_HEARTBEAT_INTERVAL=100` as environment files, `export`, `env`, units of systemd and compose files write it, and
-    /// `heartbeat-interval: 100` of etcd's configuration file. Milliseconds without a unit, as etcd takes them.
+    /// Parses `ETCD_HEARTBEAT_INTERVAL=100` as it appears in environment files, `export`, `env`, systemd units and compose files, and `heartbeat-interval: 100` from etcd's configuration file. As in etcd, values are milliseconds without a unit.
     pub fn read(text: &str) -> Option<Self> {
         let text = text.trim().trim_start_matches("- ");
         let text = text.strip_prefix("export ").unwrap_or(text);

@@ -1,4 +1,4 @@
-//! What etcdctl can say: the answers and the facts in them.
+//! The data types for parsed etcdctl output.
 
 use std::time::Duration;
 
@@ -11,9 +11,9 @@ pub enum Answer {
     MemberHealth {
         /// The member.
         id: u64,
-        /// What the tool found.
+        /// The result of the health check.
         health: Health,
-        /// The client URL that was asked; none when the line names none or several.
+        /// The client URL that was checked; `None` if the line has no URL or several.
         endpoint: Option<Untrusted>,
         /// The words after the colon, when the member is not healthy.
         why: Option<Untrusted>,
@@ -24,37 +24,37 @@ pub enum Answer {
     MemberCheckFailed {
         /// The member.
         id: u64,
-        /// The client URL that was asked.
+        /// The client URL that was checked.
         endpoint: Untrusted,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Untrusted,
     },
-    /// A member of a member list, v2 or v3, of every output form, and of the HTTP body of `/v2/members`.
+    /// An entry of a v2 or v3 member list in any output format, or of the HTTP body of `/v2/members`.
     Member {
         /// The member.
         id: u64,
-        /// Its name; none as long as it never started.
+        /// The member's name; `None` if it has never started.
         name: Option<Untrusted>,
-        /// Where its peers reach it.
+        /// The URLs for peer traffic.
         peer_urls: Vec<Untrusted>,
-        /// Where clients reach it.
+        /// The URLs for client traffic.
         client_urls: Vec<Untrusted>,
-        /// Whether it leads; only v2 prints that.
+        /// Whether the member is the leader; only v2 prints this.
         is_leader: Option<bool>,
-        /// Whether it is a learner; printed from 3.4 on. JSON without the key is `Some(false)`: before 3.4 there was no learner.
+        /// Whether the member is a learner; printed from 3.4 on. JSON without the key gives `Some(false)`, because learners did not exist before 3.4.
         is_learner: Option<bool>,
-        /// Whether it has published its name once. It does not mean that it runs.
+        /// Whether the member has ever published its name. This does not mean that it is running.
         started: Option<bool>,
     },
     /// A line, row or object of `endpoint health`.
     EndpointHealth {
         /// The endpoint as given to the tool.
         endpoint: Untrusted,
-        /// The verdict. Up to 3.4 a cluster with an alarm is healthy here.
+        /// Whether the endpoint is healthy. Up to 3.4, an active alarm does not make it unhealthy.
         healthy: bool,
         /// How long the linearizable read took.
         took: Option<Duration>,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Option<Untrusted>,
     },
     /// A line, row or object of `endpoint status`.
@@ -63,86 +63,86 @@ pub enum Answer {
     StatusFailed {
         /// The endpoint.
         endpoint: Untrusted,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Untrusted,
     },
     /// `Failed to get the hash of endpoint X (…)`.
     HashFailed {
         /// The endpoint.
         endpoint: Untrusted,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Untrusted,
     },
-    /// A line, row or object of `endpoint hashkv` (3.3 on). Hashes compare only at one revision and one compact revision.
+    /// A line, row or object of `endpoint hashkv` (3.3 on). Hashes are comparable only at the same revision and compact revision.
     Hash {
         /// The endpoint as given to the tool.
         endpoint: Untrusted,
-        /// The cluster, JSON and fields only.
+        /// The cluster id; JSON and fields formats only.
         cluster_id: Option<u64>,
-        /// The member, JSON and fields only.
+        /// The member id; JSON and fields formats only.
         member_id: Option<u64>,
         /// CRC-32 over the keys.
         hash: Option<u32>,
-        /// The member's revision when it answered; the hash is over this one, unless `hash_revision` is there.
+        /// The member's revision when it answered. This is the hashed revision unless `hash_revision` is set.
         revision: Option<i64>,
-        /// Up to where the member has compacted; -1 means never.
+        /// The revision up to which the member has compacted; -1 means never.
         compact_revision: Option<i64>,
         /// The revision that was hashed (3.6 on).
         hash_revision: Option<i64>,
     },
     /// A line or object of `alarm list`.
     Alarm {
-        /// The member that raised it; none when 0 or absent (3.6: a corruption whose member is not known).
+        /// The member that raised the alarm; `None` if 0 or absent (in 3.6, corruption in an unknown member).
         member: Option<u64>,
-        /// Which alarm.
+        /// The type of alarm.
         kind: AlarmKind,
     },
-    /// An alarm list in JSON or fields form that holds no alarm. The simple form prints nothing then, so it cannot be read.
+    /// An empty alarm list in the JSON or fields format. The simple format prints nothing in that case, so it cannot be recognised.
     AlarmListRead,
-    /// An error line of etcdctl, or one `error #0: …` of the lines that go on with it, without the word `Error`.
+    /// An error line of etcdctl, or one of its `error #0: …` continuation lines, without the `Error` prefix.
     Error {
-        /// The words.
+        /// The error message.
         text: Untrusted,
     },
     /// A warning of the client library, mixed in from stderr.
     ClientWarning {
-        /// Who wrote it.
+        /// The library that wrote the warning.
         by: Client,
         /// The target as printed, such as `etcd-endpoints://0xc0003745a0/10.0.0.1:2379`.
         target: Untrusted,
         /// The endpoint in the target. From 3.5 on it is the first of the client's endpoints, not always the one that failed.
         endpoint: Option<Untrusted>,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Untrusted,
     },
-    /// The header of a JSON or fields answer: which cluster, and which member answered.
+    /// The response header in the JSON or fields format, which identifies the cluster and the responding member.
     Cluster {
         /// The cluster.
         cluster_id: Option<u64>,
         /// The member that answered.
         member_id: Option<u64>,
-        /// Its revision. A member list has none.
+        /// The member's revision; absent in a member list.
         revision: Option<i64>,
-        /// Its raft term.
+        /// The member's raft term.
         raft_term: Option<u64>,
-        /// Nothing but the header was there: a `put`, a `get` that found nothing, or an `alarm list` without alarms.
+        /// Whether the response had only a header: a `put`, a `get` that found nothing, or an `alarm list` without alarms.
         bare: bool,
     },
     /// A line of `etcdctl version`.
     Tool {
         /// The version of the tool (not of a server).
         version: Option<Untrusted>,
-        /// The API it speaks: `2`, `3.3`.
+        /// The API version of the tool: `2`, `3.3`.
         api: Option<Untrusted>,
     },
 }
 
-/// What v2 `cluster-health` found of a member.
+/// A member's health according to v2 `cluster-health`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
     /// `is healthy`.
     Healthy,
-    /// `is unhealthy`: it answered that it is not well.
+    /// `is unhealthy`: the member responded and reported itself as unhealthy.
     Unhealthy,
     /// `is unreachable`: none of its client URLs answered, or it has published none.
     Unreachable,
@@ -151,7 +151,7 @@ pub enum Health {
 /// The verdict of v2 `cluster-health`, as printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// `cluster is healthy`. Up to 3.2 said as soon as ONE member is healthy; from 3.3 on only if all are.
+    /// `cluster is healthy`. Up to 3.2 this is printed if even one member is healthy; from 3.3 on, only if all are.
     Healthy,
     /// `cluster is unhealthy` (up to 3.2): no member is healthy.
     Unhealthy,
@@ -163,7 +163,7 @@ pub enum Verdict {
     MayBeUnhealthy,
 }
 
-/// Which alarm.
+/// The type of an alarm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AlarmKind {
     /// The backend quota is used up.
@@ -175,7 +175,7 @@ pub enum AlarmKind {
 }
 
 impl AlarmKind {
-    /// The kind by its printed name or number.
+    /// Parses the printed name or number of an alarm.
     pub(super) fn of(name: &str) -> Self {
         match name {
             "NOSPACE" | "1" => Self::NoSpace,
@@ -185,13 +185,12 @@ impl AlarmKind {
     }
 }
 
-/// Who wrote a client warning.
+/// The library that wrote a client warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Client {
     /// The etcd client, as a zap JSON line (3.4 on).
     Zap,
-    /// The gRPC library through Go's standard log, `2026/11/22 16:20:53 grpc: …` (up to 3.3). A server of these versions can write
-    /// the same about its own gateway; in a server's log it says nothing about etcdctl.
+    /// The gRPC library through Go's standard log, `2026/11/22 16:20:53 grpc: …` (up to 3.3). Servers of these versions can log the same message about their own gateway, so in a server log it is unrelated to etcdctl.
     Grpc,
 }
 
@@ -200,11 +199,11 @@ pub enum Client {
 pub struct Size {
     /// Bytes.
     pub bytes: u64,
-    /// Read from `25 MB`: decimal units, two or three digits, so only near the truth.
+    /// Whether the size is approximate because it was parsed from text such as `25 MB` (decimal units, two or three digits).
     pub rounded: bool,
 }
 
-/// What `endpoint status` says of one endpoint. What is absent, or zero where zero means unset, is `None`.
+/// The `endpoint status` of one endpoint. A field is `None` if it is absent, or if it is zero and zero means unset.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Status {
     /// The endpoint as given to the tool.
@@ -217,17 +216,17 @@ pub struct Status {
     pub version: Option<Untrusted>,
     /// The version of the stored data (3.6 on).
     pub storage_version: Option<Untrusted>,
-    /// The database file.
+    /// The size of the database file.
     pub db_size: Option<Size>,
-    /// What of it holds data (JSON from 3.4, the other forms from 3.6 on).
+    /// The part of the database file that is in use (JSON from 3.4 on, the other formats from 3.6 on).
     pub in_use: Option<Size>,
     /// The backend quota (3.6 on).
     pub quota: Option<Size>,
-    /// Whether this member leads.
+    /// Whether this member is the leader.
     pub is_leader: Option<bool>,
-    /// Whom it takes for the leader; JSON, fields, and rows of a leader.
+    /// The id of the leader according to this member; known from JSON, fields, and the leader's own row.
     pub leader: Option<u64>,
-    /// Whether it knows a leader. `Some(false)`: JSON without `leader`, or the error `etcdserver: no leader`.
+    /// Whether the member knows a leader. `Some(false)` for JSON without `leader`, or for the error `etcdserver: no leader`.
     pub has_leader: Option<bool>,
     /// Whether it is a learner (3.4 on).
     pub is_learner: Option<bool>,
@@ -241,14 +240,14 @@ pub struct Status {
     pub revision: Option<i64>,
     /// Errors as printed, such as `etcdserver: no leader` and `memberID:1 alarm:NOSPACE` (3.4 on).
     pub errors: Vec<Untrusted>,
-    /// The version a downgrade leads to (3.6 on).
+    /// The target version of a downgrade (3.6 on).
     pub downgrade_target: Option<Untrusted>,
-    /// Whether a downgrade is on (3.6 on).
+    /// Whether a downgrade is enabled (3.6 on).
     pub downgrade_enabled: Option<bool>,
 }
 
 impl Status {
-    /// Fills in what follows from the other facts: who leads, and whether anyone does.
+    /// Derives `leader` and `has_leader` from the other fields.
     pub(super) fn conclude(&mut self) {
         if self.is_leader == Some(true) && self.leader.is_none() {
             self.leader = self.member_id;

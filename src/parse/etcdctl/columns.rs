@@ -1,10 +1,10 @@
-//! The columns of etcdctl's tables and simple lines, by their header words.
+//! Maps the columns of etcdctl's tables and simple lines to answers, by column name.
 
 use super::words::{boolean, hex_id, is_endpoint, nonempty, nonzero, size, urls};
 use super::{Answer, Status};
 use crate::parse::duration::go_duration;
 
-/// What a table lists, told by its header.
+/// The type of a table, as identified by its header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Status,
@@ -14,7 +14,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// The kind of table with these header words.
+    /// Identifies a table by its column names.
     pub(super) fn of(header: &[String]) -> Option<Self> {
         let has = |name: &str| header.iter().any(|h| h == name);
         if has("ENDPOINT") && has("ID") && has("DB SIZE") {
@@ -30,7 +30,7 @@ impl Kind {
         }
     }
 
-    /// The answer in a row.
+    /// Parses one row.
     pub(super) fn answer(self, header: &[String], cells: &[String]) -> Option<Answer> {
         let named: Vec<(&str, &str)> = header.iter().zip(cells).map(|(h, c)| (h.as_str(), c.as_str())).collect();
         match self {
@@ -60,7 +60,7 @@ fn status(named: &[(&str, &str)]) -> Option<Answer> {
     Some(Answer::EndpointStatus(Box::new(status)))
 }
 
-/// Sets the field that a column fills; other columns say nothing new.
+/// Sets the field that corresponds to a column. Other columns add no information and are ignored.
 pub(super) fn set(status: &mut Status, column: &str, cell: &str) {
     match column {
         "VERSION" => status.version = nonempty(cell),
@@ -73,7 +73,7 @@ pub(super) fn set(status: &mut Status, column: &str, cell: &str) {
         "RAFT TERM" => status.term = nonzero(cell),
         "RAFT INDEX" => status.index = nonzero(cell),
         "RAFT APPLIED INDEX" => status.applied = nonzero(cell),
-        // The client joins the errors with comma and blank; none of the errors it knows holds a comma.
+        // The client joins errors with ", "; no known error contains a comma.
         "ERRORS" => status.errors = cell.split(", ").filter_map(nonempty).collect(),
         "DOWNGRADE TARGET VERSION" => status.downgrade_target = nonempty(cell),
         "DOWNGRADE ENABLED" => status.downgrade_enabled = boolean(cell),
@@ -106,7 +106,7 @@ fn member(named: &[(&str, &str)]) -> Option<Answer> {
     })
 }
 
-/// A hash of which only these are printed.
+/// Builds a hash answer from the few values that the table and simple formats print.
 pub(super) fn hash(endpoint: &str, hash: Option<u32>, hash_revision: Option<i64>) -> Answer {
     let endpoint = endpoint.into();
     Answer::Hash { endpoint, cluster_id: None, member_id: None, hash, revision: None, compact_revision: None, hash_revision }

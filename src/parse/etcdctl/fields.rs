@@ -1,4 +1,4 @@
-//! The fields form of etcdctl (`-w fields`): blocks of `"Key" : value` lines.
+//! Parses etcdctl's fields format (`-w fields`): blocks of `"Key" : value` lines.
 
 use crate::bundle::{Line, Quote};
 use crate::parse::duration::go_duration;
@@ -7,7 +7,7 @@ use crate::text::Untrusted;
 use super::words::{boolean, hex_id, nonempty, nonzero};
 use super::{AlarmKind, Answer, Reading, Said, Size, Status};
 
-/// Most lines of one block.
+/// The maximum number of lines in one block.
 const MAX_FIELDS: usize = 1_000;
 
 /// The block that is being read, if any.
@@ -18,7 +18,7 @@ pub(super) struct Block {
 }
 
 impl Block {
-    /// Takes a line that may belong to a block. False if it does not.
+    /// Adds a line to the block. Returns false if it does not belong to one.
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         let Some((key, value)) = field(text) else { return false };
         if self.fields.len() >= MAX_FIELDS {
@@ -34,7 +34,7 @@ impl Block {
         true
     }
 
-    /// Ends the block: an empty line came, or one of another form. `alarms`: the file is known to hold an alarm list.
+    /// Ends the block at an empty line or a line of another format. `alarms` is true if the file is known to contain an alarm list.
     pub(super) fn close(&mut self, alarms: bool, out: &mut Reading) {
         let Self { fields, quote } = std::mem::take(self);
         let Some(quote) = quote else { return };
@@ -46,7 +46,7 @@ impl Block {
     }
 }
 
-/// `"Key" : value`. JSON has no blank before its colon.
+/// Parses `"Key" : value`. The space before the colon distinguishes it from JSON.
 fn field(text: &str) -> Option<(&str, &str)> {
     let (key, value) = text.strip_prefix('"')?.split_once("\" :")?;
     let named = key.starts_with(|c: char| c.is_ascii_uppercase()) && key.bytes().all(|b| b.is_ascii_alphanumeric());
@@ -60,7 +60,7 @@ fn unquoted(value: &str) -> &str {
 struct Fields(Vec<(String, String)>);
 
 impl Fields {
-    /// The last value of a key: a member that raised an alarm stands after the one that answered.
+    /// Returns the last value of a key, because the member that raised an alarm is printed after the member that responded.
     fn get(&self, key: &str) -> Option<&str> {
         self.0.iter().rev().find(|(k, _)| k == key).map(|(_, v)| v.as_str())
     }
@@ -85,7 +85,7 @@ impl Fields {
         self.number(key).map(|bytes| Size { bytes, rounded: false })
     }
 
-    /// Decimal, or hex with `--hex`.
+    /// Parses an id, which is decimal, or hex with `--hex`.
     fn id(&self, key: &str) -> Option<u64> {
         let value = self.get(key)?;
         value.parse().ok().or_else(|| hex_id(value)).filter(|id| *id != 0)
@@ -191,7 +191,7 @@ impl Fields {
     }
 }
 
-/// The errors in a Go slice, `[a b]`: they hold blanks themselves, so they are told by the words they start with.
+/// Splits a Go slice of errors, `[a b]`. The errors contain spaces themselves, so they are split at their known prefixes.
 fn slice(text: &str) -> Vec<Untrusted> {
     let mut rest = text.strip_prefix('[').and_then(|t| t.strip_suffix(']')).unwrap_or(text);
     let mut errors = Vec::new();

@@ -1,4 +1,4 @@
-//! The JSON form of etcdctl (`-w json`), as printed, or spread over lines by jq: status, health, hashes, members, alarms.
+//! Parses etcdctl's JSON output (`-w json`), compact or pretty-printed by jq: status, health, hashes, members and alarms.
 
 use std::ops::Range;
 
@@ -14,7 +14,7 @@ use super::{AlarmKind, Answer, Reading, Said, Size, Status};
 
 pub(super) type Object = Map<String, Value>;
 
-/// Reads one whole JSON text. False if it is none of etcdctl's. `alarms`: the file is known to hold an alarm list.
+/// Parses one complete JSON text. Returns false if it is not etcdctl output. `alarms` is true if the file is known to contain an alarm list.
 pub(super) fn read(text: &str, place: &Place<'_>, alarms: bool, out: &mut Reading) -> bool {
     match serde_json::from_str::<Value>(text) {
         // All endpoints failed, so nothing is listed.
@@ -25,8 +25,7 @@ pub(super) fn read(text: &str, place: &Place<'_>, alarms: bool, out: &mut Readin
     }
 }
 
-/// Reads what is whole of a text that breaks off: only endpoints, which stand for themselves. A list of members that is cut short
-/// would say that members are missing.
+/// Parses the complete elements of a truncated top-level array, which are independent per-endpoint results. A truncated member list is not parsed, because it would suggest that members are missing.
 pub(super) fn read_cut(text: &str, place: &Place<'_>, out: &mut Reading) {
     if !text.starts_with('[') {
         return;
@@ -38,7 +37,7 @@ pub(super) fn read_cut(text: &str, place: &Place<'_>, out: &mut Reading) {
     }
 }
 
-/// Whether a text that cannot be read looks like one of etcdctl's.
+/// Whether unparsable text looks like etcdctl output.
 pub(super) fn looks_ours(text: &str) -> bool {
     ["\"Endpoint\"", "\"endpoint\"", "\"members\"", "\"alarms\"", "\"cluster_id\""].iter().any(|key| text.contains(key))
 }
@@ -83,7 +82,7 @@ fn object_alone(object: &Object, text: &str, place: &Place<'_>, alarms: bool, ou
     header | known
 }
 
-/// One object of a list, or alone, as `jq '.[]'` leaves it.
+/// Parses one list element, which may also appear alone, as in the output of `jq '.[]'`.
 fn element(object: &Object) -> Option<Answer> {
     if let (Some(endpoint), Some(Value::Object(status))) = (words(object, "Endpoint"), object.get("Status")) {
         return Some(Answer::EndpointStatus(Box::new(status_of(endpoint, status))));
@@ -98,13 +97,13 @@ fn element(object: &Object) -> Option<Answer> {
     member(object).or_else(|| alarm(object)).or_else(|| refusal(object))
 }
 
-/// A member as Sensu's `/health` tells of it, which asks each of them as `endpoint health` does.
+/// Parses a member in the `/health` response of Sensu, which checks each member as `endpoint health` does.
 fn sensu(object: &Object) -> Option<Answer> {
     let (endpoint, healthy) = (words(object, "Name")?, flag(object, "Healthy")?);
     Some(Answer::EndpointHealth { endpoint, healthy, took: None, error: words(object, "Err") })
 }
 
-/// What etcd's gateway for JSON answers with gRPC's code: `{"error":"etcdserver: user name is empty","code":3}`.
+/// Parses an error from etcd's JSON gateway, which includes a gRPC code: `{"error":"etcdserver: user name is empty","code":3}`.
 fn refusal(object: &Object) -> Option<Answer> {
     let text = words(object, "error").or_else(|| words(object, "message"))?;
     (object.get("code").is_some_and(Value::is_u64) && text.raw().starts_with("etcdserver: ")).then_some(Answer::Error { text })
@@ -114,25 +113,25 @@ pub(super) fn member(object: &Object) -> Option<Answer> {
     object.get("peerURLs")?;
     let name = words(object, "name");
     Some(Answer::Member {
-        // `id` in lower case is the body of `/v2/members`.
+        // The body of `/v2/members` has `id` in lower case.
         id: id(object, "ID").or_else(|| id(object, "id"))?,
         started: Some(name.is_some()),
         name,
         peer_urls: all_words(object, "peerURLs"),
-        // 3.5 writes the other key with `--hex`.
+        // With `--hex`, 3.5 spells the key `clientURLS`.
         client_urls: [all_words(object, "clientURLs"), all_words(object, "clientURLS")].concat(),
         is_leader: None,
         is_learner: Some(flag(object, "isLearner").unwrap_or(false)),
     })
 }
 
-/// A status as etcd-diagnosis reports it.
+/// Parses an endpoint status from an etcd-diagnosis report.
 pub(super) fn reported_status(object: &Object) -> Option<Answer> {
     let status = object.get("epStatus")?.as_object()?;
     Some(Answer::EndpointStatus(Box::new(status_of(words(object, "endpoint")?, status))))
 }
 
-/// How a read through raft went, as etcd-diagnosis reports it: the same question as that of `endpoint health`.
+/// Parses the result of a linearizable read from an etcd-diagnosis report. This is the same check as `endpoint health`.
 pub(super) fn reported_read(object: &Object) -> Option<Answer> {
     let took = object.get("took").and_then(Value::as_str).and_then(go_duration);
     let error = words(object, "error");
@@ -166,7 +165,7 @@ fn status_of(endpoint: Untrusted, status: &Object) -> Status {
     let downgrade = status.get("downgradeInfo").and_then(Value::as_object);
     let size = |key| number(status, key).map(|bytes| Size { bytes, rounded: false });
     let member_id = header.and_then(|h| id(h, "member_id"));
-    // No key means no leader; null means that someone took it out.
+    // A missing key means no leader; null means that the value was removed afterwards.
     let (leader, told) = (id(status, "leader"), status.get("leader") != Some(&Value::Null));
     Status {
         endpoint,
@@ -199,7 +198,7 @@ pub(super) fn header(object: &Object, bare: bool) -> Option<Answer> {
     Some(Answer::Cluster { cluster_id, member_id: id(header, "member_id"), revision, raft_term, bare })
 }
 
-/// Nothing but a header: empty lists are left out of the JSON. etcdctl 3.4 leaves out the header of an alarm list, too.
+/// Parses a response that has only a header, since empty lists are omitted from the JSON. etcdctl 3.4 also omits the header of an alarm list.
 fn bare_header(object: &Object, alarms: bool) -> Option<Answer> {
     if alarms && object.is_empty() {
         return Some(Answer::AlarmListRead);
@@ -208,7 +207,7 @@ fn bare_header(object: &Object, alarms: bool) -> Option<Answer> {
     Some(if alarms && object.len() == 1 { Answer::AlarmListRead } else { bare })
 }
 
-/// An id: a decimal number, or a hex string with `--hex`. A number in float form (jq up to 1.5) is no id any more.
+/// Parses an id: a decimal number, or a hex string with `--hex`. A number in float notation (jq up to 1.5) has lost digits and is rejected.
 fn id(object: &Object, key: &str) -> Option<u64> {
     match object.get(key)? {
         Value::Number(number) => number.as_u64(),
@@ -218,8 +217,7 @@ fn id(object: &Object, key: &str) -> Option<u64> {
     .filter(|id| *id != 0)
 }
 
-/// An id in quotation marks: hex as `etcdctl --hex` prints it, or decimal as etcd's own JSON gateway (`/v3/cluster/member/list`) does, which
-/// puts all 64-bit numbers in quotation marks. Hex has 16 digits at most; of 10,000 decimal ids five have no more.
+/// Parses a quoted id: hex as printed by `etcdctl --hex`, or decimal from etcd's JSON gateway (`/v3/cluster/member/list`), which quotes all 64-bit numbers. A hex id has at most 16 digits; only 5 in 10,000 decimal ids are that short.
 fn id_in(text: &str) -> Option<u64> {
     let is_decimal = text.len() > 16 && text.bytes().all(|b| b.is_ascii_digit());
     if is_decimal { text.parse().ok() } else { hex_id(text) }

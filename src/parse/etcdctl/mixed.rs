@@ -1,4 +1,4 @@
-//! What etcdctl and its client library write to stderr, which collectors mix into the output: errors and warnings.
+//! Parses the errors and warnings that etcdctl and its client library write to stderr, which collectors mix into the output.
 
 use serde::Deserialize;
 
@@ -7,7 +7,7 @@ use crate::text::{Untrusted, is_number};
 use super::words::{host_port, nonempty};
 use super::{Answer, Client};
 
-/// Words that an error of etcdctl holds. `Error: ` with one blank opens the errors of many other programs, and prose.
+/// Phrases that identify an etcdctl error. `Error: ` with one space is not enough: it also starts prose and the errors of many other programs.
 const ERROR_WORDS: [&str; 22] = [
     "etcdserver: ",
     "etcdclient: ",
@@ -33,17 +33,17 @@ const ERROR_WORDS: [&str; 22] = [
     "invalid database",
 ];
 
-/// Reads an error line, trimmed.
+/// Parses a trimmed error line.
 pub(super) fn error(text: &str) -> Option<Answer> {
     let words = if let Some(rest) = text.strip_prefix("Error:") {
-        // v2, and v3 up to 3.3, print two blanks; no other program does.
+        // v2, and v3 up to 3.3, print two spaces; no other program does.
         let known = rest.starts_with("  ") || ERROR_WORDS.iter().any(|w| rest.contains(w)) || is_of_own_file(rest);
         rest.trim_start().get(..).filter(|_| known && rest.starts_with(' '))?
     } else if let Some(rest) = text.trim_start_matches("; ").strip_prefix("error #") {
         let (number, words) = rest.split_once(": ")?;
         Some(words).filter(|_| is_number(number))?
     } else if let Some(rest) = text.strip_prefix("details = \"") {
-        // gRPC for Python shows an answer field by field.
+        // gRPC for Python prints a response field by field.
         Some(rest.trim_end_matches('"')).filter(|words| words.starts_with("etcdserver: "))?
     } else {
         // The misspelling is etcdctl's own.
@@ -52,7 +52,7 @@ pub(super) fn error(text: &str) -> Option<Answer> {
     nonempty(words).map(|text| Answer::Error { text })
 }
 
-/// Whether it could not open a file that it was given, as a certificate. etcd says the same of its own files, and never behind `Error: `.
+/// Whether etcdctl failed to open a file that it was given, such as a certificate. etcd logs the same message for its own files, but never after `Error: `.
 fn is_of_own_file(rest: &str) -> bool {
     rest.starts_with(" open ") && [": no such file or directory", ": permission denied"].iter().any(|end| rest.ends_with(end))
 }
@@ -68,15 +68,15 @@ struct ZapLine {
     error: String,
 }
 
-/// Whether a line is one of zap's, in JSON: a log line, not an answer.
+/// Whether a line is a zap JSON log line rather than an answer.
 pub(super) fn is_zap(text: &str) -> bool {
     text.starts_with("{\"level\":")
 }
 
-/// Reads a warning that the client wrote; the lines of a server's log are none.
+/// Parses a warning from the etcd client. Returns `None` for server log lines.
 pub(super) fn zap_warning(text: &str) -> Option<Answer> {
     let line: ZapLine = serde_json::from_str(text).ok()?;
-    // 3.4 names no logger, 3.5 on `etcd-client` or `client`.
+    // 3.4 has no logger name; from 3.5 on it is `etcd-client` or `client`.
     let client = matches!(line.logger.as_str(), "etcd-client" | "client") || line.msg == "retrying of unary invoker failed";
     if !client {
         return None;
@@ -86,8 +86,7 @@ pub(super) fn zap_warning(text: &str) -> Option<Answer> {
     Some(Answer::ClientWarning { by: Client::Zap, target: line.target.into(), endpoint, error: error.into() })
 }
 
-/// The endpoint in `endpoint://client-…/host:port` (3.4), `passthrough:///http://host:port` (3.4), and
-/// `etcd-endpoints://0x…/host:port` (3.5 on). 3.5.0 names all that it was given, `…/#initially=[a:2379;b:2379]`: of several the one that it dialled.
+/// Extracts the endpoint from `endpoint://client-…/host:port` (3.4), `passthrough:///http://host:port` (3.4) or `etcd-endpoints://0x…/host:port` (3.5 on). 3.5.0 lists all its endpoints, `…/#initially=[a:2379;b:2379]`; if there are several, returns the one dialled in `error`.
 fn target_endpoint(target: &str, error: &str) -> Option<Untrusted> {
     let (_, rest) = target.split_once("://")?;
     let (_, endpoint) = rest.split_once('/')?;
@@ -98,7 +97,7 @@ fn target_endpoint(target: &str, error: &str) -> Option<Untrusted> {
     nonempty(all.split(';').find(is_meant)?)
 }
 
-/// Reads what the gRPC library of 3.0 to 3.3 writes through Go's standard log: `2026/11/22 16:20:53 grpc: …`.
+/// Parses a warning that the gRPC library of 3.0 to 3.3 writes through Go's standard log: `2026/11/22 16:20:53 grpc: …`.
 pub(super) fn grpc_warning(text: &str) -> Option<Answer> {
     let words = after_time(text)?;
     let known = words.starts_with("grpc: addrConn.") || words.starts_with("transport: ") || words.starts_with("Failed to dial ");
@@ -115,7 +114,7 @@ pub(super) fn grpc_warning(text: &str) -> Option<Answer> {
     Some(Answer::ClientWarning { by: Client::Grpc, target: target.into(), endpoint, error: words.into() })
 }
 
-/// What follows `2026/11/22 16:20:53 ` (or with microseconds).
+/// Returns the text after a timestamp such as `2026/11/22 16:20:53 `, with or without microseconds.
 fn after_time(text: &str) -> Option<&str> {
     let (date, rest) = text.split_once(' ')?;
     let (time, words) = rest.split_once(' ')?;

@@ -1,4 +1,4 @@
-//! What etcdctl and etcdutl print, of versions 2.0 to 3.7 and in every output form, recognised by content.
+//! Parses the output of etcdctl and etcdutl 2.0 to 3.7. Every output format is recognised by its content.
 
 mod answer;
 mod columns;
@@ -20,29 +20,29 @@ pub(super) use scan::{Held, Place, elements};
 pub use answer::{AlarmKind, Answer, Client, Health, Size, Status, Verdict};
 pub use words::{hex_id, host_port};
 
-/// A fact with the words that say it.
+/// A parsed value together with the text that it came from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Said<T> {
-    /// The fact.
+    /// The parsed value.
     pub what: T,
-    /// The words, and where they stand.
+    /// The source text and its location.
     pub quote: Quote,
 }
 
-/// What a [`Reader`] has read.
+/// The results of a [`Reader`].
 #[derive(Debug, Default)]
 pub struct Reading {
     /// The answers, in the order of their last lines.
     pub said: Vec<Said<Answer>>,
-    /// What looked like an answer and could not be read: cut short, too long, or with an id that is none.
+    /// The locations of text that looked like an answer but could not be parsed: truncated, too long, or with an invalid id.
     pub given_up: Vec<Citation>,
-    /// JSON over several lines that is none of etcdctl's, or breaks off, and that nobody has taken yet.
+    /// Multi-line JSON that is truncated or not from etcdctl, kept until another parser takes it.
     pub(super) unknown: Option<Held>,
 }
 
-/// Reads the lines of one file, of which the command is not known.
+/// Parses the lines of one file without knowing which command produced it.
 ///
-/// A form that prints nothing, such as `alarm list` without alarms, cannot be told from an empty file.
+/// Empty output, such as that of `alarm list` without alarms, cannot be distinguished from an empty file.
 #[derive(Default)]
 pub struct Reader {
     out: Reading,
@@ -50,27 +50,27 @@ pub struct Reader {
     table: table::Table,
     fields: fields::Block,
     talos: talos::Columns,
-    /// The file's name says that it holds an alarm list.
+    /// Whether the file name indicates an alarm list.
     alarms: bool,
 }
 
 impl Reader {
-    /// A reader for one file.
+    /// Creates a reader for one file.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Whether no JSON is open.
+    /// Whether the reader is outside any multi-line JSON value.
     pub fn is_idle(&self) -> bool {
         self.json.is_none()
     }
 
-    /// Takes the next line. True if it is an answer, a part of one, or held because it may be.
+    /// Parses the next line. Returns true if it is an answer, is part of one, or was buffered because it may be.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         self.alarms = line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
         if mixed::is_zap(text) {
-            // From stderr, in the midst of anything.
+            // Warnings from stderr can appear in the middle of any output.
             return self.say(line.with_text(text), mixed::zap_warning(text));
         }
         if self.json.is_some() && text.is_empty() {
@@ -97,12 +97,12 @@ impl Reader {
         self.say(line.with_text(text), single(text))
     }
 
-    /// JSON that ended with the last line and is none of etcdctl's: somebody else's answer.
+    /// Takes the multi-line JSON that ended on the previous line, if it is the output of another program.
     pub(super) fn take_unknown(&mut self) -> Option<Held> {
         self.out.unknown.take()
     }
 
-    /// Ends the file.
+    /// Flushes pending input and returns the results.
     pub fn finish(mut self) -> Reading {
         self.table.close(&mut self.out);
         self.fields.close(self.alarms, &mut self.out);
@@ -116,7 +116,7 @@ impl Reader {
         true
     }
 
-    /// Reads the JSON values that start in a line.
+    /// Parses the JSON values that start in a line.
     fn read_json<'a>(&mut self, line: Line<'a>, text: &'a str) -> bool {
         let (mut rest, mut known) = (text, false);
         while scan::starts(rest) {
@@ -126,13 +126,13 @@ impl Reader {
                 return true;
             };
             known |= json::read(value, &scan::Place::Line(line.with_text(value)), self.alarms, &mut self.out);
-            // A comma stands between the elements of a list whose beginning is missing.
+            // Commas separate the elements of a list whose beginning is missing.
             rest = after.trim_start_matches([',', ' ', '\t']);
         }
         known
     }
 
-    /// `None` if no JSON is open, or the line cannot belong to it.
+    /// Adds a line to the buffered JSON. Returns `None` if there is none, or if the line cannot belong to it.
     fn go_on_with_json(&mut self, line: Line<'_>, text: &str) -> Option<bool> {
         let mut held = self.json.take()?;
         match held.line(line.with_text(text), text) {
@@ -172,7 +172,7 @@ impl Reader {
     }
 }
 
-/// An answer that stands in one line.
+/// Parses a single-line answer.
 fn single(text: &str) -> Option<Answer> {
     v2::answer(text).or_else(|| v3::answer(text)).or_else(|| mixed::error(text)).or_else(|| mixed::grpc_warning(text))
 }

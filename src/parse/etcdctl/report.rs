@@ -1,5 +1,4 @@
-//! The report of etcd-diagnosis: what it asked etcd, member for member, in one JSON text. Its own judgement is not read; what etcd
-//! answered is.
+//! Parses the JSON report of etcd-diagnosis, which queries each member. Only etcd's responses are used, not the tool's own conclusions.
 
 use serde::Deserialize;
 use serde_json::{Map, Value, value::RawValue};
@@ -17,7 +16,7 @@ struct Report<'a> {
     results: Vec<Check<'a>>,
 }
 
-/// What one of its checks asked; each fills the fields that are its own.
+/// The responses collected by one check. Each check fills only its own fields.
 #[derive(Deserialize)]
 struct Check<'a> {
     name: Option<String>,
@@ -37,10 +36,10 @@ struct Members<'a> {
     members: Option<Vec<&'a RawValue>>,
 }
 
-/// The check that reads as `etcdctl endpoint health` does, through raft; the serializable one says only that a process answers.
+/// The check that reads through raft, as `etcdctl endpoint health` does. The serializable check shows only that a process responds.
 const THROUGH_RAFT: &str = "linearizableReadChecker";
 
-/// Reads a report. False if the text is none.
+/// Parses a report. Returns false if the text is not one.
 pub(super) fn read(text: &str, place: &Place<'_>, out: &mut Reading) -> bool {
     let Ok(report) = serde_json::from_str::<Report<'_>>(text) else { return false };
     let mut known = false;

@@ -1,12 +1,12 @@
-//! Finds where JSON values begin and end in lines, and the quotes for the objects in them.
+//! Finds the boundaries of JSON values in lines of text and quotes the objects in them.
 
 use std::ops::Range;
 
 use crate::bundle::{self, Citation, Line, Quote};
 
-/// Most bytes of a JSON value that goes over several lines.
+/// The maximum size of a multi-line JSON value, in bytes.
 const MAX_BYTES: usize = 4 << 20;
-/// Most lines of such a value.
+/// The maximum number of lines in one JSON value.
 const MAX_LINES: usize = 100_000;
 
 /// Whether a JSON array or object starts here, and not a prompt like `[root@db01 ~]#`.
@@ -19,7 +19,7 @@ pub(super) fn starts(text: &str) -> bool {
     }
 }
 
-/// Whether a trimmed line can stand inside a JSON value that goes over several lines.
+/// Whether a trimmed line can be part of a multi-line JSON value.
 fn continues(text: &str) -> bool {
     text.starts_with(['"', '{', '}', '[', ']', ',', '-', 't', 'f', 'n']) && !text.starts_with(|c: char| c.is_ascii_alphabetic())
         || ["true", "false", "null"].iter().any(|w| text.trim_end_matches(',') == *w)
@@ -35,7 +35,7 @@ pub(super) struct Scan {
 }
 
 impl Scan {
-    /// Where the value that is open ends, counted in bytes of this text.
+    /// Returns the byte offset in `text` just past the end of the open value, if it ends there.
     pub(super) fn end(&mut self, text: &str) -> Option<usize> {
         for (at, byte) in text.bytes().enumerate() {
             self.byte(byte);
@@ -65,7 +65,7 @@ impl Scan {
     }
 }
 
-/// The objects directly in the outermost array of a JSON text.
+/// Returns the byte ranges of the objects directly inside the outermost array of a JSON text.
 pub(in crate::parse) fn elements(text: &str) -> Vec<Range<usize>> {
     let mut scan = Scan::default();
     let (mut array, mut open, mut found) = (None, None, Vec::new());
@@ -84,18 +84,18 @@ pub(in crate::parse) fn elements(text: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// A JSON value that goes over several lines, as far as it was read.
+/// The part of a multi-line JSON value that has been read so far.
 #[derive(Debug)]
 pub(in crate::parse) struct Held {
-    /// What was read, lines joined by line ends.
+    /// The buffered lines, joined by newlines.
     pub(in crate::parse) text: String,
     lines: Vec<HeldLine>,
-    /// Its first line: where there is no other, a part of it is quoted in its own words.
+    /// The first line, kept so that a part of it can be quoted if the value has no other line.
     begin: bundle::Held,
     scan: Scan,
     first: Citation,
     last: Citation,
-    /// Too long: only its end is sought now.
+    /// Whether the value exceeded the limits. From then on it is only scanned for its end.
     over: bool,
 }
 
@@ -107,7 +107,7 @@ struct HeldLine {
 }
 
 impl Held {
-    /// Begins with the rest of a line, `scan` having read it.
+    /// Starts a buffer with the rest of a line, which `scan` has already consumed.
     pub(super) fn begin(line: Line<'_>, text: &str, scan: Scan) -> Self {
         let place = line.cite();
         let begin = line.hold();
@@ -117,8 +117,7 @@ impl Held {
         held
     }
 
-    /// Takes the next line. `None`: the line cannot be a part of it. `Some(None)`: held. `Some(Some(rest))`: ended, with what
-    /// follows on the line.
+    /// Adds the next line. Returns `None` if the line cannot be part of the value, `Some(None)` if it was buffered, and `Some(Some(rest))` if the value ended, with the rest of the line.
     pub(super) fn line<'a>(&mut self, line: Line<'_>, text: &'a str) -> Option<Option<&'a str>> {
         if !self.scan.in_string && !continues(text) {
             return None;
@@ -141,7 +140,7 @@ impl Held {
         self.text.push('\n');
     }
 
-    /// Closes what broke off, behind its last whole value.
+    /// Repairs truncated JSON: cuts it after the last complete object or array and closes the open brackets.
     pub(super) fn close(&mut self) {
         let (mut scan, mut open, mut whole) = (Scan::default(), Vec::new(), None);
         for (at, byte) in self.text.bytes().enumerate() {
@@ -165,17 +164,17 @@ impl Held {
         }
     }
 
-    /// Whether it was too long to hold.
+    /// Whether the value was too long to buffer.
     pub(super) fn is_over(&self) -> bool {
         self.over
     }
 
-    /// From its first to its last line.
+    /// Cites the value from its first to its last line.
     pub(super) fn place(&self) -> Citation {
         self.first.clone().through(&self.last)
     }
 
-    /// Quotes an object in it: the first of its lines that says something, through its last.
+    /// Quotes an object, from its first line that contains a string through its last line.
     fn quote(&self, object: &Range<usize>) -> Option<Quote> {
         let first = self.lines.partition_point(|l| l.start <= object.start).saturating_sub(1);
         let end = self.lines.partition_point(|l| l.start < object.end);
@@ -185,11 +184,11 @@ impl Held {
     }
 }
 
-/// Where a JSON text stands.
+/// The location of a JSON text.
 pub(in crate::parse) enum Place<'a> {
-    /// In one line; the text is a part of it.
+    /// Within a single line.
     Line(Line<'a>),
-    /// In several.
+    /// Across several lines.
     Lines(&'a Held),
 }
 
@@ -202,7 +201,7 @@ impl Place<'_> {
         }
     }
 
-    /// Where all of the text stands.
+    /// Cites the whole text.
     pub(in crate::parse) fn cite(&self) -> Citation {
         match self {
             Self::Line(line) => line.cite(),
@@ -210,7 +209,7 @@ impl Place<'_> {
         }
     }
 
-    /// Quotes a part of the text, as a slice of it. Where it stands in one line, in these words.
+    /// Quotes `part`, which must be a slice of the text. If the text is a single line, `words` is used as the excerpt.
     pub(in crate::parse) fn quote_part(&self, part: &str, words: &str) -> Option<Quote> {
         match self {
             Self::Line(line) => {

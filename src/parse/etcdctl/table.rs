@@ -1,13 +1,13 @@
-//! etcdctl's tables: ASCII frames, Unicode frames (etcdctl 3.7), Markdown; cells that go on over several lines.
+//! Parses etcdctl's tables with ASCII frames, Unicode frames (etcdctl 3.7) or Markdown, including cells that wrap over several lines.
 
 use crate::bundle::{Line, Quote};
 
 use super::columns::Kind;
 use super::{Reading, Said, v3};
 
-/// Most rows of one table.
+/// The maximum number of rows in one table.
 const MAX_ROWS: usize = 10_000;
-/// Most lines of one row: the errors column wraps, and nothing else does.
+/// The maximum number of lines in one row. Only the errors column wraps.
 const MAX_ROW_LINES: usize = 1_000;
 
 /// The table that is being read, if any.
@@ -15,7 +15,7 @@ const MAX_ROW_LINES: usize = 1_000;
 pub(super) struct Table {
     header: Vec<String>,
     kind: Option<Kind>,
-    /// The header's frame is not closed yet, so its cells may go on.
+    /// Whether the header's frame is still open, so that its cells may continue on the next line.
     in_header: bool,
     row: Option<Row>,
     rows: usize,
@@ -28,7 +28,7 @@ struct Row {
 }
 
 impl Table {
-    /// Takes a line that may belong to a table. False if it does not.
+    /// Adds a line to the table. Returns false if it does not belong to one.
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         if is_rule(text) {
             self.flush(out);
@@ -51,16 +51,16 @@ impl Table {
         if continued { self.go_on(line, &cells) } else { self.begin(line, &cells, out) }
     }
 
-    /// The whole cells of a member's row that ends within one: somebody copied no more, and the member is there all the same.
+    /// Returns the complete cells of a member row that was cut off in a paste, so that the member is still counted.
     fn torn<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
-        /// Its id and whether it started.
+        /// The id and the status are required.
         const TELLING: usize = 2;
         let mut cells: Vec<&str> = text.strip_prefix(BARS)?.split(BARS).map(str::trim).collect();
         cells.pop();
         (self.kind == Some(Kind::Members) && cells.len() >= TELLING).then_some(cells)
     }
 
-    /// Ends the table: a line came that does not belong to it.
+    /// Ends the table at a line that does not belong to it.
     pub(super) fn close(&mut self, out: &mut Reading) {
         self.flush(out);
         *self = Self::default();
@@ -115,16 +115,16 @@ fn is_rule(text: &str) -> bool {
     framed && text.chars().count() > 4 && text.contains(['-', '=', '─', '═']) && text.chars().all(frame)
 }
 
-/// What parts the cells of a row.
+/// The cell separators.
 const BARS: [char; 2] = ['|', '│'];
 
-/// The cells of a row, without the outer bars.
+/// Splits a row into cells, without the outer bars.
 fn cells(text: &str) -> Option<Vec<&str>> {
     let inner = text.strip_prefix(BARS)?.strip_suffix(BARS)?;
     Some(inner.split(BARS).map(str::trim).collect())
 }
 
-/// A header word as the table library prints it; the one of `hash_revision` depends on its version.
+/// Normalizes a column name. The spelling of `hash_revision` depends on the version of the table library.
 fn column_name(cell: &str) -> String {
     cell.to_ascii_uppercase().replace('_', " ")
 }

@@ -1,19 +1,19 @@
-//! What `talosctl etcd` prints: `status`, `members` and `alarm list`, whose columns stand below their names.
+//! Parses the output of `talosctl etcd status`, `members` and `alarm list`, in which cells are aligned with their column names.
 
 use crate::bundle::Line;
 
 use super::words::{boolean, hex_id, nonempty, nonzero, size, urls};
 use super::{AlarmKind, Answer, Reading, Said, Status};
 
-/// The first names of the three headers.
+/// The first three column names of each table.
 const HEADERS: [[&str; 3]; 3] = [["NODE", "MEMBER", "DB SIZE"], ["NODE", "ID", "HOSTNAME"], ["NODE", "MEMBER", "ALARM"]];
 
-/// The names of the columns of the table that is being read, with where they begin.
+/// The start offset and name of each column of the current table.
 #[derive(Default)]
 pub(super) struct Columns(Vec<(usize, String)>);
 
 impl Columns {
-    /// Takes a line that may be a header, or a row below one. False if it is neither.
+    /// Parses a header or a row below one. Returns false if the line is neither.
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         if text.starts_with("NODE ") {
             self.0 = cells(text).into_iter().map(|(start, name)| (start, name.to_owned())).collect();
@@ -37,12 +37,12 @@ impl Columns {
 
     fn answer(&self, text: &str) -> Option<Answer> {
         let cells = cells(text);
-        // A column may be empty, so a cell belongs to the name that stands above it.
+        // A cell may be empty, so match cells to columns by their offset.
         let cell = |name: &str| {
             let (start, _) = self.0.iter().find(|(_, known)| known == name)?;
             cells.iter().find(|(at, _)| at == start).map(|(_, cell)| *cell)
         };
-        // Talos has etcd listen on this port of every address.
+        // On Talos, etcd listens on this port on all addresses.
         let endpoint = format!("{}:2379", cell("NODE").filter(|node| !node.contains(' '))?);
         if let Some(alarm) = cell("ALARM") {
             return Some(Answer::Alarm { member: Some(hex_id(cell("MEMBER")?)?), kind: AlarmKind::of(alarm) });
@@ -83,7 +83,7 @@ impl Columns {
     }
 }
 
-/// The cells of a line, which two or more blanks part, with where they begin.
+/// Splits a line at runs of two or more spaces and returns each cell with its offset.
 fn cells(text: &str) -> Vec<(usize, &str)> {
     let mut found = Vec::new();
     let (mut start, mut rest) = (0, text);

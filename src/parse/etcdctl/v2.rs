@@ -1,14 +1,14 @@
-//! What etcdctl prints with the v2 API: `cluster-health`, `member list` and its errors, line by line.
+//! Parses etcdctl's v2 API output line by line: `cluster-health`, `member list` and their errors.
 
 use crate::text::Untrusted;
 
 use super::words::{boolean, hex_id, is_endpoint, nonempty, urls};
 use super::{Answer, Health, Verdict};
 
-/// Fewest hex digits for `member X is healthy` without more words (2.0), which prose could say too.
+/// The minimum number of hex digits in the id of a bare `member X is healthy` (2.0), since prose can contain that phrase too.
 const BARE_ID_DIGITS: usize = 10;
 
-/// Reads a line, trimmed.
+/// Parses a trimmed line.
 pub(super) fn answer(text: &str) -> Option<Answer> {
     verdict(text)
         .or_else(|| text.strip_prefix("member ").and_then(member_health))
@@ -39,7 +39,7 @@ fn member_health(text: &str) -> Option<Answer> {
     }
     if let Some(url) = rest.strip_prefix("is healthy: got healthy result from ") {
         let endpoint = url_word(url);
-        // The last line of a copy may end within its URL.
+        // The last line of a paste may be cut off within its URL.
         let is_cut = || id_text.len() >= BARE_ID_DIGITS && (url.starts_with("http") || "https://".starts_with(url));
         return (endpoint.is_some() || is_cut()).then_some(Answer::MemberHealth {
             id,
@@ -57,7 +57,7 @@ fn member_health(text: &str) -> Option<Answer> {
     Some(Answer::MemberHealth { id, health: Health::Unreachable, endpoint, why: nonempty(why) })
 }
 
-/// The URL, if the line names just one: the list is a Go slice, `[http://a http://b]`.
+/// Parses the list of unreachable URLs, a Go slice such as `[http://a http://b]`. The inner value is set only if there is exactly one URL.
 fn unreachable_urls(why: &str) -> Option<Option<Untrusted>> {
     if why == "no available published client urls" {
         return Some(None);
@@ -87,7 +87,7 @@ fn member(text: &str) -> Option<Answer> {
         let peers = rest.strip_prefix("peerURLs=").unwrap_or_default();
         return if rest.is_empty() || !peers.is_empty() { Some(v2_member(id, None, peers, "", None)) } else { None };
     }
-    // A name may hold blanks and equal signs, so the later keys are sought from the end.
+    // A name may contain spaces and equal signs, so search for the next key from the end.
     let (name, rest) = rest.strip_prefix(": name=")?.rsplit_once(" peerURLs=")?;
     let (peers, rest) = rest.split_once(" clientURLs=")?;
     let (clients, leader) = match rest.split_once(" isLeader=") {

@@ -1,4 +1,4 @@
-//! What etcdctl prints with the v3 API in its simple form, line by line.
+//! Parses etcdctl's v3 API output in the simple format, line by line.
 
 use crate::parse::duration::go_duration;
 use crate::text::Untrusted;
@@ -6,7 +6,7 @@ use crate::text::Untrusted;
 use super::words::{boolean, hex_id, is_endpoint, is_version, nonempty, urls};
 use super::{AlarmKind, Answer, Status, columns};
 
-/// Columns after the version, by release.
+/// The status columns that follow the version, up to 3.3. The next two constants are the layouts of 3.4 and 3.6.
 const OLD: [&str; 4] = ["DB SIZE", "IS LEADER", "RAFT TERM", "RAFT INDEX"];
 const WITH_LEARNER: [&str; 6] = ["DB SIZE", "IS LEADER", "IS LEARNER", "RAFT TERM", "RAFT INDEX", "RAFT APPLIED INDEX"];
 const WITH_STORAGE: [&str; 10] = [
@@ -22,13 +22,13 @@ const WITH_STORAGE: [&str; 10] = [
     "RAFT APPLIED INDEX",
 ];
 
-/// Reads a line, trimmed.
+/// Parses a trimmed line.
 pub(super) fn answer(text: &str) -> Option<Answer> {
     health(text).or_else(|| failed(text)).or_else(|| alarm(text)).or_else(|| version(text)).or_else(|| cells(text))
 }
 
 fn health(text: &str) -> Option<Answer> {
-    // Most lines have no such words, and to split them takes longer to begin.
+    // Most lines do not match, and `contains` has a lower setup cost than `split_once`.
     let (endpoint, rest) = if text.contains(" is ") { text.split_once(" is ")? } else { return None };
     if !is_endpoint(endpoint) {
         return None;
@@ -38,7 +38,7 @@ fn health(text: &str) -> Option<Answer> {
         return Some(Answer::EndpointHealth { endpoint, healthy: true, took: go_duration(took), error: None });
     }
     let error = rest.strip_prefix("unhealthy: ")?;
-    // Fixed words: the check reads a key, nothing is proposed. 3.0 says `failed to connect: …` too, which is part of the error.
+    // This prefix is boilerplate: the check reads a key and proposes nothing. 3.0 also prints `failed to connect: …`, which is part of the error.
     let error = error.strip_prefix("failed to commit proposal: ").unwrap_or(error);
     Some(Answer::EndpointHealth { endpoint, healthy: false, took: None, error: nonempty(error) })
 }
@@ -56,7 +56,7 @@ fn failed(text: &str) -> Option<Answer> {
     Some(Answer::HashFailed { endpoint, error })
 }
 
-/// `memberID:1027 alarm:NOSPACE`; the protobuf runtime of 3.7 varies the blanks on purpose. A member 0 is left out.
+/// Parses `memberID:1027 alarm:NOSPACE`. The protobuf runtime of 3.7 varies the spacing on purpose. A member id of 0 is omitted.
 fn alarm(text: &str) -> Option<Answer> {
     let (member, kind) = match text.strip_prefix("memberID:") {
         Some(rest) => rest.split_once(char::is_whitespace).map(|(id, kind)| (Some(id), kind.trim()))?,
@@ -71,10 +71,9 @@ fn alarm(text: &str) -> Option<Answer> {
     if named { Some(Answer::Alarm { member, kind: AlarmKind::of(kind) }) } else { None }
 }
 
-/// The same where its beginning was not copied: `ID:1027 alarm:NOSPACE`, `27 alarm:NOSPACE`, `arm:NOSPACE`. An id counts where something stands before
-/// it: else it may have had more digits.
+/// Parses an alarm whose beginning was not copied: `ID:1027 alarm:NOSPACE`, `27 alarm:NOSPACE`, `arm:NOSPACE`. The id is used only if part of its key precedes it; otherwise digits may be missing.
 fn torn_alarm(text: &str) -> Option<Answer> {
-    // Its name, and no number, of which others have many.
+    // Require the alarm's name; a number would match too much other text.
     let (before, name) = text.rsplit_once(':').filter(|(_, name)| matches!(*name, "NOSPACE" | "CORRUPT"))?;
     let is_end = |whole: &str, part: &str| !part.is_empty() && whole.ends_with(part);
     let member = match before.split_once(char::is_whitespace) {
@@ -107,7 +106,7 @@ fn cells(text: &str) -> Option<Answer> {
     if !text.contains(", ") && !text.ends_with(',') {
         return None;
     }
-    // A trailing empty cell loses its blank to whoever trims lines.
+    // Trimming the line removes the space before a trailing empty cell.
     let padded;
     let text = if text.ends_with(',') {
         padded = format!("{text} ");
@@ -119,12 +118,12 @@ fn cells(text: &str) -> Option<Answer> {
     from_cells(&cells)
 }
 
-/// Reads the cells of a simple line, or of a table row without header, by their shape.
+/// Parses the cells of a simple line, or of a table row without a header, by their shape.
 pub(super) fn from_cells(cells: &[&str]) -> Option<Answer> {
     member(cells).or_else(|| status(cells)).or_else(|| hash(cells))
 }
 
-/// id, status, name, peer URLs, client URLs, (3.4) is learner.
+/// Parses a member: id, status, name, peer URLs, client URLs and, from 3.4 on, is learner.
 fn member(cells: &[&str]) -> Option<Answer> {
     let [id, started, rest @ ..] = cells else { return None };
     let id = hex_id(id)?;
@@ -143,7 +142,7 @@ fn member(cells: &[&str]) -> Option<Answer> {
     Some(Answer::Member { id, name, peer_urls, client_urls, is_leader: None, is_learner, started: Some(started) })
 }
 
-/// The errors hold commas, so columns are counted from both ends.
+/// Parses an endpoint status. The errors contain commas, so columns are counted from both ends.
 fn status(cells: &[&str]) -> Option<Answer> {
     let [endpoint, id, version, rest @ ..] = cells else { return None };
     if !(is_endpoint(endpoint) || is_masked(endpoint, id)) || !is_version(version) {
@@ -177,13 +176,13 @@ fn status(cells: &[&str]) -> Option<Answer> {
     Some(Answer::EndpointStatus(Box::new(status)))
 }
 
-/// Whether somebody wrote another word for an endpoint before he sent the row: `good_endpoint`, `<node1>`. An id of random digits stands behind it.
+/// Whether the user replaced the endpoint with a placeholder such as `good_endpoint` or `<node1>`. The id that follows must be long enough to be a real one.
 fn is_masked(endpoint: &str, id: &str) -> bool {
     const DIGITS: usize = 12;
     !endpoint.is_empty() && !endpoint.contains([' ', '\t', '"', '{', '=']) && id.len() >= DIGITS
 }
 
-/// endpoint, hash, (3.6) hash revision.
+/// Parses a hash: endpoint, hash and, from 3.6 on, hash revision.
 fn hash(cells: &[&str]) -> Option<Answer> {
     let (endpoint, hash, revision) = match cells {
         [endpoint, hash] => (endpoint, hash, None),

@@ -1,17 +1,16 @@
-//! The small words of etcdctl's outputs: ids, sizes, endpoints, lists of URLs.
+//! Parses single values in etcdctl output: ids, sizes, endpoints and lists of URLs.
 
 use crate::text::{Untrusted, is_number};
 
 use super::Size;
 
-/// Reads an id as etcd prints it: 1 to 16 hex digits, not padded, so ids compare as numbers only.
+/// Parses an id as etcd prints it: 1 to 16 hex digits. Ids are not padded, so compare them as numbers, not as text.
 pub fn hex_id(text: &str) -> Option<u64> {
     let hex = !text.is_empty() && text.len() <= 16 && text.bytes().all(|b| b.is_ascii_hexdigit());
     if hex { u64::from_str_radix(text, 16).ok() } else { None }
 }
 
-/// Host and port of an endpoint, with or without scheme: `http://10.0.0.1:2379/health`, `db01:2379`, `[::1]:2379`. The host comes
-/// without brackets.
+/// Splits an endpoint, with or without a scheme, into host and port: `http://10.0.0.1:2379/health`, `db01:2379`, `[::1]:2379`. The host is returned without brackets.
 pub fn host_port(endpoint: &str) -> Option<(&str, u16)> {
     let rest = endpoint.split_once("://").map_or(endpoint, |(_, rest)| rest);
     let authority = rest.split_once(['/', '?']).map_or(rest, |(authority, _)| authority);
@@ -31,7 +30,7 @@ pub(super) fn is_endpoint(word: &str) -> bool {
     !word.contains([' ', '\t', ',', '"']) && (url || host_port(word).is_some())
 }
 
-/// URLs joined by commas, the empty ones left out.
+/// Splits a comma-separated list of URLs and drops empty entries.
 pub(super) fn urls(joined: &str) -> Vec<Untrusted> {
     joined.split(',').map(str::trim).filter(|u| !u.is_empty()).map(Untrusted::from).collect()
 }
@@ -41,13 +40,13 @@ pub(super) fn boolean(word: &str) -> Option<bool> {
     word.parse().ok()
 }
 
-/// Words, unless there are none.
+/// Returns the trimmed text, or `None` if it is empty.
 pub(super) fn nonempty(words: &str) -> Option<Untrusted> {
     let words = words.trim();
     if words.is_empty() { None } else { Some(words.into()) }
 }
 
-/// A number that is not zero: zero is what an unset field prints.
+/// Parses a nonzero number. An unset field prints as zero.
 pub(super) fn nonzero(word: &str) -> Option<u64> {
     word.parse().ok().filter(|n| *n != 0)
 }
@@ -60,7 +59,7 @@ pub(super) fn is_version(word: &str) -> bool {
         && parts.next().is_some_and(|p| p.starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// Reads a size as go-humanize prints it: `512 B`, `20 kB`, `2.1 GB`, powers of 1000. Zero is unknown.
+/// Parses a size as go-humanize prints it, in powers of 1000: `512 B`, `20 kB`, `2.1 GB`. Zero means unknown.
 pub(super) fn size(text: &str) -> Option<Size> {
     let (number, unit) = text.trim().split_once(' ')?;
     let scale: u64 = match unit.trim() {
