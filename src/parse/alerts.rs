@@ -1,4 +1,4 @@
-//! Lines that name a trouble which is not there: rules that define alerts, alerts that are over, a test of the disk that it passed.
+//! Finds lines that mention a problem without reporting one: alert rule definitions, resolved alerts and passed disk tests.
 
 use std::ops::RangeInclusive;
 
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::bundle::Line;
 
-/// Keys of a rule beside its name.
+/// The keys of an alert rule other than its name.
 const KEYS: [&str; 10] = [
     "expr:",
     "for:",
@@ -20,36 +20,36 @@ const KEYS: [&str; 10] = [
     "runbook_url:",
 ];
 
-/// Most places that are kept.
+/// The maximum number of line ranges kept.
 const MOST_PLACES: usize = 4096;
 
-/// How deep a value may lie.
+/// The maximum JSON nesting depth that is inspected.
 const DEEPEST: usize = 16;
 
-/// What the last line belongs to.
+/// The kind of block that the previous line belongs to.
 #[derive(Clone, Copy, Debug)]
 enum Open {
-    /// The name of an alert, so far indented: a rule's, if one of its keys follows. Else somebody tells of an alert.
+    /// An alert name at this indentation. It starts a rule if a rule key follows; otherwise the user is reporting an alert.
     Name(usize),
-    /// A rule whose name is so far indented.
+    /// A rule whose name has this indentation.
     Rule(usize),
-    /// The message that an alert is over.
+    /// A notification that an alert is resolved.
     Over,
-    /// What OpenShift's etcd-perf says of a disk that is fast enough.
+    /// The output of OpenShift's etcd-perf for a disk that is fast enough.
     Passed,
 }
 
-/// Finds the lines of such alerts.
+/// Collects the line ranges of rules, resolved alerts and passed tests.
 #[derive(Debug, Default)]
 pub(super) struct Alerts {
     open: Option<Open>,
-    /// The last line that was looked at.
+    /// The number of the last matching line.
     last: u64,
     places: Vec<RangeInclusive<u64>>,
 }
 
 impl Alerts {
-    /// Looks at a line; what it is to other readers does not change.
+    /// Inspects a line without consuming it, so other parsers still see it.
     pub(super) fn line(&mut self, line: Line<'_>) {
         let before = self.open.take().filter(|_| self.last + 1 >= line.number());
         self.open = before.and_then(|open| go_on(open, line.text())).or_else(|| begin(line.text()));
@@ -67,7 +67,7 @@ impl Alerts {
         }
     }
 
-    /// Where they stand.
+    /// Returns the line ranges that were found.
     pub(super) fn finish(self) -> Vec<RangeInclusive<u64>> {
         self.places
     }
@@ -83,7 +83,7 @@ fn begin(text: &str) -> Option<Open> {
     if has_passed(text) {
         return Some(Open::Passed);
     }
-    // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat or as the subject of a mail.
+    // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email subject.
     let (_, name) = text.split_once("[RESOLVED")?.1.split_once("] ")?;
     is_name(name.split(' ').next()?).then_some(Open::Over)
 }
@@ -100,7 +100,7 @@ fn go_on(open: Open, text: &str) -> Option<Open> {
     }
 }
 
-/// `99th percentile of fsync is 5865472 ns`, and the sentence below it. The test wants less than 20 ms, up to 2022 less than 10.
+/// Whether a line reports a passed test: `99th percentile of fsync is 5865472 ns`, or the sentence after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
 fn has_passed(text: &str) -> bool {
     const MOST_NS: u64 = 10_000_000;
     let Some((_, words)) = text.split_once("99th percentile of ") else { return false };
@@ -108,7 +108,7 @@ fn has_passed(text: &str) -> bool {
     words.starts_with("the fsync is within the ") || ns.is_some_and(|ns: u64| ns < MOST_NS)
 }
 
-/// `etcdHighFsyncDurations`, `KubeAPIDown`: one word with letters of both cases.
+/// Whether a word looks like an alert name, a single mixed-case word such as `etcdHighFsyncDurations` or `KubeAPIDown`.
 fn is_name(word: &str) -> bool {
     let has = |is_it: fn(&u8) -> bool| word.as_bytes().get(1..).is_some_and(|rest| rest.iter().any(is_it));
     word.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-'))
@@ -116,7 +116,7 @@ fn is_name(word: &str) -> bool {
         && has(u8::is_ascii_lowercase)
 }
 
-/// Whether JSON tells of alerts, and none of them fires: rules as Prometheus lists them or Kubernetes keeps them, and messages that alerts are over.
+/// Whether JSON describes alerts of which none is firing: rules as listed by Prometheus or stored in Kubernetes, or notifications of resolved alerts.
 pub(super) fn are_all_quiet(text: &str) -> bool {
     let has = |words: &str| memchr::memmem::find(text.as_bytes(), words.as_bytes()).is_some();
     if !has("\"alertname\"") && !has("\"alerting\"") && !has("\"alert\"") {
@@ -129,14 +129,14 @@ pub(super) fn are_all_quiet(text: &str) -> bool {
 }
 
 fn look(value: &Value, depth: usize, quiet: &mut bool, loud: &mut bool) {
-    // What lies deeper is not known to be quiet.
+    // Anything nested deeper may be firing.
     *loud |= depth > DEEPEST;
     match value {
         Value::Array(items) if !*loud => items.iter().for_each(|item| look(item, depth + 1, quiet, loud)),
         Value::Object(object) if !*loud => {
             for state in ["state", "status"].iter().filter_map(|key| object.get(*key)?.as_str()) {
                 *quiet |= matches!(state, "inactive" | "resolved");
-                // One that somebody silenced fires all the same.
+                // A silenced alert is still firing.
                 *loud |= matches!(state, "firing" | "active" | "pending" | "suppressed" | "unprocessed");
             }
             *quiet |= object.contains_key("alert") && object.contains_key("expr");

@@ -1,4 +1,4 @@
-//! Bodies of etcd's HTTP endpoints `/health`, `/version`, `/livez`, `/readyz`, `/v2/stats/self`, and what curl says instead.
+//! Parses the response bodies of etcd's HTTP endpoints `/health`, `/version`, `/livez`, `/readyz` and `/v2/stats/self`, and curl's errors.
 
 use std::time::Duration;
 
@@ -10,14 +10,14 @@ use crate::text::Untrusted;
 use super::duration::go_duration;
 use super::etcdctl::{Said, hex_id};
 
-/// What an HTTP endpoint of etcd answered, or why it did not.
+/// The response of one of etcd's HTTP endpoints, or the reason why there was none.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Body {
-    /// `/health`. It does not say which alarm or error, up to 3.4.
+    /// `/health`. Up to 3.4 it does not name the alarm or error.
     Health {
-        /// The verdict.
+        /// Whether the member is healthy.
         healthy: bool,
-        /// Why not (3.5 on): `ALARM NOSPACE`, `RAFT NO LEADER`, `RANGE ERROR:…`.
+        /// The reason for being unhealthy (3.5 on): `ALARM NOSPACE`, `RAFT NO LEADER`, `RANGE ERROR:…`.
         reason: Option<Untrusted>,
     },
     /// `/version`.
@@ -29,61 +29,61 @@ pub enum Body {
         /// The version of the stored data (3.6 on), or `unknown`.
         storage: Option<Untrusted>,
     },
-    /// A line of `/livez` or `/readyz` (3.4.29, 3.5.11, 3.6 on): `[+]serializable_read ok`. The bare `ok` is not read: anything says it.
+    /// A line of `/livez` or `/readyz` (3.4.29, 3.5.11, 3.6 on): `[+]serializable_read ok`. A bare `ok` is ignored, since any program may print it.
     Check {
-        /// The check.
+        /// The name of the check.
         name: Untrusted,
         /// Whether it passed.
         passed: bool,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Option<Untrusted>,
     },
     /// `/v2/stats/self` (up to 3.5).
     SelfStats {
         /// The member's name.
         name: Untrusted,
-        /// Its id.
+        /// The member's id.
         id: Option<u64>,
-        /// Whether it leads.
+        /// Whether the member is the leader.
         is_leader: bool,
-        /// Whom it takes for the leader.
+        /// The id of the leader according to this member.
         leader: Option<u64>,
-        /// Since how long there is this leader, as this member knows.
+        /// How long this member has known the current leader.
         leader_uptime: Option<Duration>,
     },
-    /// A row `etcd-0  Unhealthy  Get https://10.0.0.1:2379/health: …` of `kubectl get componentstatuses`: what the API server got from `/health`.
+    /// A row of `kubectl get componentstatuses`, which shows the API server's result for `/health`: `etcd-0  Unhealthy  Get https://10.0.0.1:2379/health: …`.
     Component {
-        /// The URL that was asked, where the words name it.
+        /// The requested URL, if the message contains it.
         endpoint: Option<Untrusted>,
-        /// The verdict.
+        /// Whether the endpoint is healthy.
         healthy: bool,
-        /// What went wrong, as printed.
+        /// The error, as printed.
         error: Option<Untrusted>,
     },
-    /// `2 of 3 members are available, NAME is unhealthy`, as OpenShift's operator says it in its conditions: one member of those it misses.
+    /// One unavailable member in a condition of OpenShift's etcd operator: `2 of 3 members are available, NAME is unhealthy`.
     Missed {
         /// The member's name.
         name: Untrusted,
-        /// The words.
+        /// The part of the condition that describes this member.
         error: Untrusted,
     },
     /// `curl: (7) Failed to connect to …`.
     Curl {
         /// curl's exit code: 6 not resolved, 7 not connected, 28 timed out, 35 and 60 TLS, 52 empty reply, 56 reset.
         code: u8,
-        /// The host, where the words name it.
+        /// The host, if the message contains it.
         host: Option<Untrusted>,
-        /// The port, where the words name it.
+        /// The port, if the message contains it.
         port: Option<u16>,
-        /// The words after the code.
+        /// The message after the exit code.
         error: Untrusted,
     },
 }
 
-/// Most that stands before the words of a condition: the columns of `oc get clusteroperators`.
+/// The maximum number of bytes before a condition's message, enough for the columns of `oc get clusteroperators`.
 const MOST_BEFORE: usize = 200;
 
-/// Reads a line; a body has no line end, so several may stand in one, and a prompt after them.
+/// Parses a line. A body has no trailing newline, so one line may contain several bodies followed by a prompt.
 pub fn bodies(line: Line<'_>) -> Vec<Said<Body>> {
     let text = line.text().trim();
     let line = line.with_text(text);
@@ -119,7 +119,7 @@ fn body(object: &Map<String, Value>) -> Option<Body> {
     self_stats(object)
 }
 
-/// 2.1 on a string; a boolean is what proxies before etcd make of it.
+/// Parses the `health` value: a string from 2.1 on, or a boolean if a proxy in front of etcd converted it.
 fn truth(value: &Value) -> Option<bool> {
     match value {
         Value::Bool(truth) => Some(*truth),
@@ -157,7 +157,7 @@ fn check(text: &str) -> Option<Body> {
     if named { Some(Body::Check { name: name.into(), passed, error: error.map(Untrusted::from) }) } else { None }
 }
 
-/// `etcd-0               Unhealthy   Get https://127.0.0.1:4001/health: x509: …`, with the quotation marks of later releases around the URL.
+/// Parses `etcd-0               Unhealthy   Get https://127.0.0.1:4001/health: x509: …`. Later releases quote the URL.
 fn component(text: &str) -> Option<Body> {
     let (name, rest) = text.split_once(' ')?;
     let number = name.strip_prefix("etcd-")?;
@@ -180,14 +180,14 @@ fn component(text: &str) -> Option<Body> {
     })
 }
 
-/// Whom OpenShift's operator misses (`pkg/etcdcli/health.go` of its source): as the condition is now, not as its log tells of earlier ones.
+/// Returns the members that OpenShift's operator reports as unavailable (`pkg/etcdcli/health.go` in its source). Only the current condition counts, not earlier ones in its log.
 fn missed(text: &str) -> Vec<Body> {
-    // `oc adm upgrade status` has a line for each condition, with the comma between them in front.
+    // `oc adm upgrade status` prints one line per condition, starting with the separating comma.
     let text = text.trim_start_matches(", ");
     let is_condition = text.starts_with(|c: char| c.is_ascii_digit())
         || ["EtcdMembers", "message: ", "etcd "].iter().any(|start| text.starts_with(start));
     let Some((before, rest)) = text.split_once(" members are available, ").filter(|_| is_condition) else { return Vec::new() };
-    // An event quotes what the condition became at its time, and YAML breaks it over several lines.
+    // An event quotes a past state of the condition, and YAML wraps it over several lines.
     if before.contains(" changed ") || before.len() > MOST_BEFORE || rest.trim_end().ends_with("\"'") {
         return Vec::new();
     }
@@ -205,7 +205,7 @@ fn curl(text: &str) -> Option<Body> {
     Some(Body::Curl { code: code.parse().ok()?, host: host.map(Untrusted::from), port, error: error.into() })
 }
 
-/// The address in curl's words, which differ by version.
+/// Extracts the host and port from curl's message, whose wording depends on the version.
 fn address(error: &str) -> Option<(Option<&str>, Option<u16>)> {
     if let Some(host) = error.strip_prefix("Could not resolve host: ") {
         return Some((host.split([' ', ';']).next(), None));

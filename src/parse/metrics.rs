@@ -1,6 +1,6 @@
-//! What one `/metrics` text said, whole or torn, and the few metrics this program asks it for under all the names they have had.
+//! Parses one `/metrics` text, intact or garbled, and looks up the few metrics this program uses under every name they have had.
 //!
-//! The parser is our own: those at hand either fail a whole text for one torn line or drop such lines without a word.
+//! The parser is custom because the available ones either reject a whole text for one garbled line or drop such lines silently.
 
 mod agents;
 mod asked;
@@ -37,36 +37,35 @@ pub use stored::{Instance, OfMember};
 pub use super::metrics::exposition::{is_progress_meter, json_behind_meter};
 pub use super::metrics::names::{Kind, Metric, MetricName};
 
-/// Most samples kept of one text, of the metrics that are read: some 150 in a busy etcd 3.5.
+/// The maximum number of samples kept from one text. A busy etcd 3.5 has about 150 samples of the metrics that are used.
 const MOST_SAMPLES: usize = 20_000;
 
-/// gRPC's count of answers has a row for each method and code from the start, some 750. One that is 0 says no more than one that is not there, but for
-/// the first, which shows that the process answered.
+/// gRPC's response counter, which has a row for every method and code from startup, about 750 in all. A zero row adds no information, so it is kept only if it is the first row, which shows that the process responded.
 const ANSWERS: &str = "grpc_server_handled_total";
 
-/// Most broken lines that are cited; all are counted.
+/// The maximum number of broken lines that are cited. All are counted.
 const MOST_CITED: usize = 8;
 
-/// With this begin the names of what Kubernetes' API server measures of its requests to etcd.
+/// The prefix of the Kubernetes API server's metrics about its requests to etcd.
 const OF_CLIENT: &str = "etcd_request_";
 
-/// Most places of measurements that are kept; those that adjoin are one.
+/// The maximum number of ranges of metric lines kept. Adjacent ranges are merged.
 const MOST_PLACES: usize = 4096;
 
 /// How a line was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
-    /// A sample or a `# HELP`/`# TYPE` comment, as it stands.
+    /// An intact sample or `# HELP`/`# TYPE` comment.
     Taken,
-    /// The same, after what a progress meter tore in front of or behind it was cut.
+    /// A sample or comment that was read after removing progress meter fragments before or after it.
     Mended,
-    /// Surely a metric line, but unusable: no value, cut off, torn apart.
+    /// Clearly a metric line, but unusable: without a value, truncated or garbled.
     Broken,
     /// Anything else.
     NotMetric,
 }
 
-/// One sample with its place.
+/// One sample and its location.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sample {
     name: Arc<str>,
@@ -76,12 +75,12 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// The metric's name, with `_bucket`, `_sum` and `_count` of histograms. An identifier.
+    /// The metric's name, including a histogram's `_bucket`, `_sum` or `_count` suffix. Always a plain identifier.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Labels by rising name, values without their escapes.
+    /// The labels, sorted by name, with unescaped values.
     pub fn labels(&self) -> impl Iterator<Item = (&str, &Untrusted)> {
         self.labels.iter().map(|(name, value)| (&**name, value))
     }
@@ -91,17 +90,17 @@ impl Sample {
         self.labels().find(|(label, _)| *label == name).map(|(_, value)| value)
     }
 
-    /// The value as it stands, in the unit of the name.
+    /// The value as written, in the unit that the name indicates.
     pub fn value(&self) -> f64 {
         self.value
     }
 
-    /// Its line.
+    /// The line that contains the sample.
     pub fn quote(&self) -> &Quote {
         &self.quote
     }
 
-    /// Whether it is of the same series as another, but for what makes it a part of a histogram or summary.
+    /// Whether both samples belong to the same series, ignoring the `le` and `quantile` labels.
     fn is_of_series(&self, other: &Self) -> bool {
         self.series().eq(other.series())
     }
@@ -123,7 +122,7 @@ fn is_part(label: &str) -> bool {
     matches!(label, "le" | "quantile")
 }
 
-/// What one text said, fed line by line: only names with etcd's prefixes are metrics, for an exposition can stand in a pasted terminal.
+/// The metrics of one text, parsed line by line. Only names with etcd's prefixes count as metrics, because an exposition can be part of a pasted terminal session.
 #[derive(Clone, Debug, Default)]
 pub struct Exposition {
     families: BTreeMap<Arc<str>, Vec<Sample>>,
@@ -134,31 +133,31 @@ pub struct Exposition {
     broken: Vec<Citation>,
     broken_count: u64,
     flowing: bool,
-    /// Whether a sample of [`ANSWERS`] was kept.
+    /// Whether a sample of [`GRPC_HANDLED_TOTAL`] was kept.
     has_answers: bool,
-    /// The name that was looked up last, and whether it is asked for.
+    /// The last name that was looked up, and whether that metric is used.
     last: (String, bool),
-    /// What is read beside it need not be read again in the next.
+    /// The previous sample, so that the parts that the next one shares with it are not parsed again.
     before: Before,
     asked: Asked,
-    /// What a database had kept, or a collector had gathered of several members.
+    /// Samples from a time series database, or collected from several members.
     stored: Stored,
-    /// A table that is open.
+    /// The table that is being read.
     columns: Option<Columns>,
-    /// The series whose values follow, a line each.
+    /// The series whose values follow, one per line.
     headed: Option<(String, Labels)>,
-    /// The histogram that a line named, with its number, and whether a table of buckets is open.
+    /// The line number and name of the last histogram that was mentioned, for a following table of buckets.
     title: Option<(u64, Box<str>)>,
     has_bounds: bool,
-    /// What the influx shell shows.
+    /// The influx shell table that is being read.
     shown: Option<Shown>,
-    /// Metrics that are named where no value is read.
+    /// The metrics that were mentioned without a readable value.
     named: BTreeSet<Box<str>>,
-    /// Metrics in a form that is known, and tells too little to be read.
+    /// The first metrics in a recognised format that has too little information to be used.
     unread: Option<(Unread, Quote)>,
-    /// What Kubernetes' API server measured of its requests to etcd: the first.
+    /// The first sample of the Kubernetes API server's metrics about its requests to etcd.
     of_client: Option<Quote>,
-    /// Lines that hold measurements and nothing that anybody says.
+    /// The ranges of lines that contain only metrics, and no prose or log messages.
     places: Vec<RangeInclusive<u64>>,
 }
 
@@ -169,7 +168,7 @@ impl Exposition {
         self.take(parsed, line)
     }
 
-    /// Takes a line that can be nothing but a sample or a comment, as etcd writes them; any other is left, and none. Read in full it says the same.
+    /// A fast path for [`Self::line`], with the same result, for samples and comments exactly as etcd writes them. Returns `None` and ignores any other line.
     pub fn plain_line(&mut self, line: Line<'_>) -> Option<()> {
         let (plain, is_same) = exposition::plain(line.text(), &mut self.before)?;
         if let Plain::Sample(sample) = plain {
@@ -198,7 +197,7 @@ impl Exposition {
         reading
     }
 
-    /// Remembers where a measurement stands: the names of what was measured are nobody's words.
+    /// Records lines that contain metrics, so that metric names are not mistaken for messages.
     fn measures(&mut self, lines: RangeInclusive<u64>) {
         let is_next = |last: &&mut RangeInclusive<u64>| last.start() <= lines.start() && *lines.start() <= *last.end() + 1;
         if let Some(last) = self.places.last_mut().filter(is_next) {
@@ -208,14 +207,14 @@ impl Exposition {
         }
     }
 
-    /// The lines that hold measurements and nothing else, which are taken out.
+    /// Removes and returns the ranges of lines that contain only metrics.
     pub fn take_places(&mut self) -> Vec<RangeInclusive<u64>> {
         std::mem::take(&mut self.places)
     }
 
     fn keep(&mut self, name: &str, labels: Labels, value: f64, at: Option<i64>, quote: impl FnOnce() -> Quote) {
         self.before.forget();
-        // What no rule asks for is read, and not kept: an etcd writes some 1 300 samples, of which a tenth is ever looked at.
+        // Metrics that no rule uses are parsed but not kept: etcd writes about 1,300 samples, and only a tenth are ever used.
         if !self.is_asked_for(name) {
             return self.pass(name, quote);
         }
@@ -226,7 +225,7 @@ impl Exposition {
         }
     }
 
-    /// Passes a sample that no rule asks for.
+    /// Skips a sample that no rule uses, but notes the first one from the API server.
     fn pass(&mut self, name: &str, quote: impl FnOnce() -> Quote) {
         if self.of_client.is_none() && name.starts_with(OF_CLIENT) {
             self.of_client = Some(quote());
@@ -258,7 +257,7 @@ impl Exposition {
         }
     }
 
-    /// Whether a sample belongs to one of the metrics that are read. Samples of one name stand in a row.
+    /// Whether a sample belongs to a metric that is used. The last result is cached, since samples of one name are consecutive.
     fn is_asked_for(&mut self, name: &str) -> bool {
         if *self.last.0 != *name {
             name.clone_into(&mut self.last.0);
@@ -285,7 +284,7 @@ impl Exposition {
         }
     }
 
-    /// What a database had kept, member by member, which is taken out.
+    /// Removes and returns the samples from a time series database, grouped by member.
     pub fn take_stored(&mut self) -> Vec<OfMember> {
         let stored = std::mem::take(&mut self.stored).finish();
         if !stored.is_empty() {
@@ -294,23 +293,23 @@ impl Exposition {
         stored
     }
 
-    /// Metrics in a form that is known, and tells too little to be read: the first.
+    /// Returns the first metrics in a recognised format that has too little information to be used.
     pub fn unread(&self) -> Option<&(Unread, Quote)> {
-        // Whoever sends metrics may speak of them as well.
+        // A text with readable metrics may also mention metrics in prose.
         self.unread.as_ref().filter(|(why, _)| *why != Unread::Unknown || self.is_empty())
     }
 
-    /// What Kubernetes' API server measured of etcd, where etcd's own metrics are not there.
+    /// Returns a sample of the Kubernetes API server's metrics about etcd, if etcd's own metrics are missing.
     pub fn of_client(&self) -> Option<&Quote> {
         self.of_client.as_ref().filter(|_| !self.is_of_etcd())
     }
 
-    /// Lines read as they stand.
+    /// Returns the number of intact metric lines.
     pub fn taken(&self) -> u64 {
         self.taken
     }
 
-    /// Lines read after a progress meter's pieces were cut.
+    /// Returns the number of lines that were read after removing progress meter fragments.
     pub fn mended(&self) -> u64 {
         self.mended
     }
@@ -325,7 +324,7 @@ impl Exposition {
         self.broken_count
     }
 
-    /// How many samples came after the most that are kept.
+    /// Returns the number of samples dropped because the limit was reached.
     pub fn dropped(&self) -> u64 {
         self.dropped
     }
@@ -340,7 +339,7 @@ impl Exposition {
         self.samples == 0
     }
 
-    /// Whether a sample is etcd's own: `go_…` and `process_…` are written by many programs.
+    /// Whether any sample is etcd's own. Many programs export `go_…` and `process_…` metrics.
     pub fn is_of_etcd(&self) -> bool {
         self.families.keys().any(|name| name.starts_with("etcd_"))
     }
@@ -350,33 +349,32 @@ impl Exposition {
         self.families.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// All samples of a gauge or counter, under the newest name that is present. Values are as they stand, see [`Sample::value`].
+    /// Returns all samples of a gauge or counter, under the newest name that is present. Values are not converted; see [`Sample::value`].
     pub fn labelled(&self, metric: Metric) -> &[Sample] {
         let names = metric.names().iter().filter(|name| matches!(name.kind, Kind::Gauge | Kind::Counter));
         names.map(|name| self.family(name.name)).find(|samples| !samples.is_empty()).unwrap_or_default()
     }
 
-    /// The value of a label of an info metric: the last in the text whose sample is not 0.
+    /// Returns a label's value from the last nonzero sample of an info metric.
     pub fn label(&self, metric: Metric, label: &str) -> Option<(&Untrusted, &Quote)> {
         let set = |sample: &&Sample| sample.value != 0.0 && sample.label(label).is_some();
         let sample = self.labelled(metric).iter().rfind(set)?;
         Some((sample.label(label)?, &sample.quote))
     }
 
-    /// The value of a gauge or counter, under the newest name that is present. The last in the text, if it was pasted more than once.
-    /// None if there are several series of it, as in a federation of several members.
+    /// Returns the value of a gauge or counter, under the newest name that is present. If it was pasted more than once, the last value wins. Returns `None` if there are several series, as in a federation of several members.
     pub fn gauge(&self, metric: Metric) -> Option<(f64, &Quote)> {
         let samples = self.labelled(metric);
         let last = samples.last()?;
         samples.iter().all(|sample| sample.is_of_series(last)).then_some((last.value, &last.quote))
     }
 
-    /// The first sample in the text, as a sign that this process answered.
+    /// Quotes the first sample in the text, as evidence that the process responded.
     pub fn first_quote(&self) -> Option<Quote> {
         self.families.values().flatten().map(|sample| &sample.quote).min().cloned()
     }
 
-    /// The line of one bucket, by its upper bound. The last in the text, if it was pasted more than once.
+    /// Quotes the bucket with this upper bound; the last one if it was pasted more than once.
     pub fn bucket_quote(&self, metric: Metric, le: f64) -> Option<Quote> {
         let is_bound = |sample: &&Sample| sample.part_label().and_then(|text| exposition::figure(text.raw())) == Some(le);
         let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
@@ -386,14 +384,14 @@ impl Exposition {
             .map(|sample| sample.quote.clone())
     }
 
-    /// The line of the sum of all observations, or of their number, of a histogram.
+    /// Quotes a histogram's `_sum` line, or else its `_count` line.
     pub fn total_quote(&self, metric: Metric) -> Option<Quote> {
         let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
         let mut totals = names.flat_map(|name| ["_sum", "_count"].map(|part| self.family(&format!("{}{part}", name.name))));
         totals.find_map(|samples| samples.last()).map(|sample| sample.quote.clone())
     }
 
-    /// The line of one bucket of a series that a label picks.
+    /// Quotes one bucket of the series selected by a label.
     pub fn labelled_bucket(&self, metric: Metric, le: f64, (label, value): (&str, &str)) -> Option<Quote> {
         let is_bound = |sample: &&Sample| {
             sample.label("le").is_some_and(|bound| bound.raw().parse::<f64>().is_ok_and(|bound| (bound - le).abs() < 1e-9))
@@ -403,20 +401,19 @@ impl Exposition {
         names.find_map(|name| self.family(&format!("{}_bucket", name.name)).iter().rfind(is_bound)).map(|s| s.quote().clone())
     }
 
-    /// A histogram, under the newest name that has one. The last in the text, if it was pasted more than once.
-    /// None if the labels asked for leave more than one series.
+    /// Returns a histogram, under the newest name that has one. If it was pasted more than once, the last one wins. Returns `None` if the labels match more than one series.
     pub fn histogram(&self, metric: Metric, labels: &[(&str, &str)]) -> Option<Histogram> {
         let make = || {
             let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
             let runs = names.map(|name| self.runs(name, "_bucket", labels)).find(|runs| !runs.is_empty())?;
-            // The last answer that is whole goes before one that was cut off.
+            // Prefer the last complete histogram to a truncated one.
             let made = || runs.iter().rev().filter_map(|run| histogram_of(run));
             made().find(|histogram| !histogram.is_cut()).or_else(|| made().next())
         };
         self.asked.or_make(metric, labels, make)
     }
 
-    /// The values of a label over all series of a metric, sorted: the peers of the round trip times.
+    /// Returns the sorted values of a label across all series of a metric, such as the peers of the round-trip times.
     pub fn label_values(&self, metric: Metric, label: &str) -> Vec<&Untrusted> {
         let suffixed = |name: &MetricName| ["", "_bucket", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
         let samples = metric.names().iter().flat_map(suffixed).flatten();
@@ -426,7 +423,7 @@ impl Exposition {
         values
     }
 
-    /// The lines of one series, parted where a line comes again: there the same command was pasted a second time.
+    /// Returns the samples of one series, split into runs at each repeated line, where the same command was pasted again.
     fn runs(&self, name: &MetricName, main: &str, filter: &[(&str, &str)]) -> Vec<Vec<&Sample>> {
         let families = [main, "_sum", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
         let mut samples: Vec<&Sample> = families.into_iter().flatten().filter(|sample| sample.has(filter)).collect();
@@ -439,7 +436,7 @@ impl Exposition {
     }
 }
 
-/// Whether a sample belongs to one of the metrics that are read, under any of their names.
+/// Whether a sample belongs to a metric that is used, under any of its names.
 fn is_asked_for(name: &str) -> bool {
     static NAMES: LazyLock<BTreeSet<&str>> =
         LazyLock::new(|| Metric::ALL.iter().flat_map(|metric| metric.names()).map(|known| known.name).collect());

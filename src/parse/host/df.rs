@@ -1,9 +1,9 @@
-//! What `df` printed: how full file systems are, in blocks or in inodes, with or without its header.
+//! Parses the output of `df`, with or without its header: file system usage in blocks or inodes.
 
 use crate::bundle::{Line, Quote};
 use crate::text::Untrusted;
 
-/// Most rows of one output that are kept; a host with many containers prints hundreds.
+/// The maximum number of rows kept from one output. A host with many containers prints hundreds.
 const MOST_ROWS: usize = 200;
 
 /// A file system.
@@ -11,7 +11,7 @@ const MOST_ROWS: usize = 200;
 pub struct FileSystem {
     /// The device, as printed.
     pub device: Untrusted,
-    /// Where it is mounted.
+    /// The mount point.
     pub mount: Untrusted,
     /// Percent in use.
     pub used: u8,
@@ -21,29 +21,29 @@ pub struct FileSystem {
     pub quote: Quote,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `df`.
 #[derive(Clone, Debug, Default)]
 pub struct Df {
     /// The rows.
     pub rows: Vec<FileSystem>,
     inodes: bool,
-    /// A device whose name was too long for its column: the numbers stand in the next line.
+    /// A device name that was too long for its column, so that its numbers follow on the next line.
     device: Option<Untrusted>,
 }
 
 impl Df {
-    /// Takes the next line. True if it is the header or a row.
+    /// Parses the next line. Returns true if it is the header or a row.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         let is_chinese = text.starts_with("文件系统") && text.ends_with("挂载点");
-        // A copy may have tabs in place of blanks.
+        // A paste may have tabs instead of spaces.
         let is_head = text.strip_prefix("Filesystem").is_some_and(|rest| rest.starts_with(char::is_whitespace));
         if is_head && text.split_whitespace().rev().take(2).eq(["on", "Mounted"]) || is_chinese {
             self.inodes = text.contains("Inode");
             return true;
         }
         let held = self.device.take();
-        // A device whose name is long stands on a line of its own; a URL is none.
+        // A long device name is printed on its own line. A URL is not a device.
         let is_device = text.starts_with("/dev/") || text.contains(":/") && !text.contains("://");
         if is_device && !text.contains(char::is_whitespace) {
             self.device = Some(text.into());
@@ -72,7 +72,7 @@ impl Df {
     }
 }
 
-/// `36592544`, `214M`, `1.5T`, `1.5Gi`, `-`.
+/// Whether a word is a size: `36592544`, `214M`, `1.5T`, `1.5Gi`, `-`.
 fn is_size(word: &str) -> bool {
     let number = word.trim_end_matches('i').trim_end_matches(['K', 'M', 'G', 'T', 'P', 'k', 'B']);
     word == "-" || (!number.is_empty() && number.bytes().all(|b| b.is_ascii_digit() || b == b'.' || b == b','))

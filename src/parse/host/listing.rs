@@ -1,53 +1,53 @@
-//! What `ls -l` printed of etcd's data directory: which write-ahead logs and snapshots are there, by the numbers in their names.
+//! Parses `ls -l` of etcd's data directory, identifying WAL files and snapshots by the numbers in their names.
 
 use crate::bundle::{Line, Quote};
 
-/// Most files of one listing that are kept. etcd keeps five of each kind unless it is told otherwise.
+/// The maximum number of files kept from one listing. By default etcd keeps five of each kind.
 const MOST: usize = 10_000;
 
-/// A file of etcd's, by its name.
+/// A file in etcd's data directory, identified by its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum File {
-    /// `SEQUENCE-INDEX.wal`: the entries from about that index on.
+    /// `SEQUENCE-INDEX.wal`: a WAL file with the entries from about that index on.
     Wal {
-        /// Its number in the sequence.
+        /// The file's sequence number.
         sequence: u64,
         /// The raft index at which it begins.
         index: u64,
     },
-    /// `TERM-INDEX.snap`: how far the database must reach.
+    /// `TERM-INDEX.snap`: a snapshot, whose index the database must have reached.
     Snap {
         /// The term of its last entry.
         term: u64,
-        /// The raft index up to which it reaches.
+        /// The raft index of its last entry.
         index: u64,
     },
-    /// `INDEX.snap.db`: a database that a leader sent.
+    /// `INDEX.snap.db`: a database received from a leader.
     SnapDb {
-        /// The raft index up to which it reaches.
+        /// The raft index of its last entry.
         index: u64,
     },
-    /// `TERM-INDEX.snap.broken`: a snapshot that could not be read and was put aside.
+    /// `TERM-INDEX.snap.broken`: a snapshot that etcd could not read and renamed.
     Broken {
-        /// The raft index up to which it reached.
+        /// The raft index of its last entry.
         index: u64,
     },
     /// The database.
     Db,
 }
 
-/// The files of data directories that a text lists.
+/// The data directory files listed in one text.
 #[derive(Clone, Debug, Default)]
 pub struct Listing {
     files: Vec<(File, Quote)>,
-    /// Lines of a `wal` folder that was listed.
+    /// The line that names the `wal` folder, if it was listed.
     pub wal_folder: Option<Quote>,
-    /// Lines of a `snap` folder that was listed.
+    /// The line that names the `snap` folder, if it was listed.
     pub snap_folder: Option<Quote>,
 }
 
 impl Listing {
-    /// Takes the next line. True if it is one of a listing.
+    /// Parses the next line. Returns true if it is part of a listing.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(folder) = text.strip_suffix(':').filter(|folder| folder.starts_with('/') && !folder.contains(' ')) {
@@ -81,7 +81,7 @@ impl Listing {
         true
     }
 
-    /// Whether no folder and no file of etcd's was listed.
+    /// Whether no etcd folder or file was listed.
     pub fn is_empty(&self) -> bool {
         self.files.is_empty() && self.wal_folder.is_none() && self.snap_folder.is_none()
     }
@@ -91,7 +91,7 @@ impl Listing {
         self.files.iter()
     }
 
-    /// The write-ahead log with the lowest number.
+    /// Returns the starting raft index and the line of the WAL file with the lowest sequence number.
     pub fn first_wal(&self) -> Option<(u64, &Quote)> {
         let wals = self.files.iter().filter_map(|(file, quote)| match file {
             File::Wal { sequence, index } => Some((*sequence, *index, quote)),
@@ -100,14 +100,14 @@ impl Listing {
         wals.min_by_key(|(sequence, ..)| *sequence).map(|(_, index, quote)| (index, quote))
     }
 
-    /// How many write-ahead logs are there.
+    /// Returns the number of WAL files.
     pub fn wals(&self) -> usize {
         self.files.iter().filter(|(file, _)| matches!(file, File::Wal { .. })).count()
     }
 
-    /// How many raft entries a write-ahead log holds on average, by those that follow each other, with the line of the last one.
+    /// Returns the average number of raft entries per WAL file, measured over consecutive files, and the line of the last file.
     pub fn entries_per_wal(&self) -> Option<(u64, &Quote)> {
-        /// etcd keeps five files unless it cannot remove older ones yet. Of few files one large request says too much.
+        /// etcd keeps five files unless it cannot remove older ones yet. With few files, one large request skews the average.
         const FEWEST: u64 = 8;
         let of = |file: &File| if let File::Wal { sequence, index } = file { Some((*sequence, *index)) } else { None };
         let wals: Vec<_> = self.files.iter().filter_map(|(file, quote)| Some((of(file)?, quote))).collect();
@@ -117,14 +117,13 @@ impl Listing {
         (files >= FEWEST).then(|| entries / files).zip(wals.last().map(|(_, quote)| *quote))
     }
 
-    /// The folder of the write-ahead log where it is there and holds none, while there is a database. etcd makes that folder together with the
-    /// first log in it (`wal.Create` renames it into place), so something took the logs away; a member that is new has no such folder.
+    /// Returns the `wal` folder's line if the folder has no WAL files although a database exists. etcd creates the folder together with its first file (`wal.Create` renames it into place), so the files must have been removed. A new member has no such folder.
     pub fn emptied_wal(&self) -> Option<&Quote> {
         let has_database = self.files.iter().any(|(file, _)| *file == File::Db);
         self.wal_folder.as_ref().filter(|_| self.wals() == 0 && has_database)
     }
 
-    /// The first write-ahead log behind a hole: its number does not follow that of the one before it.
+    /// Returns the first WAL file after a gap in the sequence numbers.
     pub fn behind_hole(&self) -> Option<&Quote> {
         let mut wals: Vec<(u64, &Quote)> = Vec::new();
         for (file, quote) in &self.files {
@@ -137,13 +136,13 @@ impl Listing {
         pairs.find(|((before, _), (after, _))| after - before > 1).map(|(_, (_, quote))| *quote)
     }
 
-    /// The snapshots that were put aside as broken, where no other one is left.
+    /// Returns the first broken snapshot if no intact snapshot is left.
     pub fn all_snaps_broken(&self) -> Option<&Quote> {
         let broken = self.files.iter().find(|(file, _)| matches!(file, File::Broken { .. }));
         broken.map(|(_, quote)| quote).filter(|_| !self.has_snap())
     }
 
-    /// Whether a snapshot is there.
+    /// Whether an intact snapshot is listed.
     pub fn has_snap(&self) -> bool {
         self.files.iter().any(|(file, _)| matches!(file, File::Snap { .. }))
     }
@@ -172,7 +171,7 @@ impl File {
     }
 }
 
-/// `-rw------- 1 root root …`, also with the dot of SELinux or the plus of an access list behind the mode.
+/// Matches `-rw------- 1 root root …`, also with an SELinux dot or an ACL plus after the mode.
 fn is_row(text: &str) -> bool {
     let Some((mode, rest)) = text.split_once(' ') else { return false };
     let mode = mode.trim_end_matches(['.', '+', '@']);

@@ -1,4 +1,4 @@
-//! The output of a host's own tools.
+//! Parsers for the output of standard host tools and kernel files.
 
 pub mod df;
 pub mod kernel;

@@ -1,37 +1,37 @@
-//! What `ping` and `mtr` printed: how long packets took to a host and back.
+//! Parses round-trip times from the output of `ping` and `mtr`.
 
 use crate::{
     bundle::{Line, Quote},
     text::Untrusted,
 };
 
-/// Most targets of one text that are kept.
+/// The maximum number of targets kept from one text.
 const MOST_TARGETS: usize = 64;
 
-/// Packets to one host.
+/// The replies from one host.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ping {
-    /// The address that was asked.
+    /// The address that was pinged.
     pub target: Untrusted,
-    /// Answers that were printed.
+    /// The number of replies.
     pub answers: u64,
-    /// The fastest, in milliseconds.
+    /// The shortest round-trip time, in milliseconds.
     pub fastest_ms: f64,
     /// The line of the fastest answer.
     pub quote: Quote,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `ping` and `mtr`.
 #[derive(Clone, Debug, Default)]
 pub struct Pings {
-    /// By target, in their order.
+    /// The results for each target, in order.
     pub targets: Vec<Ping>,
-    /// Whether the last target is a hop of a report of mtr: the next hop takes its place, for the last one is the host that was asked.
+    /// Whether the last target is a hop in an `mtr` report. The next hop replaces it, because only the last hop is the destination.
     is_hop: bool,
 }
 
 impl Pings {
-    /// Takes the next line. True if it is one of ping's.
+    /// Parses the next line. Returns true if it is `ping` or `mtr` output.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(rest) = text.strip_prefix("PING ") {
@@ -41,8 +41,7 @@ impl Pings {
         self.take_hop(text, line) || self.take_answer(text, line) || is_summary(text)
     }
 
-    /// A row of `mtr -r`: `  3.|-- 10.0.0.1   0.0%    50   29.8  30.1  29.0  38.1   1.2`, which is loss, packets, last, average, best, worst, deviation;
-    /// with `-b` the address stands in brackets behind the name. A new report begins with hop 1.
+    /// Parses a row of `mtr -r`: `  3.|-- 10.0.0.1   0.0%    50   29.8  30.1  29.0  38.1   1.2`. The columns are loss, packets, last, average, best, worst and deviation. With `-b` the address follows the name in parentheses. Hop 1 starts a new report.
     fn take_hop(&mut self, text: &str, line: Line<'_>) -> bool {
         let Some((number, row)) = text.split_once(".|-- ").filter(|(number, _)| number.parse::<u8>().is_ok()) else {
             return false;
@@ -74,7 +73,7 @@ impl Pings {
         let Some((from, rest)) = rest.split_once(": ").filter(|(_, rest)| rest.contains("seq=")) else { return false };
         let ms = rest.split_once("time=").and_then(|(_, time)| time.split_once(' ')).and_then(|(ms, _)| ms.parse::<f64>().ok());
         let Some(ms) = ms.filter(|ms| ms.is_finite() && *ms >= 0.0) else { return true };
-        // `from host (10.0.0.1)` where names are looked up.
+        // With name resolution the text is `from host (10.0.0.1)`.
         let from = from.split_once('(').map_or(from, |(_, inner)| inner.trim_end_matches(')'));
         if let Some(ping) = self.targets.iter_mut().find(|ping| ping.target == *from) {
             ping.answers += 1;

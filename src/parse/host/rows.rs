@@ -1,40 +1,39 @@
-//! Rows of the kernel's files and of `ls`, exactly as they are written. A bundle has a hundred or two of each host, and no reader but one, or none, wants one of
-//! them: whoever has read one in full may take the next by this alone.
+//! A fast path for unmodified rows of kernel files and `ls`. A bundle has one or two hundred such rows per host, and at most one parser needs each. After one row has gone through all parsers, the following rows can be routed by this module alone.
 
 use crate::text::is_number;
 
-/// Who wants a row.
+/// The type of a row, which determines the parser that needs it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::parse) enum Row {
-    /// Of `/proc/stat`, `/proc/pressure` and `/proc/loadavg`: the reader of what the kernel counts.
+    /// A row of `/proc/stat`, `/proc/pressure` or `/proc/loadavg`, for the kernel counter parser.
     Kernel,
-    /// Of `/proc/PID/limits`: the reader of limits.
+    /// A row of `/proc/PID/limits`, for the limits parser.
     Limit,
-    /// Of `ls -l`: the reader of listings.
+    /// A row of `ls -l`, for the listing parser.
     Listing,
-    /// Nothing stands there.
+    /// An empty line.
     Blank,
-    /// Of `/proc/meminfo` and `/proc/uptime`: nobody.
+    /// A row of `/proc/meminfo` or `/proc/uptime`; no parser needs it.
     Mute,
-    /// Of `/proc/mounts`: nobody.
+    /// A row of `/proc/mounts`; no parser needs it.
     Mount,
-    /// Of `/proc/diskstats`, with the major number of the device: nobody.
+    /// A row of `/proc/diskstats`, with the device's major number; no parser needs it.
     Disk(u32),
 }
 
 impl Row {
-    /// Whether nobody wants it.
+    /// Whether no parser needs this row.
     pub(in crate::parse) fn is_mute(self) -> bool {
         matches!(self, Self::Mute | Self::Mount | Self::Disk(_))
     }
 
-    /// Whether the same reader wants another one, or nobody wants either: then all other readers look at both of them, or at neither.
+    /// Whether both rows go to the same parser or to none, so that all other parsers treat them alike. A blank row matches any row.
     pub(in crate::parse) fn is_like(self, other: Self) -> bool {
         self == other || self.is_mute() && other.is_mute() || self == Self::Blank
     }
 }
 
-/// Of which file a line is a row, if it can be nothing else.
+/// Classifies a line if it is unambiguously one of these rows.
 pub(in crate::parse) fn row(text: &str) -> Option<Row> {
     let row = match text.as_bytes() {
         [b' ', ..] => return disk(text),
@@ -56,7 +55,7 @@ pub(in crate::parse) fn row(text: &str) -> Option<Row> {
     Some(row)
 }
 
-/// Rows at the beginning of a text, before which nothing was read: nothing is open then, so that rows of several files may follow one another.
+/// Tracks the rows at the start of a text. No parser has pending state there, so rows of different files may follow one another.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::parse) struct Opening {
     is_of_limits: Option<bool>,
@@ -65,27 +64,27 @@ pub(in crate::parse) struct Opening {
 }
 
 impl Opening {
-    /// Whether a row may be the next one: only one that makes no paste of the text, and closes nothing for another reader.
+    /// Whether the next row can take the fast path. It must not make the text look like a paste, or end another parser's pending block.
     pub(in crate::parse) fn admits(&mut self, row: Row, text: &str) -> bool {
         let last = self.last.replace(row);
         match row {
             Row::Blank => return true,
-            // Long rows of one length look like one that was broken.
+            // Long rows of equal length look like one wrapped line.
             Row::Mount => return false,
-            // So do rows of a listing before what is none.
+            // So do listing rows that are followed by something else.
             Row::Listing if text.starts_with('/') && !matches!(last, None | Some(Row::Blank)) => return false,
             Row::Kernel | Row::Limit | Row::Mute | Row::Disk(_) if last == Some(Row::Listing) => return false,
-            // Devices whose numbers count up look like lines that are numbered.
+            // Consecutive major numbers look like line numbers.
             Row::Disk(next) if self.major.replace(next).is_some_and(|last| last.checked_add(1) == Some(next)) => return false,
             _ => {}
         }
-        // The limits of a process are open, until a row of another file is read in full.
+        // A block of process limits stays open until a row of another file goes through all parsers.
         let is_limit = row == Row::Limit;
         *self.is_of_limits.get_or_insert(is_limit) == is_limit
     }
 }
 
-/// What stands above files that were gathered into one.
+/// The headers of files that were concatenated into one.
 const HEADERS: &[&str] = &[
     "==> /proc/pressure/cpu <==",
     "==> /proc/pressure/io <==",
@@ -96,7 +95,7 @@ const HEADERS: &[&str] = &[
 
 const HEADER_OF_LIMITS: [&str; 6] = ["Limit", "Soft", "Limit", "Hard", "Limit", "Units"];
 
-/// What `/proc/PID/limits` lists (fs/proc/base.c of the kernel).
+/// The limits listed in `/proc/PID/limits` (`fs/proc/base.c` in the kernel).
 const LIMITS: &[&str] = &[
     "cpu time",
     "file size",
@@ -116,15 +115,15 @@ const LIMITS: &[&str] = &[
     "realtime timeout",
 ];
 
-/// What `/proc/stat` lists beside the processors.
+/// The keys in `/proc/stat` other than the CPUs.
 const STATS: &[&str] = &["intr", "ctxt", "btime", "processes", "procs_running", "procs_blocked", "softirq"];
 
-/// A number with a point.
+/// Whether a word is a number with a decimal point.
 fn is_decimal(word: &str) -> bool {
     word.split_once('.').is_some_and(|(whole, rest)| is_number(whole) && is_number(rest))
 }
 
-/// `   7       0 loop0 1003 13 35134 …`: eleven counters, and some more of later kernels.
+/// Matches `   7       0 loop0 1003 13 35134 …`: eleven counters, or more on later kernels.
 fn disk(text: &str) -> Option<Row> {
     const FEWEST: usize = 11;
     let mut words = text.trim_start_matches(' ').split(' ').filter(|word| !word.is_empty());
@@ -162,7 +161,7 @@ fn is_memory(text: &str) -> bool {
 fn is_stat(text: &str) -> bool {
     let Some((name, numbers)) = text.split_once(' ') else { return false };
     let is_name = name.strip_prefix("cpu").is_some_and(|n| n.bytes().all(|b| b.is_ascii_digit())) || STATS.contains(&name);
-    // A long one would look like a metric.
+    // A long line would look like a metric.
     const LONGEST: usize = 39;
     let is_short = text.len() <= LONGEST || !name.contains('_');
     is_name && is_short && numbers.bytes().all(|b| b.is_ascii_digit() || b == b' ') && !numbers.trim_end().is_empty()
@@ -190,11 +189,11 @@ fn is_limit(text: &str) -> bool {
     are_values && is_unit && words.next().is_none() && LIMITS.contains(&name)
 }
 
-/// `-rw------- 1 root root 64000000 2026-11-26 02:01:03.742946235 +0000 0.tmp`, with the folder and the sum above.
+/// Matches `-rw------- 1 root root 64000000 2026-11-26 02:01:03.742946235 +0000 0.tmp`, and the folder and `total` lines above it.
 fn is_listed(text: &str) -> bool {
     let is_name = |word: &str| word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b));
     if let Some(folder) = text.strip_suffix(':') {
-        // A device whose name is long stands alone in the list of `df`.
+        // `df` prints a long device name on its own line.
         return folder.len() > 1 && !folder.starts_with("/dev/") && folder.split('/').all(is_name);
     }
     if let Some(blocks) = text.strip_prefix("total ") {
@@ -226,7 +225,7 @@ fn is_mount(text: &str) -> bool {
         && is_of(options, b",=_-/.")
 }
 
-/// `3450.93 976.76` of `/proc/uptime`; `37.18 27.75 21.96 19/568 338` of `/proc/loadavg`.
+/// Matches `3450.93 976.76` from `/proc/uptime` and `37.18 27.75 21.96 19/568 338` from `/proc/loadavg`.
 fn loads(text: &str) -> Option<Row> {
     let words: Vec<&str> = text.split(' ').take(6).collect();
     match words.as_slice() {

@@ -1,42 +1,42 @@
-//! What managers of services say of etcd: `systemctl status`, `systemctl --state=failed`, `kubectl get pods`, `crictl ps`, `docker ps`.
+//! Parses etcd's state from service managers: `systemctl status`, `systemctl --state=failed`, `kubectl get pods`, `crictl ps`, `docker ps`.
 
 use crate::{
     bundle::{Line, Quote},
     text::{Untrusted, is_number},
 };
 
-/// Most states of one text that are kept.
+/// The maximum number of states kept from one text.
 const MOST: usize = 200;
 
-/// Whether etcd runs, as a manager says.
+/// The state of etcd as reported by a service manager.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Service {
-    /// Whether the process runs now.
+    /// Whether the process is running.
     pub runs: bool,
-    /// It ended with an error, or is being started again and again: nobody meant it to stand still.
+    /// Whether the process exited with an error or is in a restart loop, as opposed to being stopped on purpose.
     pub failed: bool,
-    /// It ended for want of memory.
+    /// Whether the process was killed because it ran out of memory.
     pub by_oom: bool,
-    /// The host, where the name of a pod holds it: `etcd-master-1`.
+    /// The host, if it is part of the pod name: `etcd-master-1`.
     pub node: Option<Untrusted>,
     /// The line.
     pub quote: Quote,
 }
 
-/// Reads screens line by line.
+/// A line-by-line parser for the output of service managers.
 #[derive(Clone, Debug, Default)]
 pub struct Services {
-    /// What they said.
+    /// The states found so far.
     pub states: Vec<Service>,
-    /// The unit whose status is being printed is one of etcd's.
+    /// Whether the current `systemctl status` block belongs to an etcd unit.
     in_unit: bool,
-    /// The status of some unit is being printed.
+    /// Whether the parser is inside the `systemctl status` block of any unit.
     in_status: bool,
-    /// The header of a table was seen, and what it is of.
+    /// The type of the last table whose header was seen.
     table: Option<Table>,
 }
 
-/// Words of a row whose container or unit failed: of Kubernetes' STATUS, of docker's, of systemd's ACTIVE and SUB.
+/// Text that marks a failed container or unit in the STATUS column of Kubernetes or Docker, or in systemd's ACTIVE and SUB columns.
 const FAILS: &[&str] = &["BackOff", "Error", "OOMKilled", "Exited (", "Restarting (", " failed failed "];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ enum Table {
 }
 
 impl Services {
-    /// Takes the next line. True if it is one of such a screen.
+    /// Parses the next line. Returns true if it is part of a service manager's output.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(unit) = unit_of(text) {
@@ -77,7 +77,7 @@ impl Services {
         let said = self.table.and_then(|table| row(table, text));
         let is_row = said.is_some();
         if let Some((runs, node)) = said {
-            // An exit code of 0 is somebody's stop; so is the row of an earlier container.
+            // Exit code 0 means a deliberate stop, as does the row of an earlier container.
             let fails = |words: &str| FAILS.iter().any(|word| words.contains(word)) && !words.contains("Exited (0)");
             let by_oom = !runs && text.split_whitespace().any(|word| word == "OOMKilled");
             self.push(Service { runs, failed: !runs && fails(text), by_oom, node, quote: line.quote() });
@@ -92,7 +92,7 @@ impl Services {
     }
 }
 
-/// `● etcd.service - etcd key-value store`; the mark is a star, a cross or a letter where there is no UTF-8.
+/// Returns the unit name in `● etcd.service - etcd key-value store`. Without UTF-8 the bullet is a star, a cross or a letter.
 fn unit_of(text: &str) -> Option<&str> {
     let mut words = text.split(' ');
     let (mark, unit, dash) = (words.next()?, words.next()?, words.next()?);
@@ -100,7 +100,7 @@ fn unit_of(text: &str) -> Option<&str> {
     (is_mark && unit.ends_with(".service") && matches!(dash, "-" | "–")).then_some(unit)
 }
 
-/// What else `systemctl status` prints of a unit: its file, its processes, what it uses.
+/// Whether a line is one of the other details in `systemctl status`: the unit file, processes or resource usage.
 fn is_of_status(text: &str) -> bool {
     const KEYS: &[&str] = &[
         "Loaded: ",
@@ -129,7 +129,7 @@ fn is_etcd_unit(unit: &str) -> bool {
         .is_some_and(|name| name == "etcd" || name.starts_with("etcd-") || name.starts_with("etcd@") || name == "etcd3")
 }
 
-/// The words behind `Active: ` up to the time. A unit that is about to start again after an exit does not run.
+/// Whether a unit is running, given the text after `Active: `. A unit that is waiting to restart is not running.
 fn unit_runs(state: &str) -> Option<bool> {
     match state.split([' ', ';']).next()? {
         "active" => Some(state.starts_with("active (running)")),
@@ -154,8 +154,7 @@ fn table_of(text: &str) -> Option<Table> {
     }
 }
 
-/// The node in the name of a pod of etcd, as `kubectl get pods` or `kubectl get all` gives it. A set of pods has numbers, and often the name of
-/// who uses it in front: `my-release-etcd-0`. Such a pod is a host of its own, called like the pod.
+/// Returns the node in an etcd pod's name from `kubectl get pods` or `kubectl get all`. StatefulSet pods are numbered and often prefixed with the application's name: `my-release-etcd-0`. Such a pod counts as its own host, named after the pod.
 fn node_of_pod(name: &str) -> Option<&str> {
     let name = name.strip_prefix("pod/").unwrap_or(name);
     match name.strip_prefix("etcd-") {
@@ -166,7 +165,7 @@ fn node_of_pod(name: &str) -> Option<&str> {
     }
 }
 
-/// Whether a pod belongs to a deployment, as those of operators and guards of etcd do: `quorum-guard-6868b6549-5gx99`. Members have names that last.
+/// Whether a pod belongs to a Deployment, as etcd operators and guards do: `quorum-guard-6868b6549-5gx99`. Members have stable names.
 fn is_of_deployment(name: &str) -> bool {
     let is_hash = |word: &str| word.len() >= 8 && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
     let mut parts = name.rsplit('-');
@@ -174,16 +173,16 @@ fn is_of_deployment(name: &str) -> bool {
     pod.len() == 5 && is_hash(set) && set.bytes().any(|b| b.is_ascii_digit()) && parts.next().is_some()
 }
 
-/// Whether etcd runs by this row, and on which host, if the row is one of etcd's.
+/// Parses an etcd row into whether etcd is running and on which host. Returns `None` for other rows.
 fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match table {
         Table::Pods => {
-            // With `-A` or `--all-namespaces` the namespace stands in front; `kubectl get all` says what it is: `pod/etcd-master-1`.
+            // With `-A` or `--all-namespaces` the namespace comes first; `kubectl get all` adds the kind: `pod/etcd-master-1`.
             let at = words.iter().position(|word| node_of_pod(word).is_some())?;
             let (node, ready, status) = (node_of_pod(words.get(at)?)?, words.get(at + 1)?, words.get(at + 2)?);
             let (up, of) = ready.split_once('/')?;
-            // A deployment has a number in its place.
+            // A Deployment's row has a number instead of a status.
             if at > 1 || !is_number(up) || !is_number(of) || is_number(status) {
                 return None;
             }
@@ -200,7 +199,7 @@ fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
             (is_etcd && (exited || text.contains(" Up "))).then_some((!exited, None))
         }
         Table::Units => {
-            // A mark stands before a unit that failed.
+            // A failed unit is preceded by a bullet.
             let at = words.iter().take(2).position(|word| is_etcd_unit(word))?;
             match (words.get(at + 2)?, words.get(at + 3)?) {
                 (&"active", sub) => Some((*sub == "running", None)),

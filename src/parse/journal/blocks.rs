@@ -1,4 +1,4 @@
-//! Entries of a journal that go over several lines: `journalctl -o export`, `-o verbose`, `-o json-pretty`.
+//! Parses multi-line journal entries: `journalctl -o export`, `-o verbose` and `-o json-pretty`.
 
 use std::collections::BTreeMap;
 
@@ -10,24 +10,24 @@ use crate::{
     parse::log::full_date,
 };
 
-/// Most bytes of one entry that are held. journald itself cuts a message at 48 KiB; the bytes of one take 5 times that in JSON.
+/// The maximum number of bytes buffered for one entry. journald cuts a message at 48 KiB, and a message written as a JSON byte array takes 5 times that.
 const MOST_BYTES: usize = 1024 * 1024;
 
-/// The fields of an entry that are looked at, by their names in the journal.
+/// The journal fields that are used.
 const FIELDS: [&str; 7] = ["__REALTIME_TIMESTAMP", "MESSAGE", "_HOSTNAME", "SYSLOG_IDENTIFIER", "_COMM", "_PID", "PRIORITY"];
 
-/// What a line was to the entries.
+/// The result of passing one line to [`Blocks`].
 #[derive(Debug, Default)]
 pub struct Taken {
-    /// The entry that ended with it, or before it, and the line that has the message.
+    /// The entry that ended with or before this line, and the line that contains its message.
     pub entry: Option<(Entry, Held)>,
-    /// A line that was kept in vain: it comes before this one.
+    /// A buffered line that turned out not to start an entry. It precedes the current line.
     pub before: Option<Held>,
     /// Whether the line is a part of an entry.
     pub is_part: bool,
 }
 
-/// Puts entries together.
+/// Assembles multi-line entries.
 #[derive(Debug, Default)]
 pub struct Blocks {
     open: Option<Open>,
@@ -35,7 +35,7 @@ pub struct Blocks {
 
 #[derive(Debug)]
 enum Open {
-    /// A `{` alone on its line: what it opens shows on the next one.
+    /// A `{` alone on its line. The next line shows whether it starts a journal entry.
     Brace(Held),
     Export(Fields),
     Verbose(Fields),
@@ -50,19 +50,19 @@ struct Fields {
     values: BTreeMap<&'static str, String>,
     message: Option<Held>,
     bytes: usize,
-    /// In `-o export`: a field whose value follows as length and bytes, and whether the length was passed.
+    /// For `-o export`: the current binary field, whose value follows as length and bytes, and whether the length has been skipped.
     binary: Option<(Option<&'static str>, bool)>,
-    /// In `-o verbose`: the date of the header, and the instant that its cursor has.
+    /// For `-o verbose`: the header's date and the timestamp in its cursor.
     header: Option<(String, Option<Timestamp>)>,
 }
 
 impl Blocks {
-    /// Whether nothing is open.
+    /// Whether no entry is in progress.
     pub fn is_idle(&self) -> bool {
         self.open.is_none()
     }
 
-    /// The next line.
+    /// Parses the next line.
     pub fn line(&mut self, line: Line<'_>) -> Taken {
         let text = line.text();
         match self.open.take() {
@@ -106,7 +106,7 @@ impl Blocks {
         }
     }
 
-    /// What was open when the text ended.
+    /// Flushes the entry or line that is pending at the end of the text.
     pub fn finish(&mut self) -> Taken {
         match self.open.take() {
             Some(Open::Export(fields) | Open::Verbose(fields)) => Taken { entry: fields.entry(), ..Taken::default() },
@@ -130,7 +130,7 @@ impl Blocks {
     }
 }
 
-/// `"_COMM" : "etcd",` behind a tab: only journald indents and spaces JSON so.
+/// Matches `"_COMM" : "etcd",` after a tab. Only journald indents and spaces JSON this way.
 fn is_pretty_field(text: &str) -> bool {
     text.strip_prefix("\t\"").and_then(|rest| rest.split_once("\" : ")).is_some_and(|(key, _)| is_key(key))
 }
@@ -143,7 +143,7 @@ fn known(key: &str) -> Option<&'static str> {
     FIELDS.into_iter().find(|field| *field == key)
 }
 
-/// `Sun 2026-11-22 22:18:20.000022 UTC [s=…;t=660e4dacde316;x=…]`: the cursor has the instant as hex, whatever the zone.
+/// Parses `Sun 2026-11-22 22:18:20.000022 UTC [s=…;t=660e4dacde316;x=…]`. The cursor contains the timestamp in hex, independent of the time zone.
 fn header(text: &str) -> Option<(String, Option<Timestamp>)> {
     let (stamp, rest) = full_date(text)?;
     let cursor = rest.strip_prefix(" [s=")?.strip_suffix(']')?;
@@ -152,11 +152,11 @@ fn header(text: &str) -> Option<(String, Option<Timestamp>)> {
 }
 
 impl Fields {
-    /// A line of `-o export`; false when it is none.
+    /// Parses a line of `-o export`. Returns false if it is not one.
     fn export(&mut self, line: Line<'_>) -> bool {
         let text = line.text();
         if let Some((field, false)) = self.binary {
-            // The length is eight bytes, the last of them NUL; one of the first may be a line end.
+            // The length takes eight bytes and ends in NULs; one of its first bytes may be a newline.
             if let Some((_, value)) = text.rsplit_once("\0\0\0\0") {
                 self.binary = Some((field, true));
                 self.set(field, value.trim_start_matches('\0'), line);
@@ -171,7 +171,7 @@ impl Fields {
             self.binary = Some((known(text), false));
             return true;
         }
-        // The value of bytes goes on over line ends.
+        // A binary value can contain newlines.
         let Some((field, true)) = self.binary.filter(|_| !text.is_empty()) else { return false };
         if let Some(value) = field.and_then(|field| self.values.get_mut(field))
             && self.bytes + text.len() <= MOST_BYTES
@@ -183,7 +183,7 @@ impl Fields {
         true
     }
 
-    /// `KEY=value`; false where it is none.
+    /// Parses `KEY=value`. Returns false for any other text.
     fn pair(&mut self, text: &str, line: Line<'_>) -> bool {
         let Some((key, value)) = text.split_once('=').filter(|(key, _)| is_key(key)) else { return false };
         self.set(known(key), value, line);
@@ -222,10 +222,10 @@ mod tests {
     use super::*;
     use crate::bundle::Source;
 
-    /// Message, process, second and line of an entry.
+    /// The message, process, timestamp and line number of an entry.
     type Found = (String, String, String, u64);
 
-    /// The entries, and the lines that belong to none.
+    /// Returns the entries, and the lines that belong to no entry.
     fn entries(text: &str) -> (Vec<Found>, Vec<String>) {
         let (source, mut blocks) = (Source::new("x"), Blocks::default());
         let (mut out, mut others) = (Vec::new(), Vec::new());

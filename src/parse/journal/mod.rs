@@ -1,4 +1,4 @@
-//! journald's entries: `-o json`, an object a line, the message in one of its fields; forms of several lines are in `blocks`.
+//! Parses journald entries from `journalctl -o json`, which has one object per line. Multi-line formats are in `blocks`.
 
 mod blocks;
 
@@ -43,9 +43,9 @@ struct Fields<'a> {
 }
 
 impl Entry {
-    /// Reads a line of `journalctl -o json`. A message that is not UTF-8 stands there as an array of bytes; one that is too large, as null.
+    /// Parses a line of `journalctl -o json`. A message that is not UTF-8 is an array of bytes; one that is too large is null.
     pub fn read(text: &str) -> Option<Self> {
-        // `-o json-seq` and `-o json-sse` put a little before each object.
+        // `-o json-seq` and `-o json-sse` add a short prefix to each object.
         let text = text.strip_prefix("data: ").unwrap_or(text).trim_start_matches('\u{1e}');
         if !text.starts_with("{\"") || !text.contains("\"__REALTIME_TIMESTAMP\"") {
             return None;
@@ -72,7 +72,7 @@ impl Entry {
         })
     }
 
-    /// The log line in it, with what journald knows about it.
+    /// Parses the message as a log line and fills in missing fields from the journal's metadata.
     pub fn line(&self) -> Option<LogLine<'_>> {
         let mut line = LogLine::read(&self.message)?;
         line.host = line.host.or(self.host.as_deref());
@@ -81,7 +81,7 @@ impl Entry {
         if let Some(at) = self.at.filter(|_| line.stamp.as_ref().is_none_or(|own| own.instant().is_none())) {
             line.stamp = Some(Stamp::new(&self.time, When::from_instant(at)));
         }
-        // Only etcd up to 3.4 gives its own level to journald; what comes from stderr has the level of the stream.
+        // Only etcd up to 3.4 passes its own level to journald; lines from stderr get the priority of the stream.
         if line.form == Form::Bare && line.level.is_none() {
             line.level = self.priority.and_then(level_of);
         }
@@ -89,7 +89,7 @@ impl Entry {
     }
 }
 
-/// syslog's priorities, as capnslog gives them to journald.
+/// Maps a syslog priority, as capnslog passes it to journald, to a level.
 fn level_of(priority: u8) -> Option<Level> {
     Some(match priority {
         0..=2 => Level::Critical,
@@ -102,7 +102,7 @@ fn level_of(priority: u8) -> Option<Level> {
     })
 }
 
-/// Where the message stands in the line, for a quote that shows it.
+/// Returns the line from its `MESSAGE` key on, so that a quote shows the message.
 pub fn message_in(text: &str) -> &str {
     text.find("\"MESSAGE\"").and_then(|at| text.get(at..)).unwrap_or(text)
 }

@@ -1,5 +1,4 @@
-//! Metrics as the agents of monitoring systems write them in JSON: OpenTelemetry's collector, Datadog's agent, Metricbeat. Some call etcd's metrics by names
-//! of their own, and leave most of them out.
+//! Parses JSON metrics from monitoring agents: OpenTelemetry's collector, Datadog's agent and Metricbeat. Some of them rename etcd's metrics and omit most of them.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +10,10 @@ use super::{
     queried::figure,
 };
 
-/// Forms that are known by their keys, and whose values are not read: sums and means over members, or without any, and rounded ones.
+/// The identifying keys of formats whose values are not used, because they are rounded, aggregated over members, or not attributed to a member.
 const UNREADABLE: &[&[&str]] = &[&["CloudWatchMetrics"], &["Datapoints", "Label"], &["key_", "lastvalue"]];
 
-/// Metrics with another name than etcd's, behind `etcd_`.
+/// Agents' names for metrics, without the `etcd_` prefix, each with etcd's own name.
 const RENAMED: &[(&str, &str)] = &[
     ("disk_mvcc_db_total_size_bytes", "etcd_mvcc_db_total_size_in_bytes"),
     ("disk_mvcc_db_total_size_in_bytes", "etcd_mvcc_db_total_size_in_bytes"),
@@ -25,21 +24,21 @@ const RENAMED: &[(&str, &str)] = &[
     ("server_proposals_failed_count", "etcd_server_proposals_failed_total"),
 ];
 
-/// One sample, by etcd's own name.
+/// One sample, under etcd's own name for the metric.
 pub(super) struct Sample {
     pub(super) name: String,
     pub(super) labels: Labels,
     pub(super) value: f64,
-    /// In milliseconds since 1970.
+    /// The timestamp in milliseconds since 1970.
     pub(super) at: Option<i64>,
 }
 
-/// Whether an object is of a form that is known and not read.
+/// Whether an object has one of the formats in `UNREADABLE`.
 pub(super) fn is_unreadable(has: impl Fn(&str) -> bool) -> bool {
     UNREADABLE.iter().any(|keys| keys.iter().all(|key| has(key)))
 }
 
-/// A key of OpenTelemetry, with its value in a map that names the type.
+/// An OpenTelemetry attribute. Its value is wrapped in a map keyed by the type.
 #[derive(Deserialize)]
 pub(super) struct Attribute {
     key: String,
@@ -52,7 +51,7 @@ impl Attribute {
     }
 }
 
-/// What OpenTelemetry writes of a metric.
+/// A metric in OpenTelemetry's format.
 #[derive(Deserialize)]
 pub(super) struct Telemetry {
     name: String,
@@ -82,7 +81,7 @@ struct DataPoint {
     explicit_bounds: Vec<f64>,
 }
 
-/// Who was measured, by what OpenTelemetry says of the resource: the endpoint, or the host.
+/// Returns the endpoint or host that OpenTelemetry's resource attributes identify.
 pub(super) fn resource(attributes: &[Attribute]) -> Option<String> {
     let named = |name: &str| attributes.iter().find(|attribute| attribute.key == name)?.text();
     ["service.instance.id", "server.address", "host.name"].into_iter().find_map(named).map(str::to_owned)
@@ -109,7 +108,7 @@ impl DataPoint {
         say("", self.as_double.as_ref().and_then(figure), None);
         say("_count", self.count.as_ref().and_then(figure), None);
         say("_sum", self.sum.as_ref().and_then(figure), None);
-        // Each bucket counts its own, and the last one has no bound.
+        // These buckets are not cumulative, and the last one has no bound.
         let bounds = self.explicit_bounds.iter().map(f64::to_string).chain(["+Inf".to_owned()]);
         let mut all = 0.0;
         for (count, le) in self.bucket_counts.iter().filter_map(figure).zip(bounds) {
@@ -120,7 +119,7 @@ impl DataPoint {
     }
 }
 
-/// What Datadog's agent writes of a metric.
+/// A metric in the format of Datadog's agent.
 #[derive(Deserialize)]
 pub(super) struct Datadog {
     metric: String,
@@ -129,7 +128,7 @@ pub(super) struct Datadog {
 }
 
 impl Datadog {
-    /// None if it is not one of etcd's.
+    /// Returns the samples, or `None` if this is not an etcd metric.
     pub(super) fn samples(&self) -> Option<Vec<Sample>> {
         let mut name = own_name(&self.metric.strip_prefix("etcd.")?.replace('.', "_"));
         let mut labels = Labels::new();
@@ -154,13 +153,13 @@ impl Datadog {
     }
 }
 
-/// `10.0.0.1:2379` of `http://10.0.0.1:2379/metrics`.
+/// Extracts `10.0.0.1:2379` from `http://10.0.0.1:2379/metrics`.
 fn authority(url: &str) -> &str {
     let behind = url.split_once("://").map_or(url, |(_, behind)| behind);
     behind.split('/').next().unwrap_or(behind)
 }
 
-/// What Metricbeat writes of a member: a tree, whose branches are the parts of the names.
+/// A member's metrics in Metricbeat's format: a tree whose keys are the parts of the metric names.
 #[derive(Deserialize)]
 pub(super) struct Beat {
     etcd: BTreeMap<String, Value>,
@@ -203,7 +202,7 @@ fn branch(path: &str, value: &Value, labels: &Labels, samples: &mut Vec<Sample>)
     samples.extend(total("sum").map(|sum| sample(format!("etcd_{name}_sum"), labels.clone(), sum / unit)));
 }
 
-/// The name that etcd has for what an agent calls so behind `etcd_`.
+/// Maps an agent's name for a metric, without the `etcd_` prefix, to etcd's own name.
 fn own_name(written: &str) -> String {
     let is_of_process = ["process_", "go_", "grpc_"].iter().any(|prefix| written.starts_with(prefix));
     match RENAMED.iter().find(|(name, _)| *name == written) {

@@ -1,28 +1,28 @@
-//! Histograms that were put together already: several rules ask for the same one.
+//! A cache of assembled histograms, since several rules request the same one.
 
 use std::{cell::RefCell, fmt};
 
 use super::{Histogram, Metric};
 
-/// What was asked for, and the histogram that there is.
+/// A lookup key and its result.
 struct Answer {
     metric: Metric,
     labels: Box<[(Box<str>, Box<str>)]>,
     histogram: Option<Histogram>,
 }
 
-/// What was asked for so far.
+/// The results of all lookups so far.
 #[derive(Default)]
 pub(super) struct Asked(RefCell<Vec<Answer>>);
 
-/// Who has a copy asks anew.
+/// A clone starts with an empty cache.
 impl Clone for Asked {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-/// It is no part of what was read.
+/// Omits the contents, which are not part of the parsed data.
 impl fmt::Debug for Asked {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Asked")
@@ -30,7 +30,7 @@ impl fmt::Debug for Asked {
 }
 
 impl Asked {
-    /// The histogram of a metric with these labels, which is only made where it was not asked for before.
+    /// Returns the histogram of a metric with these labels, calling `make` only on the first lookup.
     pub(super) fn or_make(
         &self,
         metric: Metric,
@@ -50,7 +50,7 @@ impl Asked {
         histogram
     }
 
-    /// Another sample was read: nothing that was asked for counts any more.
+    /// Clears the cache, which a new sample invalidates.
     pub(super) fn forget(&mut self) {
         self.0.get_mut().clear();
     }

@@ -1,5 +1,4 @@
-//! A table with a column for each series, as Grafana exports one: `"Time","etcd_server_has_leader{instance=""10.0.0.1:2379""}"`, or with a row for each
-//! value, its name in a column, as Grafana's explorer and InfluxDB do.
+//! Parses metric tables. Grafana exports one column per series: `"Time","etcd_server_has_leader{instance=""10.0.0.1:2379""}"`. Grafana's explorer and InfluxDB export one row per value, with the metric name in a column.
 
 use jiff::Timestamp;
 use memchr::memmem;
@@ -10,39 +9,39 @@ use super::{
 };
 use crate::bundle::Line;
 
-/// Most columns of a table: the buckets of some histograms of seven members.
+/// The maximum number of columns, enough for the buckets of several histograms of seven members.
 const MOST_COLUMNS: usize = 10_000;
 
-/// A table whose rows come.
+/// A table whose header has been read.
 #[derive(Clone, Debug)]
 pub(super) struct Columns {
     delimiter: char,
-    /// The series of each column, where it has a metric's name.
+    /// The series of each column whose header is a metric name.
     series: Vec<Option<(String, Labels)>>,
-    /// What the columns are where each row has one value.
+    /// The column layout, if the table has one row per value.
     long: Option<Long>,
-    /// Where no value of it can be read: the number of its head, and why.
+    /// The header's line number and the reason, if the table's values are unusable.
     unread: Option<(u64, Unread)>,
-    /// The place of the value, where each row has one, and in another column whose it is.
+    /// The index of the value column, if each row has one value and names its series in another column.
     value: Option<usize>,
-    /// Whether that head names etcd, or what only etcd has.
+    /// Whether the header mentions etcd or a term specific to it.
     is_of_etcd: bool,
     rows: i64,
 }
 
-/// Words of a panel's legend that tell of etcd.
+/// Words in a panel's legend that indicate etcd.
 const OF_ETCD: [&str; 7] = ["etcd", ":2379", "fsync", "leader", "raft", "proposal", "db size"];
 
-/// How Zabbix heads its latest data.
+/// The column names of Zabbix's "Latest data" table.
 const OF_ZABBIX: [&str; 2] = ["Last check", "Last value"];
 
-/// The places of the columns in a table with a row for each value; all others are labels.
+/// The column indexes of a table with one row per value. All other columns are labels.
 #[derive(Clone, Debug)]
 struct Long {
     heads: Vec<String>,
     name: usize,
     value: usize,
-    /// Influx names a part of what was measured.
+    /// InfluxDB's `_field` column, which names a part of the measurement.
     field: Option<usize>,
     time: Option<usize>,
 }
@@ -55,7 +54,7 @@ impl Long {
         Some(Self { name, value, field, time, heads })
     }
 
-    /// A label is a column that is none of the table's own, and not empty.
+    /// Returns the labels of a row: all nonempty cells outside the structural columns.
     fn labels<'r>(&'r self, cells: &'r [String]) -> impl Iterator<Item = (&'r str, &'r str)> {
         let own = [Some(self.name), Some(self.value), self.field, self.time];
         let all = self.heads.iter().zip(cells).enumerate().filter(move |(at, _)| !own.contains(&Some(*at)));
@@ -64,11 +63,11 @@ impl Long {
     }
 }
 
-/// Columns that say how an answer was made.
+/// The columns with InfluxDB's query metadata.
 const OF_INFLUX: &[&str] = &["result", "table", "_start", "_stop"];
 
 impl Exposition {
-    /// Takes the head of a table, or a row of the one that is open. Any other line ends it.
+    /// Parses a table header, or a row of the current table. Any other line ends the table.
     pub(in crate::parse) fn row(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         let Some(mut columns) = self.columns.take() else {
@@ -85,7 +84,7 @@ impl Exposition {
             return false;
         }
         if let Some((head, why)) = &columns.unread {
-            // A log has such heads, too.
+            // A log can have such a header too.
             let has_value = |at: usize| cells.get(at).is_some_and(|cell| exposition::figure(cell).is_some());
             if columns.rows == 0 && *why == Unread::Nameless && !columns.value.map_or_else(|| are_values(&cells), has_value) {
                 return false;
@@ -97,7 +96,7 @@ impl Exposition {
         }
         self.measures(line.number()..=line.number());
         columns.rows += 1;
-        // A date without a zone is no instant; rows come in order of time.
+        // A date without a time zone is not a timestamp; fall back to the row number, since rows are in time order.
         let at = cells.first().and_then(|time| time.parse().ok()).unwrap_or(columns.rows);
         if let Some(long) = &columns.long {
             self.long_row(long, &cells, line);
@@ -114,7 +113,7 @@ impl Exposition {
         true
     }
 
-    /// Takes the one value of a row.
+    /// Records the single value of a row.
     fn long_row(&mut self, long: &Long, cells: &[String], line: Line<'_>) {
         let cell = |at: usize| cells.get(at).map(String::as_str).unwrap_or_default();
         let time = long.time.map(cell).unwrap_or_default();
@@ -151,10 +150,10 @@ impl Columns {
         Self { delimiter, series: Vec::new(), long: None, unread: None, value: None, is_of_etcd: false, rows: 0 }
     }
 
-    /// A table of figures without the names that etcd has for them: a panel's, by its legend, or Zabbix's.
+    /// Recognises a table that lacks etcd's metric names: a Grafana panel with legend names, or Zabbix data.
     fn unreadable(line: Line<'_>) -> Option<Self> {
         let text = line.text().trim();
-        // Grafana's series one below the other, as it writes them today, and wrote them up to version 6.
+        // Grafana's export with series as rows, in the current format and in that of version 6 and earlier.
         let is_short = text.len() <= "\"Series\",\"Time\",\"Value\"".len();
         if let Some(delimiter) =
             text.chars().find(|c| matches!(c, ',' | ';' | '\t')).filter(|_| is_short && text.contains("Value"))
@@ -192,7 +191,7 @@ fn tells_of_etcd(text: &str) -> bool {
     OF_ETCD.iter().any(|word| text.contains(word))
 }
 
-/// Whether behind the time stand figures alone, with their units or without.
+/// Whether all cells after the time are numbers, with or without units.
 fn are_values(cells: &[String]) -> bool {
     let is_unit = |unit: &str| unit.len() <= 8 && !unit.contains(|c: char| c.is_ascii_digit());
     let is_value = |cell: &String| {
@@ -203,7 +202,7 @@ fn are_values(cells: &[String]) -> bool {
     values.peek().is_some() && values.all(is_value)
 }
 
-/// The series that a column's head names.
+/// Parses a column header as a series.
 fn series(head: &str) -> Option<(String, Labels)> {
     match exposition::read(&format!("{head} 0"), false) {
         Parsed::Sample { name, labels, mended: false, .. } => Some((name.to_owned(), labels)),
@@ -211,7 +210,7 @@ fn series(head: &str) -> Option<(String, Labels)> {
     }
 }
 
-/// The cells of a row, without the quotation marks around them.
+/// Splits a row into cells and removes their quotation marks.
 fn cells(text: &str, delimiter: char) -> Vec<String> {
     let (mut cells, mut cell, mut is_quoted) = (Vec::new(), String::new(), false);
     let mut chars = text.chars().peekable();

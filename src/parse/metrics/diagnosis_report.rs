@@ -1,14 +1,14 @@
-//! Metrics in the report of etcd-diagnosis: for each endpoint some families, each a list of lines of its exposition, as JSON strings.
+//! Parses the metrics in an etcd-diagnosis report. Each endpoint has several metric families, each a list of exposition lines as JSON strings.
 //!
-//! The report is written one string a line, so it is read as it streams past, and each line is quoted where it stands.
+//! The report has one string per line, so it is parsed as a stream and each sample is quoted at its own line.
 
 use super::Exposition;
 use crate::{bundle::Line, text::Untrusted};
 
-/// Most endpoints of one report; a cluster has at most some nine.
+/// The maximum number of endpoints in one report. A cluster has at most about nine.
 const MOST_ENDPOINTS: usize = 64;
 
-/// Reads the lines of a report; any other text passes.
+/// A line-by-line parser for a report's metrics. It ignores any other text.
 #[derive(Default)]
 pub(in crate::parse) struct Reported {
     is_report: bool,
@@ -18,12 +18,12 @@ pub(in crate::parse) struct Reported {
 }
 
 impl Reported {
-    /// Whether the lines that come are metrics of an endpoint, which are read here.
+    /// Whether the following lines are an endpoint's metrics, which this parser handles.
     pub(in crate::parse) fn has_metrics(&self) -> bool {
         self.is_open
     }
 
-    /// Looks at a line; what it is to other readers does not change.
+    /// Inspects a line without consuming it, so other parsers still see it.
     pub(in crate::parse) fn line(&mut self, line: Line<'_>) {
         let text = line.text().trim();
         if !text.starts_with('"') {
@@ -45,7 +45,7 @@ impl Reported {
         }
     }
 
-    /// Whether it is such a report, and the metrics of each endpoint.
+    /// Returns whether the text is a report, and the metrics of each endpoint.
     pub(in crate::parse) fn finish(self) -> (bool, Vec<(Untrusted, Exposition)>) {
         (self.is_report, self.found)
     }

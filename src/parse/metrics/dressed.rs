@@ -1,4 +1,4 @@
-//! Samples in other people's dress: a row of a Markdown table, a string in a list, a hit of `grep -r` with its file and line.
+//! Parses samples embedded in other formats: a Markdown table row, a string in a list, or a `grep -r` match with its file and line.
 
 use std::borrow::Cow;
 
@@ -11,20 +11,20 @@ use super::{
 };
 use crate::bundle::{Line, Quote};
 
-/// Metrics from which on a text without one readable value surely was sent for them: a question or an alert names one or two.
+/// The number of metric names from which a text without readable values is assumed to be a metrics export. A question or an alert names only one or two.
 const FEWEST_NAMES: usize = 3;
 
-/// What Datadog's agent adds to what it measured.
+/// A note that Datadog's agent appends to its output.
 const REMARK: &str = "Check has run only once, if some metrics are missing";
 
-/// Most lines from the name of a histogram to the table of its buckets.
+/// The maximum number of lines between a histogram's name and the table of its buckets.
 const TITLE: u64 = 4;
 
-/// Most names that are looked for in one line.
+/// The maximum number of metric names checked in one line.
 const MOST_NAMES: usize = 64;
 
 impl Exposition {
-    /// Takes a sample out of its dress; the two lines of `promtool query range` as well. Whether there was one, and no report has the metrics already.
+    /// Extracts an embedded sample, or one in the two-line format of `promtool query range`. Returns true if there was one. Does nothing if `is_reported`, meaning that a diagnosis report already has these metrics.
     pub(in crate::parse) fn dressed_line(&mut self, line: Line<'_>, is_reported: bool) -> bool {
         let is_one = !is_reported && self.undress(line);
         if is_one {
@@ -53,7 +53,7 @@ impl Exposition {
         if named.is_none() {
             return false;
         }
-        // OpenTelemetry's collector writes the values below, each part on a line of its own.
+        // OpenTelemetry's collector prints the values below the name, one part per line.
         if text.strip_prefix("-> Name: ").is_some_and(is_asked_for) {
             self.unread.get_or_insert_with(|| (Unread::Unknown, line.quote()));
             return true;
@@ -73,12 +73,12 @@ impl Exposition {
         false
     }
 
-    /// Takes a row of a table that has the bounds of a histogram's buckets in its first column, and the histogram's name above it.
+    /// Parses a row of a table that has bucket bounds in its first column and the histogram's name above it.
     fn bucket_row(&mut self, text: &str, named: Option<usize>, line: Line<'_>) -> bool {
         let Some(row) = text.strip_prefix('|') else {
             let rest = named.and_then(|at| text.get(at..)).unwrap_or_default();
             let name = rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next().unwrap_or_default();
-            // With its labels it is a sample.
+            // A name with labels is a sample, not a title.
             if name.ends_with("_bucket")
                 && !rest.get(name.len()..).is_some_and(|rest| rest.starts_with('{'))
                 && is_asked_for(name)
@@ -109,7 +109,7 @@ impl Exposition {
         true
     }
 
-    /// Remembers the metrics that a text names and whose values are not read.
+    /// Records the metrics that a text mentions without a readable value.
     pub(in crate::parse) fn names_only(&mut self, text: &str, quote: impl FnOnce() -> Option<Quote>) {
         if self.named.len() >= FEWEST_NAMES {
             return;
@@ -127,11 +127,11 @@ impl Exposition {
     }
 }
 
-/// The sample as etcd writes it.
+/// Converts an embedded sample to the format that etcd writes.
 fn undressed(text: &str) -> Option<Cow<'_, str>> {
     if let Some(row) = text.strip_prefix('|') {
         let cells: Vec<&str> = row.split('|').map(|cell| cell.trim().trim_matches('`')).filter(|cell| !cell.is_empty()).collect();
-        // Jira's braces have a `\` before them.
+        // Jira escapes braces with `\`.
         return matches!(cells.as_slice(), [_, _]).then(|| cells.join(" ").replace("\\{", "{").replace("\\}", "}").into());
     }
     // A spreadsheet's columns: `metric`, `le`, `value`.

@@ -1,8 +1,6 @@
-//! One line of the Prometheus text format, as it was written or as curl's progress meter tore it.
+//! Parses one line of the Prometheus text format, intact or garbled by curl's progress meter.
 //!
-//! `curl http://…/metrics | grep fsync` on a terminal writes from two processes: grep its lines, curl its meter, piece by piece and
-//! on the error stream. What people paste has pieces of the meter in front of the lines: `36# TYPE …`, `ketcd_wal_fsync…`.
-//! Losing a bucket only widens a bound, reading one wrong gives a false finding; so what is ambiguous is broken here.
+//! With `curl http://…/metrics | grep fsync`, two processes write to the terminal: grep writes its lines, and curl writes its meter to stderr, piece by piece. Pasted output therefore has meter fragments in front of the lines: `36# TYPE …`, `ketcd_wal_fsync…`. Losing a bucket only widens a bound, but misreading one causes a false finding, so ambiguous lines count as broken.
 
 mod plain;
 
@@ -12,33 +10,33 @@ use std::borrow::Cow;
 
 use crate::text::Untrusted;
 
-/// Names etcd's own exposition is made of. Nothing else is a metric.
+/// The name prefixes in etcd's own exposition. Other names are not treated as metrics.
 const PREFIXES: [&str; 7] = ["etcd_", "process_", "go_", "grpc_", "promhttp_", "http_", "os_fd"];
 
 /// Types a `# TYPE` line can name.
 const TYPES: [&str; 9] = ["counter", "gauge", "histogram", "summary", "untyped", "unknown", "info", "stateset", "gaugehistogram"];
 
-/// Most labels of one sample. gRPC's own have five.
+/// The maximum number of labels in one sample. gRPC's metrics have five.
 const MOST_LABELS: usize = 64;
 
-/// Labels by which databases and collectors tell whose a sample is, the surest first. etcd itself writes none of them.
+/// The labels with which databases and collectors identify a sample's source, most reliable first. etcd itself writes none of them.
 pub(in crate::parse) const SUBJECTS: [&str; 5] = ["instance", "pod", "node", "host", "hostname"];
 
-/// Labels as they were read: names are plain identifiers, values can hold anything.
+/// Parsed labels. Names are plain identifiers; values can contain anything.
 pub(in crate::parse) type Labels = Vec<(Cow<'static, str>, Untrusted)>;
 
-/// The name of a label; nearly all have one of these.
+/// Returns a label name, without allocating for the common ones.
 pub(in crate::parse) fn label_name(name: &str) -> Cow<'static, str> {
     const NAMES: &[&str] = &["le", "quantile", "grpc_code", "grpc_method", "grpc_service", "grpc_type", "To", "From", "version"];
     NAMES.iter().find(|known| **known == name).map_or_else(|| name.to_owned().into(), |known| (*known).into())
 }
 
-/// What a line says.
+/// The result of parsing one line.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::parse) enum Parsed<'a> {
     /// A `# HELP` or `# TYPE` line.
     Comment { mended: bool },
-    /// One sample. `at` is when it was taken, in milliseconds since 1970: etcd does not write it, databases do.
+    /// One sample. `at` is its timestamp in milliseconds since 1970, which databases write but etcd does not.
     Sample { name: &'a str, labels: Labels, value: f64, at: Option<i64>, mended: bool },
     /// A metric line that cannot be used.
     Broken,
@@ -46,7 +44,7 @@ pub(in crate::parse) enum Parsed<'a> {
     NotMetric,
 }
 
-/// Reads one line. `flowing` tells that the line before was a metric line.
+/// Parses one line. `after_metric_line` is true if the previous line was a metric line.
 pub(in crate::parse) fn read(text: &str, flowing: bool) -> Parsed<'_> {
     let text = text.trim();
     if let Some(sample) = read_named_within(text) {
@@ -55,7 +53,7 @@ pub(in crate::parse) fn read(text: &str, flowing: bool) -> Parsed<'_> {
     let (head, rest) = split_meter(text);
     let mended = !head.is_empty();
     if let Some(comment) = rest.strip_prefix('#') {
-        // OpenMetrics ends so.
+        // OpenMetrics ends with `# EOF`.
         let is_end = flowing && comment.trim() == "EOF";
         return if is_end { Parsed::Comment { mended } } else { read_comment(comment, mended) };
     }
@@ -66,7 +64,7 @@ pub(in crate::parse) fn read(text: &str, flowing: bool) -> Parsed<'_> {
     Parsed::NotMetric
 }
 
-/// A sample as `promtool tsdb dump` writes it, its name among the labels: `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
+/// Parses a sample from `promtool tsdb dump`, which has the name among the labels: `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
 fn read_named_within(text: &str) -> Option<Parsed<'_>> {
     let behind = text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
     let (name, _) = behind.split_once('"').filter(|(name, _)| is_known(name))?;
@@ -77,8 +75,7 @@ fn read_named_within(text: &str) -> Option<Parsed<'_>> {
     Some(sample)
 }
 
-/// Whether a line is curl's progress meter and nothing else: its two head lines, or a row of figures. A torn piece too short to
-/// tell (`0`, `k`) is not.
+/// Whether a line contains only curl's progress meter: one of its two header lines, or a row of numbers. A fragment too short to identify (`0`, `k`) does not count.
 pub fn is_progress_meter(text: &str) -> bool {
     let text = text.trim();
     if text.starts_with('%') {
@@ -90,7 +87,7 @@ pub fn is_progress_meter(text: &str) -> bool {
     is_meter(text) && !holds_date(text) && (text.contains(":--") || text.contains("--:") || is_meter_start(text))
 }
 
-/// A row cut before its time columns: `100 33358  100 33358`, where every second figure is a percentage.
+/// Whether a line is a meter row cut off before its time columns: `100 33358  100 33358`, where every second number is a percentage.
 fn is_meter_start(text: &str) -> bool {
     let figures: Vec<&str> = text.split_whitespace().collect();
     let percent = |figure: &&str| figure.parse::<u8>().is_ok_and(|percent| percent <= 100);
@@ -105,7 +102,7 @@ fn is_meter(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(is_meter_byte)
 }
 
-/// The JSON that a meter has written its figures in front of, on one line: `100    17  100    17 … --:--:--  4250{"health":"true"}`.
+/// Returns the JSON that follows a progress meter on the same line: `100    17  100    17 … --:--:--  4250{"health":"true"}`.
 pub fn json_behind_meter(text: &str) -> Option<&str> {
     let (before, json) = text.split_at_checked(text.find("{\"")?)?;
     let before = before.trim_matches(['\r', ' ']);
@@ -115,12 +112,12 @@ pub fn json_behind_meter(text: &str) -> Option<&str> {
     (is_row && is_of_meter).then_some(json)
 }
 
-/// Cuts what a meter can have written off the front. No known prefix begins with a byte of the meter.
+/// Splits possible meter output off the front. No known prefix starts with a character that the meter uses.
 fn split_meter(text: &str) -> (&str, &str) {
     cut(text, text.bytes().position(|byte| !is_meter_byte(byte)).unwrap_or(text.len()))
 }
 
-/// `2018-08-28` never stands in a meter: the line is from a log.
+/// Whether a text contains a date such as `2018-08-28`. A meter never does, so such a line is from a log.
 fn holds_date(text: &str) -> bool {
     text.as_bytes().windows(3).any(|three| match three {
         [before, b'-', behind] => before.is_ascii_digit() && behind.is_ascii_digit(),
@@ -183,7 +180,7 @@ fn read_sample<'a>(name: &'a str, after: &'a str, flowing: bool, mended: bool) -
     }
 }
 
-/// Words behind a name are prose, unless they end as a sample ends: then the name was torn.
+/// Classifies text after a name. It is prose, unless it ends like a sample, in which case the name was garbled.
 fn words(rest: &str) -> Parsed<'static> {
     let ends_as_sample = rest.rfind("\"}").and_then(|at| rest.get(at + 2..)).is_some_and(|value| {
         value.starts_with(char::is_whitespace) && number(value.trim_start()).is_some_and(|(_, behind)| behind.is_empty())
@@ -191,14 +188,14 @@ fn words(rest: &str) -> Parsed<'static> {
     if ends_as_sample && rest.contains("=\"") { Parsed::Broken } else { Parsed::NotMetric }
 }
 
-/// Whether a value can be what its name says, and bounds and quantiles are figures.
+/// Whether the value is valid for the metric's name, and all bounds and quantiles are numbers.
 fn fits(name: &str, labels: &Labels, value: f64) -> bool {
     let is_figure =
         |(label, text): &(Cow<'static, str>, Untrusted)| !matches!(&**label, "le" | "quantile") || figure(text.raw()).is_some();
     can_be(name, value) && labels.iter().all(is_figure)
 }
 
-/// Whether a value can be what its name says: counts are whole, counts and sums not negative.
+/// Whether a value is valid for the metric's name: counts are integers, and counts and sums are not negative.
 fn can_be(name: &str, value: f64) -> bool {
     let is_count = name.ends_with("_bucket") || (name.ends_with("_count") && is_known(name));
     let is_sum = name.ends_with("_sum") && is_known(name);
@@ -206,7 +203,7 @@ fn can_be(name: &str, value: f64) -> bool {
     (!is_count || counts) && (!is_sum || value.is_nan() || value >= 0.0)
 }
 
-/// A figure that is all of a text: a bound or a quantile.
+/// Parses a text that consists of a single number, such as a bound or a quantile.
 pub(in crate::parse) fn figure(text: &str) -> Option<f64> {
     number(text).filter(|(_, behind)| behind.is_empty()).map(|(value, _)| value)
 }
@@ -214,11 +211,11 @@ pub(in crate::parse) fn figure(text: &str) -> Option<f64> {
 enum Unreadable {
     /// The line ends inside the labels.
     Cut,
-    /// Not the labels of an exposition: a selector of PromQL, prose.
+    /// Not exposition labels, but a PromQL selector or prose.
     Foreign,
 }
 
-/// Reads `{name="value",…}`, if there is one. Labels come sorted.
+/// Parses `{name="value",…}`, if present. The labels are returned sorted.
 fn read_labels(text: &str) -> Result<(Labels, &str), Unreadable> {
     let mut labels = Labels::new();
     let Some(mut rest) = text.strip_prefix('{') else {
@@ -240,7 +237,7 @@ fn read_labels(text: &str) -> Result<(Labels, &str), Unreadable> {
     }
 }
 
-/// Reads `="value"` and takes the escapes off.
+/// Parses `="value"` and unescapes the value.
 fn quoted(text: &str) -> Result<(Untrusted, &str), Unreadable> {
     if text.is_empty() {
         return Err(Unreadable::Cut);
@@ -265,7 +262,7 @@ fn quoted(text: &str) -> Result<(Untrusted, &str), Unreadable> {
     Err(Unreadable::Cut)
 }
 
-/// An escape the format does not know stays as it is written.
+/// Appends an escaped character. An unknown escape is kept as written.
 fn unescape(c: Option<char>, value: &mut String) -> Result<(), Unreadable> {
     match c {
         None => return Err(Unreadable::Cut),
@@ -284,9 +281,9 @@ enum Value {
     },
     /// No value at all.
     Absent,
-    /// A number that breaks off: `2.5e-`.
+    /// A truncated number: `2.5e-`.
     Cut,
-    /// The meter stands in or in place of the value.
+    /// Meter output interrupts or replaces the value.
     Torn,
     /// Not a value: prose, PromQL.
     Words,
@@ -298,7 +295,7 @@ fn read_value(rest: &str, labelled: bool) -> Value {
         return Value::Absent;
     }
     if field.len() == rest.len() {
-        // Without a gap it is a sentence's `.` or yaml's `:`; only behind labels, and with a figure, it was torn.
+        // Without a space this is a sentence's `.` or YAML's `:`. It is meter output only if it follows labels and contains a digit or a dash.
         let torn = labelled && is_meter(field) && field.contains(|c: char| c.is_ascii_digit() || c == '-');
         return if torn { Value::Torn } else { Value::Words };
     }
@@ -307,7 +304,7 @@ fn read_value(rest: &str, labelled: bool) -> Value {
     let Some((value, behind)) = number(field) else {
         return if is_meter(field) { Value::Torn } else { Value::Words };
     };
-    // OpenMetrics puts an example of a request behind a bucket: `# {trace_id="…"} 0.05`.
+    // OpenMetrics appends an exemplar to a bucket: `# {trace_id="…"} 0.05`.
     let behind = behind.split_once(" # {").map_or(behind, |(behind, _)| behind);
     let read = |at, junk| Value::Read { value, at, junk };
     match Behind::of(behind) {
@@ -316,24 +313,24 @@ fn read_value(rest: &str, labelled: bool) -> Value {
         Behind::Meter => read(None, true),
         Behind::Torn => Value::Torn,
         Behind::Glued => Value::Cut,
-        // `292001 <= 99.95%`: the author's own mark, at the very line he wants to show.
+        // `292001 <= 99.95%`: the author annotated the line that matters most.
         Behind::Words if labelled => read(None, true),
         Behind::Words => Value::Words,
     }
 }
 
-/// What stands behind a value.
+/// The text that follows a value.
 enum Behind {
     Nothing,
-    /// When the sample was taken.
+    /// The sample's timestamp.
     Time(i64),
-    /// Pieces of the meter that cannot be a part of the value.
+    /// Meter fragments that cannot be part of the value.
     Meter,
-    /// Pieces of the meter, of which the last can be the value's tail, or another sample.
+    /// Meter fragments whose end may be the rest of the value, or another sample.
     Torn,
-    /// Letters that touch the value.
+    /// Letters directly after the value.
     Glued,
-    /// Words behind a gap.
+    /// Words after a space.
     Words,
 }
 
@@ -348,7 +345,7 @@ impl Behind {
             return Self::Time(at);
         }
         if is_meter(words) && !holds_date(words) {
-            // `k`, `.` and `:` belong to a figure of the meter, so that touching the value they have put digits to it.
+            // `k`, `.` and `:` are parts of the meter's numbers, so if they touch the value, the meter has added digits to it.
             let apart = gap || words.starts_with('-');
             return if apart && !can_end_value(words) { Self::Meter } else { Self::Torn };
         }
@@ -359,8 +356,7 @@ impl Behind {
     }
 }
 
-/// When a sample was taken, in milliseconds since 1970. etcd never writes it. Prometheus' federation does in milliseconds, 13 digits with a 1 in
-/// front from 2001 to 2033; OpenMetrics and `promtool` in seconds with decimals. The tail of a torn sum can have 13 digits too.
+/// Parses a sample's timestamp into milliseconds since 1970. etcd never writes one. Prometheus federation writes milliseconds (13 digits starting with 1, from 2001 to 2033); OpenMetrics and `promtool` write seconds with decimals. The check is strict because the tail of a garbled sum can have 13 digits too.
 fn time_of(word: &str) -> Option<i64> {
     let word = word.strip_prefix("@[").and_then(|word| word.strip_suffix(']')).unwrap_or(word);
     let behind = word.starts_with('1').then(|| word.get(digits(word)..))??;
@@ -372,15 +368,13 @@ fn time_of(word: &str) -> Option<i64> {
     }
 }
 
-/// Whether the line's last word can be the tail of a value that the words before have torn apart: `29 0 --:--1947`, `29 1947`.
-/// Not so a lonely `0` or `100`, of which the meter is full.
+/// Whether the last word may be the rest of a value that the meter split: `29 0 --:--1947`, `29 1947`. A lone `0` or `100` does not count, since the meter prints many of them.
 fn can_end_value(words: &str) -> bool {
     let last = words.split_whitespace().next_back().unwrap_or_default();
     last.ends_with(|c: char| c.is_ascii_digit()) && !matches!(last, "0" | "100")
 }
 
-/// Splits a number off the front, in the forms that Go writes: no leading zeros, digits on both sides of the point.
-/// Rust would read `291947.` and `0291947` too, and both only come from tears.
+/// Splits a number off the front, accepting only the forms that Go writes: no leading zeros, and digits on both sides of the point. Rust would also parse `291947.` and `0291947`, which occur only in garbled lines.
 fn number(text: &str) -> Option<(f64, &str)> {
     if let Some(read) = small_count(text) {
         return Some(read);
@@ -407,7 +401,7 @@ fn number(text: &str) -> Option<(f64, &str)> {
     number.parse().ok().map(|value| (value, behind))
 }
 
-/// A whole number of so few digits that a float holds it, and nothing behind it: most values of an exposition.
+/// A fast path for most values: a text that is only an integer, small enough to be exact as a float.
 fn small_count(text: &str) -> Option<(f64, &str)> {
     const MOST_DIGITS: usize = 9;
     if text.is_empty() || text.len() > MOST_DIGITS || (text.len() > 1 && text.starts_with('0')) {
@@ -420,7 +414,7 @@ fn small_count(text: &str) -> Option<(f64, &str)> {
     Some((f64::from(count), ""))
 }
 
-/// The length of a part of a number with its mark, 0 if no digits follow the mark.
+/// Returns the length of a fraction or exponent including its marker, or 0 if no digits follow the marker.
 fn part(rest: &str, mark: impl Fn(&str) -> Option<&str>) -> usize {
     match mark(rest) {
         Some(after) if digits(after) > 0 => rest.len() - after.len() + digits(after),

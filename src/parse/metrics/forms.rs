@@ -1,4 +1,4 @@
-//! The same three samples as people and programs save them: each form says the same, of the same member.
+//! Tests that the same three samples give the same values for the same member in every format that people and programs save them in.
 
 use super::{Exposition, Metric, Unread};
 use crate::{
@@ -12,7 +12,7 @@ fn passages(text: &str) -> Vec<Passage> {
     reader.finish().passages
 }
 
-/// Whose syncs were measured, how many there were, and how many of them took at most 8 ms.
+/// The instance, its number of fsyncs, and how many of them took at most 8 ms.
 type Told = (String, u64, Option<(u64, u64)>);
 
 fn told(text: &str) -> Vec<Told> {
@@ -26,7 +26,7 @@ fn told(text: &str) -> Vec<Told> {
 
 const NAMED: &str = "10.0.0.1:2379";
 
-/// One sample of a member that the form names.
+/// Formats with one scrape of a named member.
 const ONCE: &[(&str, &str)] = &[
     (
         "OpenMetrics, as Prometheus dumps it",
@@ -131,7 +131,7 @@ const ONCE: &[(&str, &str)] = &[
     ),
 ];
 
-/// Two samples, a minute apart, of which the first has none of the syncs.
+/// Formats with two scrapes a minute apart, the first with no fsyncs.
 const TWICE: &[(&str, &str)] = &[
     (
         "a range of Prometheus' API",

@@ -1,14 +1,13 @@
-//! Prometheus histograms and summaries that can be whole or have lost lines.
+//! Prometheus histograms and summaries, which may have missing lines.
 //!
-//! Buckets are cumulative, so each says something true without its neighbours. Nothing is interpolated here: between two bounds the
-//! evidence is silent, and `histogram_quantile`'s straight line there is a guess that reads like a measurement.
+//! Buckets are cumulative, so each is meaningful without its neighbours. Nothing is interpolated: there is no evidence between two bounds, and the linear interpolation of `histogram_quantile` is a guess that looks like a measurement.
 
 use crate::bundle::Citation;
 
-/// Most buckets of one histogram; etcd's longest has 26. More are left out.
+/// The maximum number of buckets kept for one histogram. etcd's largest has 26.
 const MOST_BUCKETS: usize = 256;
 
-/// How many observations were not above a bound.
+/// The number of observations at or below a bound.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bucket {
     /// The upper bound, inclusive; in the unit of the metric. Never infinite: that bucket is the total.
@@ -17,12 +16,12 @@ pub struct Bucket {
     pub count: u64,
 }
 
-/// The bucket that holds a quantile: above `gt`, up to `le`.
+/// The bucket that contains a quantile: above `gt`, up to `le`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bounds {
-    /// The bound below, exclusive; 0 under the first bucket.
+    /// The exclusive lower bound; 0 for the first bucket.
     pub gt: f64,
-    /// The bound above, inclusive; infinite beyond the last bucket.
+    /// The inclusive upper bound; infinite beyond the last bucket.
     pub le: f64,
 }
 
@@ -33,23 +32,23 @@ pub struct Histogram {
     count: u64,
     sum: Option<f64>,
     broken: u64,
-    /// The total is missing: there were at least as many observations as the highest bucket holds.
+    /// Whether the total is missing, so that the highest bucket is only a lower bound for it.
     is_cut: bool,
     citation: Citation,
 }
 
-/// What lies between two samples of one histogram.
+/// The difference between two samples of one histogram.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Difference {
     /// The observations made in between.
     Histogram(Histogram),
-    /// A count fell: the process was started anew in between, or the samples are of two processes.
+    /// A count decreased: the process restarted in between, or the samples come from different processes.
     Reset,
     /// The samples share no bound.
     Incomparable,
 }
 
-/// What the lines of a histogram said, before it is known whether they agree.
+/// The parsed lines of a histogram, before they are checked for consistency.
 #[derive(Debug, Default)]
 pub(in crate::parse) struct Parts {
     /// Bounds with their counts; `+Inf` among them.
@@ -61,8 +60,7 @@ pub(in crate::parse) struct Parts {
 }
 
 impl Histogram {
-    /// Puts the lines together and leaves out those that contradict the others. Where the total was cut off, or filtered away, the highest
-    /// bucket stands for it: what it holds were observations, and how slow those beyond it were is not known.
+    /// Builds a histogram, dropping lines that contradict the others. If the total was cut off or filtered out, the highest bucket replaces it; nothing is known about observations beyond that bucket.
     ///
     /// etcd up to 3.3 (client_golang before 0.9) does not lock a histogram while it is read: under load its top buckets can be a few
     /// observations ahead of the total. Such buckets count as broken too.
@@ -91,12 +89,12 @@ impl Histogram {
         self.sum
     }
 
-    /// How long an observation is on average; none without a sum, or without observations.
+    /// Returns the mean observation, or `None` without a sum, a total or any observations.
     pub fn mean(&self) -> Option<f64> {
         self.sum.filter(|_| self.count > 0 && !self.is_cut).map(|sum| sum / self.count as f64)
     }
 
-    /// Whether the total is missing. Then counts, shares over a bound and lower bounds of quantiles are the least that they can be.
+    /// Whether the total is missing. If so, counts, shares over a bound and lower bounds of quantiles are minimum values.
     pub fn is_cut(&self) -> bool {
         self.is_cut
     }
@@ -111,12 +109,12 @@ impl Histogram {
         self.broken
     }
 
-    /// First to last line.
+    /// Cites the histogram from its first to its last line.
     pub fn citation(&self) -> &Citation {
         &self.citation
     }
 
-    /// How many of how many observations were not above a bound. Only for a bound that the histogram has.
+    /// Returns the number of observations at or below a bound, and the total. Returns `None` if the histogram has no such bound.
     pub fn within(&self, le: f64) -> Option<(u64, u64)> {
         self.buckets.iter().find(|bucket| bucket.le == le).map(|bucket| (bucket.count, self.count))
     }
@@ -127,8 +125,7 @@ impl Histogram {
         (of > 0).then(|| (of - within) as f64 / of as f64)
     }
 
-    /// The bucket that a quantile (0 to 1) fell into, by the rank that `histogram_quantile` uses. Lost buckets make it wider.
-    /// None without observations.
+    /// Returns the bucket that contains a quantile (0 to 1), using the same rank as `histogram_quantile`. Missing buckets widen the result. Returns `None` without observations.
     pub fn quantile_bounds(&self, quantile: f64) -> Option<Bounds> {
         if self.count == 0 || !(0.0..=1.0).contains(&quantile) {
             return None;
@@ -163,8 +160,7 @@ impl Histogram {
     }
 }
 
-/// Chooses between `_count` and `+Inf`, which are equal unless one was torn, and keeps the buckets that fit the total. Tells whether
-/// the other of the two was wrong. A total that most buckets are above was torn itself.
+/// Chooses the total from `_count` and `+Inf`, which are equal unless one is garbled. Returns the total, the buckets that fit it, and whether the two differed. A total that most buckets exceed is rejected as garbled.
 fn agree(buckets: &[Bucket], count: Option<u64>, infinite: Option<u64>) -> Option<(u64, Vec<Bucket>, bool)> {
     let total = count.or(infinite)?;
     let kept = rising(buckets, total);
@@ -182,9 +178,9 @@ fn plausible(buckets: &[Bucket], kept: Vec<Bucket>) -> Option<Vec<Bucket>> {
     (kept.len() * 2 >= buckets.len()).then_some(kept)
 }
 
-/// The most buckets whose counts never fall and never pass the total: one torn count leaves, its neighbours stay.
+/// Returns the longest subsequence of buckets whose counts never decrease or exceed the total. This drops a garbled count and keeps its neighbours.
 fn rising(buckets: &[Bucket], total: u64) -> Vec<Bucket> {
-    // Of each bucket: the longest chain that ends in it, and the bucket before it in that chain.
+    // For each bucket: the length of the longest chain that ends in it, and its predecessor in that chain.
     let mut chains: Vec<(usize, Option<usize>)> = Vec::with_capacity(buckets.len());
     for bucket in buckets {
         let before = chains

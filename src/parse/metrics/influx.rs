@@ -1,5 +1,4 @@
-//! Metrics as InfluxDB and Telegraf write them: `etcd_server_has_leader,host=db-1 gauge=1 1781000000000000000`. Telegraf puts the buckets of a histogram
-//! beside each other, by their bounds; its second version names the metric in the field, and the bound in a tag.
+//! Parses metrics from InfluxDB and Telegraf: `etcd_server_has_leader,host=db-1 gauge=1 1781000000000000000`. Telegraf writes a histogram's buckets as fields named after their bounds; its version 2 format puts the metric name in the field and the bound in a tag.
 
 use std::collections::BTreeMap;
 
@@ -9,21 +8,21 @@ use super::{
 };
 use crate::bundle::{Line, Quote};
 
-/// What the influx shell prints of a measurement: its name and tags, the names of its columns, then a row for each time.
+/// A measurement as the influx shell prints it: the name and tags, the column names, then one row per timestamp.
 #[derive(Clone, Debug)]
 pub(super) struct Shown {
     name: String,
-    /// The line of its name.
+    /// The number of the line with the measurement's name.
     place: u64,
     tags: Vec<(String, String)>,
     heads: Vec<String>,
 }
 
-/// Names of the only field of a gauge or a counter.
+/// The names used for the single field of a gauge or counter.
 const SINGLE: &[&str] = &["gauge", "counter", "value"];
 
 impl Exposition {
-    /// Takes a line of Influx's line protocol. Whether it was one: of etcd's, or of any with its time.
+    /// Parses a line of InfluxDB line protocol. Returns true if it has an etcd metric, or any metric with a timestamp.
     pub(in crate::parse) fn influx_line(&mut self, line: Line<'_>) -> bool {
         let Some((measurement, tags, fields, at)) = read(line.text().trim()) else { return false };
         let mut is_known = at.is_some();
@@ -34,11 +33,11 @@ impl Exposition {
         is_known
     }
 
-    /// Takes a line of what the influx shell shows. Whether it was one of etcd's.
+    /// Parses a line of influx shell output. Returns true if it belongs to a table of an etcd metric.
     pub(super) fn influx_shows(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(name) = text.strip_prefix("name: ").filter(|name| exposition::is_known(name) && !name.contains(' ')) {
-            // Other things have such names, too: its columns decide.
+            // Other things have such names too; the column header decides.
             self.shown = Some(Shown { name: name.to_owned(), place: line.number(), tags: Vec::new(), heads: Vec::new() });
             return false;
         }
@@ -64,7 +63,7 @@ impl Exposition {
         true
     }
 
-    /// Takes one field of what was measured. Whether it is a metric of etcd's.
+    /// Records one field of a measurement. Returns true if it is an etcd metric.
     pub(super) fn field<'t>(
         &mut self,
         measurement: &str,
@@ -97,7 +96,7 @@ impl Exposition {
     }
 }
 
-/// What was measured, its tags, its fields and the time in milliseconds.
+/// A measurement's name, tags, fields and timestamp in milliseconds.
 type Point = (String, BTreeMap<String, String>, Vec<(String, f64)>, Option<i64>);
 
 fn read(text: &str) -> Option<Point> {
@@ -109,7 +108,7 @@ fn read(text: &str) -> Option<Point> {
     let pair = |pair: &str| pair.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
     let (measurement, tags) = series.split_once(',')?;
     let tags = tags.split(',').map(pair).collect::<Option<_>>()?;
-    // Whole numbers end with an `i`, or with a `u`.
+    // Integers have an `i` or `u` suffix.
     let number = |(name, value): (String, String)| Some((name, exposition::figure(value.trim_end_matches(['i', 'u']))?));
     let fields = fields.split(',').map(|field| pair(field).and_then(number)).collect::<Option<_>>()?;
     Some((measurement.to_owned(), tags, fields, at))

@@ -1,5 +1,4 @@
-//! Metrics in JSON: what Prometheus' API answers, what VictoriaMetrics and Grafana export, what `prom2json` makes of an exposition, and an exposition
-//! that somebody put into a string.
+//! Parses metrics in JSON: Prometheus API responses, VictoriaMetrics and Grafana exports, `prom2json` output, and an exposition inside a string.
 
 use std::collections::BTreeMap;
 
@@ -20,28 +19,28 @@ use crate::{
     },
 };
 
-/// Why metrics in a form that is known could not be read.
+/// The reason why recognised metrics could not be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Unread {
-    /// The result of a computation: its series have no names.
+    /// The series have no names, as in the result of a computation.
     Nameless,
     /// Values were rounded and given units for people to read.
     Formatted,
-    /// Metrics are named, and no reader knows how their values are written.
+    /// Metric names are present, but their values are in an unsupported format.
     Unknown,
-    /// An agent left most of them out.
+    /// A monitoring agent omitted most of the metrics.
     Partial,
 }
 
-/// Words that stand in all JSON that holds metrics.
+/// Any JSON with metrics contains at least one of these strings.
 const MARKS: [&str; 7] = ["etcd_", "\"resultType\"", "\"__name__\"", "\"fields\"", "\"etcd.", "\"metricset\"", "\"lastvalue\""];
 
-/// How deep a value may lie: Grafana's are six levels down.
+/// The maximum JSON nesting depth that is searched. Grafana's values are six levels deep.
 const DEEPEST: usize = 12;
 
 type Object<'a> = BTreeMap<String, &'a RawValue>;
 
-/// A series of Prometheus' API, one value or several, or of VictoriaMetrics' export, whose times stand beside the values.
+/// A series with one or more values from the Prometheus API, or from a VictoriaMetrics export, which lists the timestamps separately.
 #[derive(Deserialize)]
 struct Series {
     metric: BTreeMap<String, String>,
@@ -52,7 +51,7 @@ struct Series {
     timestamps: Vec<i64>,
 }
 
-/// One of Grafana's tables: its columns, and their values column by column.
+/// A Grafana data frame: its columns, and their values column by column.
 #[derive(Deserialize)]
 struct Frame {
     schema: Schema,
@@ -84,7 +83,7 @@ struct Family {
     metrics: Vec<Member>,
 }
 
-/// What Telegraf writes of a metric.
+/// A metric in Telegraf's JSON format.
 #[derive(Deserialize)]
 struct Point {
     name: String,
@@ -93,7 +92,7 @@ struct Point {
     timestamp: Option<i64>,
 }
 
-/// What OpenTelemetry says of whom it measured.
+/// The OpenTelemetry resource that was measured.
 #[derive(Deserialize)]
 struct Resource {
     attributes: Vec<Attribute>,
@@ -111,13 +110,13 @@ struct Member {
 }
 
 impl Exposition {
-    /// Takes metrics out of a line of JSON. Whether there were any.
+    /// Extracts metrics from a line of JSON. Returns true if there were any.
     pub(in crate::parse) fn json_line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         text.starts_with(['{', '[']) && self.json(text, &Place::Line(line.with_text(text)))
     }
 
-    /// Takes metrics out of a JSON text. Of one that breaks off, what is whole. Whether there were any, or there would be if it said more.
+    /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns true if the format was recognised, even if its values are unusable.
     pub(in crate::parse) fn json(&mut self, text: &str, place: &Place<'_>) -> bool {
         let has = |words: &str| memmem::find(text.as_bytes(), words.as_bytes()).is_some();
         if are_all_quiet(text) {
@@ -145,7 +144,7 @@ impl Exposition {
     }
 }
 
-/// Whether a text is must-gather's `object_count.json`: how many objects of each kind Kubernetes keeps in etcd. That is no measurement, and known.
+/// Whether a text is must-gather's `object_count.json`, the number of Kubernetes objects of each kind in etcd. It is recognised but contains no metrics.
 fn counts_objects(text: &str) -> bool {
     serde_json::from_str::<BTreeMap<String, u64>>(text).is_ok_and(|counts| counts.contains_key("pods"))
 }
@@ -153,10 +152,10 @@ fn counts_objects(text: &str) -> bool {
 struct Walk<'w> {
     metrics: &'w mut Exposition,
     place: &'w Place<'w>,
-    /// Whose the string beside it is.
+    /// The instance or host named by an enclosing object.
     subject: Option<String>,
     is_known: bool,
-    /// Somebody's words stand beside the metrics.
+    /// Whether the JSON contains prose or messages as well as metrics.
     is_mixed: bool,
 }
 
@@ -211,7 +210,7 @@ impl Walk<'_> {
         self.subject = before;
     }
 
-    /// Takes what an agent of a monitoring system wrote. Whether it was that.
+    /// Parses an object from a monitoring agent. Returns true if it is one.
     fn agents(&mut self, raw: &str, has: impl Fn(&str) -> bool) -> bool {
         let why = if agents::is_unreadable(&has) {
             Some(Unread::Unknown)
@@ -272,7 +271,7 @@ impl Walk<'_> {
     }
 
     fn frame(&mut self, raw: &str, frame: Frame) {
-        // Grafana shows what a query made of the metrics: the query alone names them.
+        // Grafana shows the result of a query, so only the query names the metrics.
         let is_named = |field: &Field| {
             let name = field.labels.as_ref().and_then(|labels| labels.get("__name__")).unwrap_or(&field.name);
             exposition::is_known(name)
@@ -314,7 +313,7 @@ impl Walk<'_> {
     }
 
     fn point(&mut self, raw: &str, point: Point) {
-        // Seconds, unless Telegraf is told otherwise.
+        // Telegraf writes seconds unless configured otherwise.
         let at = point.timestamp.map(|at| if at < 100_000_000_000 { at * 1000 } else { at });
         for (field, value) in &point.fields {
             let Some(value) = figure(value) else { continue };
@@ -334,14 +333,14 @@ impl Walk<'_> {
         self.metrics.keep(name, labels, value, at, || quote);
     }
 
-    /// An exposition, or a line of it, in a string.
+    /// Parses an exposition, or one line of it, inside a string.
     fn text(&mut self, raw: &str) {
         let Ok(text) = serde_json::from_str::<String>(raw) else { return };
         for line in text.lines() {
             let (name, mut labels, value, at) = match exposition::read(line, false) {
                 Parsed::Sample { name, labels, value, at, .. } => (name, labels, value, at),
                 other => {
-                    // Nor does a query say anything.
+                    // A query does not count as prose either.
                     let is_query = || line.contains("rate(") || line.contains("histogram_quantile(");
                     self.is_mixed |= other == Parsed::NotMetric && !line.trim().is_empty() && !is_query();
                     continue;
@@ -361,7 +360,7 @@ fn in_ms(seconds: f64) -> i64 {
     (seconds * 1e3).round() as i64
 }
 
-/// A value as a number, or as Prometheus has it, in a string.
+/// Parses a value that is a JSON number or, as Prometheus writes it, a string.
 pub(super) fn figure(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| exposition::figure(value.as_str()?))
 }

@@ -1,5 +1,4 @@
-//! Samples that a time series database had kept: several members in one text, and each value at many times. What counts of them is the first and the
-//! last of each, as of a member that was asked twice.
+//! Collects samples from a time series database, where one text has several members and many timestamps. Only the first and last value of each series are kept, as if each member had been scraped twice.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -11,7 +10,7 @@ use super::{
 };
 use crate::{bundle::Quote, parse::log::When, text::Untrusted};
 
-/// Labels that etcd writes itself. All others were put there by who asked it, and differ from site to site.
+/// The labels that etcd writes itself. All others were added by the scraper and differ between sites.
 const OWN: &[&str] = &[
     "le",
     "quantile",
@@ -33,26 +32,26 @@ const OWN: &[&str] = &[
     "success",
 ];
 
-/// Most series that are kept of one text: those that rules ask for are some 150 a member.
+/// The maximum number of series kept from one text. The rules use about 150 per member.
 const MOST_SERIES: usize = 20_000;
 
-/// Whose metrics these are, by who asked for them.
+/// The source of a set of metrics, as labelled by the scraper.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Instance {
     /// `10.0.0.1:2379`, or the name of a pod or a host.
     pub name: Untrusted,
-    /// Whether the text tells of nobody else.
+    /// Whether this is the only instance in the text.
     pub is_only: bool,
 }
 
-/// What was measured of one member at one time.
+/// The metrics of one member at one time.
 #[derive(Clone, Debug)]
 pub struct OfMember {
-    /// Whose it is, where that is told.
+    /// The member's instance, if known.
     pub instance: Option<Instance>,
-    /// When it was measured, where that is told.
+    /// The time of the scrape, if known.
     pub taken: Option<When>,
-    /// What was measured.
+    /// The samples.
     pub metrics: Exposition,
 }
 
@@ -63,7 +62,7 @@ struct Point {
     quote: Quote,
 }
 
-/// The first and the last value of a series; the same where there is one.
+/// The first and last value of a series, which are equal if it has only one.
 #[derive(Clone, Debug)]
 struct Ends {
     first: Point,
@@ -72,7 +71,7 @@ struct Ends {
 
 type Series = BTreeMap<(Arc<str>, Labels), Ends>;
 
-/// All that was kept of one text.
+/// The series kept from one text, grouped by member.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stored {
     members: BTreeMap<Option<Untrusted>, Series>,
@@ -80,14 +79,14 @@ pub(super) struct Stored {
     dropped: u64,
 }
 
-/// Whose a sample is, by its labels.
+/// Returns the label value that identifies a sample's source.
 pub(super) fn subject(labels: &Labels) -> Option<&Untrusted> {
     SUBJECTS.iter().find_map(|name| labels.iter().find(|(label, _)| label == name)).map(|(_, value)| value)
 }
 
 impl Stored {
     pub(super) fn add(&mut self, name: &str, mut labels: Labels, value: f64, at: Option<i64>, quote: impl FnOnce() -> Quote) {
-        // Behind the last value of a series that ended stands one that is no number.
+        // A NaN follows the last value of a series that has ended.
         if value.is_nan() {
             return;
         }
@@ -109,7 +108,7 @@ impl Stored {
         }
     }
 
-    /// The metrics of each member, the earlier ones first.
+    /// Returns the metrics of each member, the earlier scrape first.
     pub(super) fn finish(self) -> Vec<OfMember> {
         let is_only = self.members.len() == 1;
         let mut all = Vec::new();
@@ -131,7 +130,7 @@ impl Stored {
     }
 }
 
-/// Before this, in the year 2001, a number is that of a row.
+/// A value below this, a time in 2001, is a row number rather than a timestamp.
 const FIRST_INSTANT: i64 = 1_000_000_000_000;
 
 fn instant(at: Option<i64>) -> Option<When> {

@@ -1,9 +1,9 @@
-//! Whole expositions, and fragments of them.
+//! Tests for complete expositions and fragments of them.
 
 use super::*;
 use crate::{bundle::Source, parse::metrics::histogram::Bounds};
 
-/// The terminal of the article "网络震荡导致一个节点etcd报错无法打开文件" (2018), as it was pasted.
+/// The terminal session pasted in the article "网络震荡导致一个节点etcd报错无法打开文件" (2018).
 const ARTICLE: &str = r#"Etcd的wal\_fsync\_durations指标用于标识etcd对磁盘操作状态，官方给出的建议99%的延时应该少于8ms。
 [root@cloudos18803 ~]# curl http://127.0.0.1:2379/metrics | grep fsync  
 % Total % Received % Xferd Average Speed Time Time Time Current  
@@ -163,7 +163,7 @@ fn a_gauge_of_several_members_is_none_of_theirs() {
         "etcd_server_has_leader{instance=\"a\"} 1 1535420161000\netcd_server_has_leader{instance=\"b\"} 0 1535420161000",
     );
     assert_eq!(federated.gauge(Metric::HasLeader), None);
-    // Each instance has an exposition of its own: see the tests of forms.
+    // Each instance gets its own exposition; see the tests in `forms`.
     assert_eq!(federated.taken(), 2);
 }
 

@@ -1,28 +1,28 @@
-//! Processors: their times in `/proc/stat`, how many tasks want one, and what a control group was denied.
+//! Parses CPU times from `/proc/stat`, the load average, and cgroup CPU throttling.
 
 use crate::bundle::{Line, Quote};
 
-/// Times of all processors together since the boot, in ticks (mostly 1/100 s).
+/// The total time of all CPUs since boot, in ticks (usually 1/100 s).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CpuTimes {
-    /// Everything but waiting for a disk and stolen time, idle included.
+    /// All time except iowait and steal, including idle time.
     rest: u64,
-    /// Idle while a task waited for a disk.
+    /// Idle time while a task waited for disk I/O.
     pub iowait: u64,
-    /// The hypervisor ran somebody else.
+    /// Time in which the hypervisor ran another guest.
     pub steal: u64,
     /// The line.
     pub quote: Quote,
 }
 
-/// What lies between two readings.
+/// The CPU time between two readings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CpuShare {
     /// Ticks of all kinds.
     pub total: u64,
     /// Ticks stolen.
     pub steal: u64,
-    /// Ticks of waiting for a disk.
+    /// Ticks spent waiting for disk I/O.
     pub iowait: u64,
 }
 
@@ -36,24 +36,24 @@ impl CpuTimes {
         Some(Self { rest, iowait, steal, quote: line.quote() })
     }
 
-    /// All ticks.
+    /// Returns the sum of all ticks.
     pub fn total(&self) -> u64 {
         self.rest.saturating_add(self.iowait).saturating_add(self.steal)
     }
 
-    /// What was counted after an earlier reading of the same host; `None` if a count fell or nothing was counted.
+    /// Returns the ticks since an earlier reading of the same host, or `None` if a counter decreased or no ticks passed.
     pub fn since(&self, earlier: &Self) -> Option<CpuShare> {
         let total = self.total().checked_sub(earlier.total()).filter(|total| *total > 0)?;
-        // iowait can fall: the kernel says so itself (proc(5)).
+        // iowait can decrease, as documented in proc(5).
         let iowait = self.iowait.saturating_sub(earlier.iowait);
         Some(CpuShare { total, steal: self.steal.checked_sub(earlier.steal)?, iowait })
     }
 }
 
-/// How many tasks wanted to run, on average.
+/// The load average: the mean number of runnable tasks.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RunQueue {
-    /// Over the last minute.
+    /// The one-minute average.
     pub minute: f64,
     /// The line.
     pub quote: Quote,
@@ -76,16 +76,16 @@ impl RunQueue {
     }
 }
 
-/// What a control group with a quota of processor time was denied, since it was made.
+/// The throttling of a cgroup with a CPU quota, since the cgroup was created.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Throttle {
-    /// Its folder, where the line or a header names it.
+    /// The cgroup's path, if the line or a header contains it.
     pub path: String,
-    /// Periods in which it wanted to run.
+    /// The number of periods in which the cgroup was runnable.
     pub periods: Option<u64>,
-    /// Those of them in which it ran into its quota.
+    /// The number of those periods in which it hit its quota.
     pub throttled: Option<u64>,
-    /// Microseconds that its processors stood still for it, summed over them.
+    /// The time spent throttled, in microseconds, summed over all CPUs.
     pub throttled_us: Option<u64>,
     /// The line with `nr_throttled`.
     pub quote: Option<Quote>,
@@ -98,15 +98,15 @@ pub struct Throttle {
 pub(super) enum Key {
     Periods,
     Throttled,
-    /// Nanoseconds, first generation.
+    /// Throttled time in nanoseconds (cgroup v1).
     ThrottledTime,
-    /// Microseconds, second generation.
+    /// Throttled time in microseconds (cgroup v2).
     ThrottledUsec,
-    /// Known, and not read.
+    /// A known key whose value is not used.
     Beside,
 }
 
-/// Reads `nr_throttled 52`, with or without grep's path in front, and the limits that are pasted beside it.
+/// Parses `nr_throttled 52`, with or without grep's path prefix, and recognises the CPU limits that are pasted with it.
 pub(super) fn group_line(text: &str) -> Option<(Option<&str>, Key, u64)> {
     let (path, rest) = match text.split_once(':') {
         Some((path, rest)) if path.contains("/cpu.") || path.starts_with("cpu.") => (Some(path), rest),
@@ -140,7 +140,7 @@ impl Throttle {
         Self { path, periods: None, throttled: None, throttled_us: None, quote: None, periods_quote: None }
     }
 
-    /// Whether the key was read already.
+    /// Whether the key has already been read.
     pub(super) fn has(&self, key: Key) -> bool {
         match key {
             Key::Periods => self.periods.is_some(),

@@ -1,4 +1,4 @@
-//! What the kernel counts of a host: `/proc/pressure`, `/proc/stat`, `/proc/loadavg`, `/proc/net/snmp`, and `cpu.stat` of a control group.
+//! Parses a host's kernel counters: `/proc/pressure`, `/proc/stat`, `/proc/loadavg`, `/proc/net/snmp` and a cgroup's `cpu.stat`.
 
 mod cpu;
 mod pressure;
@@ -10,33 +10,33 @@ pub use tcp::Segments;
 
 use crate::bundle::Line;
 
-/// Most groups of one text that are kept: a paste of a whole hierarchy names hundreds.
+/// The maximum number of cgroups kept from one text. A paste of a whole hierarchy has hundreds.
 const MOST_GROUPS: usize = 64;
-/// Most lines of pressure that are kept; three files have six.
+/// The maximum number of pressure lines kept. The three files have six in total.
 const MOST_PRESSURES: usize = 64;
 
-/// Most readings of one text that are kept of what is counted as a whole.
+/// The maximum number of readings of the TCP counters kept from one text.
 const MOST_READINGS: usize = 64;
 
-/// Reads the lines of one text.
+/// A line-by-line parser for the kernel counters in one text.
 #[derive(Clone, Debug, Default)]
 pub struct Kernel {
-    /// Lines of pressure, in their order.
+    /// The pressure lines, in order.
     pub pressure: Vec<Pressure>,
-    /// Times of all processors together. The last, if it was read more than once in one text.
+    /// The total times of all CPUs; the last reading if the text has several.
     pub cpu: Option<CpuTimes>,
-    /// What stood there before `cpu`, where one text has two readings.
+    /// The reading before `cpu`, if the text has more than one.
     pub cpu_before: Option<CpuTimes>,
-    /// Lines `cpu0`, `cpu1`, …: how many processors there are.
+    /// The number of CPUs, counted from the lines `cpu0`, `cpu1` and so on.
     pub processors: u64,
-    /// Control groups, in their order.
+    /// The cgroups, in order.
     pub groups: Vec<Throttle>,
-    /// How many tasks want to run.
+    /// The load average.
     pub run_queue: Option<RunQueue>,
-    /// Segments of TCP, in the order in which they were read.
+    /// The readings of the TCP segment counters, in order.
     pub segments: Vec<Segments>,
     tcp: tcp::Reader,
-    /// The file whose content follows, by a header between files.
+    /// The current file, according to the last file header.
     file: Option<String>,
 }
 
@@ -50,10 +50,10 @@ impl Kernel {
             && self.segments.is_empty()
     }
 
-    /// Takes the next line. True if it is one of these files', or the header of one.
+    /// Parses the next line. Returns true if it belongs to one of these files or is a header for one.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim_end();
-        // `head -v` and `tail` head files so, and this program's own bundles; `for i in cpu io memory; do echo $i; …` leaves a word.
+        // `head -v`, `tail` and this program's own bundles write such headers; `for i in cpu io memory; do echo $i; …` prints a bare word instead.
         if let Some(path) = text.strip_prefix("==> ").and_then(|rest| rest.strip_suffix(" <==")) {
             self.file = Some(path.to_owned());
             return path.starts_with("/proc/") || path.starts_with("/sys/fs/cgroup");
@@ -99,7 +99,7 @@ impl Kernel {
         let Some((path, key, value)) = cpu::group_line(text) else { return false };
         let of_file = || self.file.clone().filter(|file| file.contains("cgroup"));
         let path = path.map(str::to_owned).or_else(of_file).unwrap_or_default();
-        // A second reading of the same group begins with a key that is there already.
+        // A key that is already set starts a second reading of the same cgroup.
         let at = self.groups.iter().rposition(|group| group.path == path && !group.has(key));
         let at = at.or_else(|| {
             (self.groups.len() < MOST_GROUPS).then(|| {

@@ -1,8 +1,8 @@
-//! Pressure stall information, of kernels from 4.20 on: for which share of the time tasks waited for a resource.
+//! Parses pressure stall information (Linux 4.20 and later): the share of time in which tasks waited for a resource.
 
 use crate::bundle::{Line, Quote};
 
-/// What was waited for.
+/// The resource that tasks waited for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Resource {
     /// A processor.
@@ -14,7 +14,7 @@ pub enum Resource {
 }
 
 impl Resource {
-    /// By its name: `cpu`.
+    /// Parses a resource name such as `cpu`.
     pub fn named(text: &str) -> Option<Self> {
         match text {
             "cpu" => Some(Self::Cpu),
@@ -24,14 +24,14 @@ impl Resource {
         }
     }
 
-    /// By a path that ends with its name, in a command or a header: `/proc/pressure/io`, `/sys/fs/cgroup/x/cpu.pressure`.
+    /// Returns the resource at the end of a path from a command or header: `/proc/pressure/io`, `/sys/fs/cgroup/x/cpu.pressure`.
     pub fn in_path(path: &str) -> Option<Self> {
         let name = path.rsplit('/').next()?;
         Self::named(name.strip_suffix(".pressure").unwrap_or(name))
     }
 }
 
-/// Who waited.
+/// How many tasks were stalled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Amount {
     /// At least one task.
@@ -40,18 +40,18 @@ pub enum Amount {
     Full,
 }
 
-/// One line.
+/// One line of a pressure file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pressure {
-    /// Of which resource; a line without its header does not tell.
+    /// The resource; `None` for a line without a header or path.
     pub resource: Option<Resource>,
-    /// Who waited.
+    /// Whether some or all tasks were stalled.
     pub amount: Amount,
-    /// Percent of the last 10 seconds.
+    /// The stalled share of the last 10 seconds, in percent.
     pub avg10: f64,
-    /// Percent of the last minute.
+    /// The stalled share of the last minute, in percent.
     pub avg60: f64,
-    /// Microseconds since the boot.
+    /// The total stall time since boot, in microseconds.
     pub total_us: u64,
     /// The line.
     pub quote: Quote,

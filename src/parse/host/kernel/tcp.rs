@@ -1,28 +1,28 @@
-//! Segments of TCP: `/proc/net/snmp`, and `netstat -s` which says the same in words.
+//! Parses the TCP segment counters in `/proc/net/snmp` and `netstat -s`.
 
 use crate::bundle::{Line, Quote};
 
-/// Segments of all connections of a host since its boot.
+/// The TCP segments of all connections of a host since boot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Segments {
-    /// Sent, without those that were sent again (`OutSegs`).
+    /// Segments sent, excluding retransmissions (`OutSegs`).
     pub sent: u64,
-    /// Sent again, for they were not acknowledged (`RetransSegs`).
+    /// Segments retransmitted because they were not acknowledged (`RetransSegs`).
     pub again: u64,
     /// The line.
     pub quote: Quote,
 }
 
-/// Reads the lines of one text.
+/// A line-by-line parser for the TCP counters in one text.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reader {
-    /// The names of the columns, which stand a line above the values.
+    /// The column names, from the line above the values.
     columns: Vec<String>,
     sent: Option<u64>,
 }
 
 impl Reader {
-    /// Takes the next line: whether it is one of these, and the segments where they are complete.
+    /// Parses the next line. Returns whether it was recognised, and the counters once both are known.
     pub(super) fn line(&mut self, line: Line<'_>) -> (bool, Option<Segments>) {
         let text = line.text().trim();
         if let Some(rest) = text.strip_prefix("Tcp: ") {
@@ -40,7 +40,7 @@ impl Reader {
             self.sent = Some(sent);
             return (true, None);
         }
-        // Older net-tools write it with one t.
+        // Older net-tools spell it `retransmited`.
         match number("segments retransmitted").or_else(|| number("segments retransmited")) {
             Some(again) => (true, self.sent.take().map(|sent| Segments { sent, again, quote: line.quote() })),
             None => (false, None),
@@ -49,7 +49,7 @@ impl Reader {
 }
 
 impl Segments {
-    /// What was sent, and sent again, after an earlier reading of the same host; `None` if a count fell.
+    /// Returns the segments sent and retransmitted since an earlier reading of the same host, or `None` if a counter decreased.
     pub fn since(&self, earlier: &Self) -> Option<(u64, u64)> {
         Some((self.sent.checked_sub(earlier.sent)?, self.again.checked_sub(earlier.again)?))
     }

@@ -1,5 +1,4 @@
-//! Lines of an exposition exactly as etcd writes them. There are a thousand or two in a text, and no other reader wants one: whoever has read one of
-//! them in full may take the next by this alone.
+//! A fast path for exposition lines exactly as etcd writes them. A text has one or two thousand of them, and no other parser needs any. After one such line has gone through all parsers, the following ones can be handled by this module alone.
 
 use std::fmt;
 
@@ -7,7 +6,7 @@ use memchr::{memchr, memrchr};
 
 use super::{Labels, MOST_LABELS, SUBJECTS, TYPES, can_be, figure, is_known, label_name, number};
 
-/// A line that can be nothing else.
+/// A line that is unambiguously part of an exposition.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(in crate::parse) enum Plain<'a> {
     /// `# HELP` or `# TYPE`.
@@ -16,17 +15,17 @@ pub(in crate::parse) enum Plain<'a> {
     Sample(Sample<'a>),
 }
 
-/// A sample of which nothing was copied.
+/// A sample that borrows from its line.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(in crate::parse) struct Sample<'a> {
-    /// Its name.
+    /// The metric's name.
     pub(in crate::parse) name: &'a str,
     labels: &'a str,
     value: &'a str,
 }
 
 impl Sample<'_> {
-    /// Its labels, sorted.
+    /// Returns the labels, sorted.
     pub(in crate::parse) fn labels(&self) -> Labels {
         let count = 1 + memchr::memchr_iter(b',', self.labels.as_bytes()).count();
         let (mut labels, mut rest) = (Labels::with_capacity(count), self.labels);
@@ -43,35 +42,35 @@ impl Sample<'_> {
         labels
     }
 
-    /// Its value.
+    /// Parses the value.
     pub(in crate::parse) fn value(&self) -> Option<f64> {
         figure(self.value)
     }
 }
 
-/// The sample that was read last: most of the next one stands in it already.
+/// The previous sample, which usually shares most of its text with the next one.
 #[derive(Clone, Default)]
 pub(in crate::parse) struct Before {
-    /// Its name and its labels.
+    /// The sample's name and labels.
     head: String,
     name_length: usize,
-    /// Where the values of its labels stand, and whether they are figures.
+    /// The start and end offset of each label value, and whether it must be a number.
     values: Vec<(usize, usize, bool)>,
 }
 
 impl Before {
-    /// The next sample is like no other.
+    /// Clears the sample, so that the next one is parsed from scratch.
     pub(in crate::parse) fn forget(&mut self) {
         self.head.clear();
     }
 
-    /// Whether a name with labels differs from the last one in values of labels and nothing else.
+    /// Whether a name with labels differs from the previous one only in label values. If so, it becomes the previous one.
     fn is_like(&mut self, head: &str) -> bool {
         let (next, last) = (head.as_bytes(), self.head.as_bytes());
         if last.is_empty() {
             return false;
         }
-        // Up to where both were compared, and the values that lie before that.
+        // The offsets up to which the new and the previous text have been compared.
         let (mut at, mut was) = (0, 0);
         let mut values = self.values.iter_mut();
         loop {
@@ -92,7 +91,7 @@ impl Before {
                 head.clone_into(&mut self.head);
                 return true;
             }
-            // The next one's value ends where no sign of a value stands.
+            // The new value ends at the first character that is not allowed in a value.
             let Some((from, to, is_figure, begin)) = value else { return false };
             let Some(length) = rest.iter().skip(same).position(|b| !is_of_value(*b)) else { return false };
             let end = at + same + length;
@@ -105,7 +104,7 @@ impl Before {
         }
     }
 
-    /// Reads a name with labels; none where they have a sign that another reader looks for.
+    /// Parses a name with labels. Returns `None` if they contain a character that another parser looks for.
     fn read(&mut self, head: &str) -> Option<()> {
         self.forget();
         self.values.clear();
@@ -123,14 +122,14 @@ impl Before {
         Some(())
     }
 
-    /// Reads labels up to the bracket at the end; their values have no sign that another reader looks for.
+    /// Parses labels up to the closing brace. Their values must not contain characters that another parser looks for.
     fn labels(&mut self, mut text: &str, mut at: usize) -> Option<()> {
         for _ in 0..MOST_LABELS {
             let (name, behind) = split_identifier(text)?;
             let behind = behind.strip_prefix("=\"")?;
             let end = behind.bytes().position(|b| !is_of_value(b))?;
             let (value, behind) = behind.split_at_checked(end)?;
-            // Who tells whose a sample is has several in one text.
+            // An instance label means that the text may contain several members.
             if SUBJECTS.contains(&name) {
                 return None;
             }
@@ -151,22 +150,21 @@ impl Before {
     }
 }
 
-/// It is no part of what was read.
+/// Omits the contents, which are not part of the parsed data.
 impl fmt::Debug for Before {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Before")
     }
 }
 
-/// How many bytes two texts have in common at their beginning.
+/// Returns the length of the common prefix of two texts, in bytes.
 fn common(one: &[u8], other: &[u8]) -> usize {
     let ((a, _), (b, _)) = (one.as_chunks::<8>(), other.as_chunks::<8>());
     let whole = 8 * a.iter().zip(b).take_while(|(a, b)| a == b).count();
     whole + one.iter().skip(whole).zip(other.iter().skip(whole)).take_while(|(a, b)| a == b).count()
 }
 
-/// Reads a line; none where it has anything that etcd would not write, or that means something to another reader. What it has in common with the
-/// sample before is not read again; whether their names are the same is told beside.
+/// Parses a line, skipping the parts that it shares with the previous sample. Also returns whether both have the same name. Returns `None` if the line contains anything that etcd would not write or that another parser looks for.
 pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut Before) -> Option<(Plain<'a>, bool)> {
     if let Some(comment) = text.strip_prefix("# ") {
         return is_comment(comment).then_some((Plain::Comment, false));
@@ -186,7 +184,7 @@ pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut Before) -> Option<
     Some((Plain::Sample(Sample { name, labels, value }), is_same))
 }
 
-/// Of each sign whether it is one of an identifier, and whether it is one of a label's value that no other reader looks for.
+/// For each byte: whether it is allowed in an identifier, and whether it is allowed in a label value because no other parser looks for it.
 #[expect(clippy::indexing_slicing, reason = "the table is made while the program is built, where an index beyond it is an error")]
 static SIGNS: [(bool, bool); 256] = {
     let mut signs = [(false, false); 256];
@@ -213,7 +211,7 @@ fn is_comment(comment: &str) -> bool {
     };
     let Some(told) = rest.strip_prefix(' ').filter(|_| is_known(name)) else { return false };
     match word {
-        // Nothing but these words of etcdctl are known wherever they stand.
+        // This is the only etcdctl phrase that is recognised anywhere in a line.
         "HELP" => !told.ends_with(' ') && told.bytes().all(is_of_sentence) && !told.contains("Failed to get leader: "),
         "TYPE" => TYPES.contains(&told),
         _ => false,
@@ -224,7 +222,7 @@ fn is_of_sentence(byte: u8) -> bool {
     is_of_value(byte) || matches!(byte, b' ' | b',' | b'(' | b')' | b'\'')
 }
 
-/// Whether a text is a value and nothing more, and one that the name may have.
+/// Whether a text is a single value that is valid for the metric's name.
 fn is_value(name: &str, text: &str) -> bool {
     let is_count = text.bytes().all(|b| b.is_ascii_digit()) && (text.len() == 1 || text.len() > 1 && !text.starts_with('0'));
     is_count || number(text).is_some_and(|(value, behind)| behind.is_empty() && can_be(name, value))

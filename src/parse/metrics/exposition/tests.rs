@@ -1,4 +1,4 @@
-//! Lines of metrics as they were written, torn and mended.
+//! Tests for intact, garbled and repaired metric lines.
 
 use super::*;
 

@@ -1,8 +1,8 @@
-//! The catalogue of metrics, and what its names promise.
+//! Tests for the catalogue of metric names.
 
 use super::*;
 
-/// What a diagnosis can rest on, by the names of etcd 2.1 to 3.7, of Prometheus's client and of go-grpc-prometheus.
+/// The metrics that a diagnosis can use, as named by etcd 2.1 to 3.7, the Prometheus client and go-grpc-prometheus.
 const READ: &[&str] = &[
     "etcd_server_proposals_committed_total",
     "etcd_server_proposals_applied_total",
