@@ -1,9 +1,9 @@
-//! The answer of `etcdctl auth status` (3.5 and later).
+//! Parses the output of `etcdctl auth status` (3.5 and later).
 
 use super::{Out, Screen};
 use crate::bundle::Line;
 
-/// Takes the line that says whether authentication is enabled.
+/// Parses the line that reports whether authentication is enabled.
 pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
     let Some(Ok(is_enabled)) = line.text().trim().strip_prefix("Authentication Status: ").map(str::parse) else { return false };
     out.say(Screen::AuthStatus(is_enabled), line.quote());

@@ -1,4 +1,4 @@
-//! Certificates: `openssl x509 -text`, `-dates`, `-enddate`, and kubeadm's and kubectl's list of them.
+//! Parses certificates from `openssl x509 -text`, `-dates` and `-enddate`, and from the certificate lists of kubeadm and kubectl.
 
 use std::collections::BTreeSet;
 
@@ -9,39 +9,39 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most names of one certificate that are kept.
+/// The maximum number of names kept for one certificate.
 const MOST_NAMES: usize = 100;
 
-/// A certificate, as far as a screen shows it.
+/// The fields of a certificate that a tool's output shows.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Certificate {
-    /// Who it is made out to; the name in kubeadm's list.
+    /// The subject, or the name in kubeadm's list.
     pub subject: Option<Untrusted>,
-    /// Who signed it.
+    /// The issuer.
     pub issuer: Option<Untrusted>,
-    /// From when it is good.
+    /// The start of the validity period.
     pub not_before: Option<(When, Untrusted)>,
-    /// Until when.
+    /// The end of the validity period.
     pub not_after: Option<(When, Untrusted)>,
-    /// The names and addresses for which it is good.
+    /// The subject alternative names: DNS names and addresses.
     pub names: BTreeSet<Untrusted>,
-    /// The tool itself says that its time is over: `<invalid>`.
+    /// Whether the tool itself reports the certificate as expired: `<invalid>`.
     pub is_over: bool,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for certificate details.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     open: Certificate,
     quote: Option<Quote>,
-    /// Where the time begins; the end is what is quoted, if it is there.
+    /// The line with the start of validity, quoted only if there is no line with the end.
     begin: Option<Quote>,
     in_text: bool,
     in_names: bool,
     in_list: bool,
 }
 
-/// What else `openssl x509 -text` prints.
+/// The prefixes of the other lines in `openssl x509 -text`.
 const OF_TEXT: &[&str] = &[
     "Data:",
     "Version: ",
@@ -149,7 +149,7 @@ impl Reader {
         };
         let date = format!("{month} {} {time}:00 {year} GMT", day.trim_end_matches(','));
         let as_read = format!("{month} {day} {year} {time} UTC");
-        // The authorities and Kubernetes' own certificates stand in the same list; etcd's have it in their names.
+        // The list also contains the CAs and Kubernetes' own certificates; etcd's have `etcd` in their names.
         if name.contains("etcd") {
             let certificate = Certificate {
                 subject: Some((*name).into()),
@@ -167,7 +167,7 @@ fn dated(text: &str) -> Option<(When, Untrusted)> {
     Some((printed(text)?, text.trim().into()))
 }
 
-/// Bytes in hex, and the headings between them.
+/// Whether a line is other `openssl x509 -text` output: hex bytes or the headings between them.
 fn is_of_text(text: &str) -> bool {
     let is_hex = text.contains(':') && text.split(':').all(|byte| byte.len() <= 2 && byte.bytes().all(|b| b.is_ascii_hexdigit()));
     is_hex || OF_TEXT.iter().any(|start| text.starts_with(start)) || text.ends_with("WithRSAEncryption")

@@ -1,4 +1,4 @@
-//! Clocks: `chronyc tracking`, `timedatectl`, `ntpq -p`, and what `date` shows.
+//! Parses clock information from `chronyc tracking`, `timedatectl`, `ntpq -p` and `date`.
 
 use super::{Out, Screen, number};
 use crate::{
@@ -6,16 +6,16 @@ use crate::{
     parse::log::printed,
 };
 
-/// How a clock is kept.
+/// The synchronisation state of a clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Clock {
-    /// How far it is ahead of its source, in microseconds; negative where it is behind.
+    /// How far the clock is ahead of its time source, in microseconds; negative if it is behind.
     pub ahead_us: Option<i64>,
-    /// Whether it follows a source.
+    /// Whether the clock is synchronised with a time source.
     pub synchronised: Option<bool>,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of clock tools.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     clock: Clock,
@@ -25,7 +25,7 @@ pub(super) struct Reader {
     in_timedatectl: bool,
 }
 
-/// Lines of `chronyc tracking`, of which all have their colon in one column.
+/// The keys of `chronyc tracking`, which aligns all colons in one column.
 const CHRONY: &[&str] = &[
     "Reference ID ",
     "Stratum ",
@@ -42,7 +42,7 @@ const CHRONY: &[&str] = &[
     "Leap status ",
 ];
 
-/// Lines of `timedatectl`, from systemd 219 on, and of its `timesync-status`.
+/// The keys of `timedatectl` (systemd 219 and later) and `timedatectl timesync-status`.
 const TIMEDATECTL: &[&str] = &[
     "Local time:",
     "Universal time:",
@@ -90,7 +90,7 @@ impl Reader {
         }
     }
 
-    /// The line that says how far it is off is quoted, else the one that says that it is not kept.
+    /// Records an offset or synchronisation state. The offset's line is quoted if there is one, otherwise the state's line.
     fn note(&mut self, line: Line<'_>, ahead_us: Option<i64>, synchronised: Option<bool>) {
         self.clock.synchronised = synchronised.or(self.clock.synchronised);
         if ahead_us.is_some() {
@@ -137,7 +137,7 @@ impl Reader {
             }
             "Offset" if typed.contains("timesync-status") || self.in_timedatectl => {
                 if let Some(offset) = span_us(value) {
-                    // What is shown is what must be added to the clock.
+                    // The offset shown is the correction to add to the clock.
                     self.note(line, Some(-offset), None);
                 }
                 return true;
@@ -147,7 +147,7 @@ impl Reader {
         self.in_timedatectl || typed.contains("timedatectl")
     }
 
-    /// `*ntp1.example.org 10.0.0.9 2 u 33 64 377 0.5 -12.3 0.1`: offset in milliseconds, of what must be added.
+    /// Parses `*ntp1.example.org 10.0.0.9 2 u 33 64 377 0.5 -12.3 0.1`. The offset is the correction to add, in milliseconds.
     fn ntpq(&mut self, text: &str, line: Line<'_>) -> bool {
         if !self.in_ntpq && !text.starts_with("remote") {
             return false;
@@ -177,7 +177,7 @@ fn micros(seconds: f64) -> i64 {
     (seconds * 1e6).round() as i64
 }
 
-/// systemd's spans: `-1min 2.3s`, `+12.5ms`, `-740us`.
+/// Parses a systemd time span into microseconds: `-1min 2.3s`, `+12.5ms`, `-740us`.
 fn span_us(text: &str) -> Option<i64> {
     let is_negative = text.starts_with('-');
     let mut total = 0.0;
@@ -203,7 +203,7 @@ fn is_source_of_chrony(text: &str) -> bool {
     is_row || text.starts_with("MS Name/IP address ") || (text.len() > 60 && text.bytes().all(|b| b == b'='))
 }
 
-/// A line that is a date and nothing else; a bare ISO date only behind `date`.
+/// Parses a line that contains only a date. A bare ISO date is accepted only as the output of `date`.
 fn date(text: &str, line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
     let is_asked = typed.split_whitespace().any(|word| word == "date");
     if !is_asked && !text.starts_with(|c: char| c.is_ascii_uppercase()) {

@@ -1,4 +1,4 @@
-//! `docker inspect`, and podman's and nerdctl's: how a container of etcd is, and how it ended. JSON, whole, in one line or torn.
+//! Parses the state and last termination of an etcd container from `docker inspect` and its podman and nerdctl equivalents. The JSON may be pretty-printed, on one line or truncated.
 
 use super::{Out, Screen};
 use crate::{
@@ -7,56 +7,56 @@ use crate::{
     text::Untrusted,
 };
 
-/// How a container is now.
+/// The current state of a container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Run {
-    /// Its process runs.
+    /// The container's process is running.
     Running,
-    /// It ended, or waits for its next start.
+    /// The container has exited or is waiting to restart.
     Down,
 }
 
-/// How a container ended last.
+/// The last termination of a container.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ended {
-    /// Killed for want of memory.
+    /// Whether the container was killed because it ran out of memory.
     pub by_oom: bool,
-    /// The exit code; above 128 it was a signal's number and 128.
+    /// The exit code. A value above 128 is 128 plus a signal number.
     pub exit_code: Option<i64>,
-    /// When.
+    /// The time of termination, parsed and as written.
     pub at: Option<(When, Untrusted)>,
-    /// The line that says so.
+    /// The line that reports the termination.
     pub quote: Quote,
 }
 
-/// A container of etcd.
+/// An etcd container.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Container {
-    /// Its name, or its pod's.
+    /// The name of the container or its pod.
     pub name: Option<Untrusted>,
     /// The namespace of its pod.
     pub namespace: Option<Untrusted>,
-    /// The host, where the screen names it.
+    /// The host, if the output names it.
     pub node: Option<Untrusted>,
-    /// etcd's `--name`, where its command is shown.
+    /// etcd's `--name`, if the output shows the command.
     pub member: Option<Untrusted>,
-    /// How it is.
+    /// The current state.
     pub run: Run,
-    /// Why it waits: `CrashLoopBackOff`, `ImagePullBackOff`.
+    /// The reason why the container is not running: `CrashLoopBackOff`, `ImagePullBackOff`.
     pub reason: Option<Untrusted>,
-    /// When it was started, where it runs.
+    /// The start time, if the container is running.
     pub since: Option<(When, Untrusted)>,
-    /// How it ended last.
+    /// The last termination.
     pub ended: Option<Ended>,
     /// Whether its readiness probe passes.
     pub ready: Option<bool>,
-    /// How often it was started anew.
+    /// The number of restarts.
     pub restarts: Option<u64>,
     /// A probe that failed.
     pub probe: Option<Quote>,
 }
 
-/// Reads keys of `docker inspect`, line by line.
+/// A line-by-line parser for the keys of `docker inspect`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     in_state: bool,
@@ -68,7 +68,7 @@ pub(super) struct Reader {
     restarts: Option<u64>,
     name: Option<Untrusted>,
     is_etcd: bool,
-    /// Who typed the command asked for a container of etcd.
+    /// Whether the command names an etcd container.
     is_asked_for: bool,
 }
 
@@ -81,7 +81,7 @@ impl Reader {
             self.in_state = true;
             let inner = text.trim_start_matches('{').trim_end_matches('}');
             inner.split(",\"").for_each(|pair| self.pair(pair, line));
-            // Who asks for the state of one container alone asks for etcd's.
+            // Assume that a state pasted on its own is that of etcd's container.
             self.is_etcd = true;
             return self.close(out);
         }
@@ -114,7 +114,7 @@ impl Reader {
             "StartedAt" if self.in_state => self.started = when(),
             "FinishedAt" if self.in_state => self.finished = when(),
             "RestartCount" => self.restarts = value.parse().ok(),
-            // docker's names begin with a slash, podman's do not; networks and mounts have names, too.
+            // Docker's names begin with a slash, podman's do not. Networks and mounts have names too.
             "Name" if self.run.is_some() && is_etcd(word.trim_start_matches('/')) => {
                 self.is_etcd = true;
                 self.name = Some(word.trim_start_matches('/').into());
@@ -125,7 +125,7 @@ impl Reader {
         }
     }
 
-    /// The command behind whose prompt the lines stand may name the container, of which only a part was printed.
+    /// Sets the command that produced the output. It may identify the container when the output is partial.
     pub(super) fn typed(&mut self, command: &str) {
         let mut words = command.split(['|', ';']).next().unwrap_or_default().split_whitespace();
         self.is_asked_for = words.any(|word| word == "inspect") && words.any(is_etcd);
@@ -156,13 +156,13 @@ impl Reader {
     }
 }
 
-/// Whether a container is called after etcd: `etcd`, `etcd-db-1`, `etcd1`, `k8s_etcd_etcd-master-1_…`; not `etcd-exporter`.
+/// Whether a container is named after etcd: `etcd`, `etcd-db-1`, `etcd1`, `k8s_etcd_etcd-master-1_…`, but not `etcd-exporter`.
 pub(super) fn is_etcd(name: &str) -> bool {
     const OTHERS: &[&str] = &["exporter", "backup", "defrag", "operator", "metrics", "keeper", "browser", "POD"];
     (name.starts_with("etcd") || name.starts_with("k8s_etcd_")) && !OTHERS.iter().any(|other| name.contains(other))
 }
 
-/// `quay.io/coreos/etcd:v3.5.9`, `registry.k8s.io/etcd:3.5.15-0`, `bitnami/etcd`.
+/// Whether an image is etcd's: `quay.io/coreos/etcd:v3.5.9`, `registry.k8s.io/etcd:3.5.15-0`, `bitnami/etcd`.
 pub(super) fn is_image(image: &str) -> bool {
     let last = image.rsplit('/').next().unwrap_or(image);
     last.split([':', '@']).next() == Some("etcd")

@@ -1,4 +1,4 @@
-//! Open files: `/proc/PID/limits`, `ulimit`, `LimitNOFILE`, and how many are open by `lsof` and counts of `/proc/PID/fd`.
+//! Parses open-file limits from `/proc/PID/limits`, `ulimit` and `LimitNOFILE`, and open-file counts from `lsof` and `/proc/PID/fd`.
 
 use super::{Out, Screen};
 use crate::bundle::{Line, Quote};
@@ -6,25 +6,25 @@ use crate::bundle::{Line, Quote};
 /// How many files a process may open, or has open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OpenFiles {
-    /// The limit that counts.
+    /// The effective (soft) limit.
     pub limit: Option<u64>,
-    /// How many are open.
+    /// The number of open files.
     pub open: Option<u64>,
-    /// The limit is that of a shell, and not of etcd: `ulimit`.
+    /// Whether the limit comes from `ulimit`, and so applies to a shell rather than to etcd.
     pub of_shell: bool,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for open-file limits and counts.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// Rows of etcd in a list of `lsof`, the first of them.
+    /// The number of etcd's rows in `lsof` output, and the first of them.
     listed: Option<(u64, Quote)>,
     in_list: bool,
     in_limits: bool,
     in_ulimit: bool,
 }
 
-/// What `/proc/PID/limits` lists beside open files.
+/// The prefixes of the other lines in `/proc/PID/limits`.
 const LIMITS: &[&str] = &["Max ", "Limit   "];
 
 impl Reader {
@@ -64,7 +64,7 @@ impl Reader {
         }
     }
 
-    /// `etcd 812 root 7u IPv4 …` below `COMMAND PID USER FD TYPE …`. Only numbers count: `cwd`, `txt` and `mem` are no descriptors.
+    /// Parses `etcd 812 root 7u IPv4 …` below `COMMAND PID USER FD TYPE …`. Only numeric FDs count; `cwd`, `txt` and `mem` are not descriptors.
     fn lsof(&mut self, text: &str, line: Line<'_>) -> bool {
         if !self.in_list && !text.starts_with("COMMAND") {
             return false;
@@ -83,7 +83,7 @@ impl Reader {
     }
 }
 
-/// What a bare number says behind the command that prints it.
+/// Interprets a bare number according to the command that printed it.
 fn number_of(typed: &str, number: u64) -> Option<OpenFiles> {
     let counts = typed.contains("wc -l") && (typed.contains("/fd") || typed.contains("lsof"));
     if counts {

@@ -1,29 +1,29 @@
-//! `fio`: how long syncs took. etcd's own guide runs it with `--fdatasync=1` and looks at the percentiles below `sync percentiles`.
+//! Parses fsync latency from `fio`. etcd's own guide runs it with `--fdatasync=1` and reads the values below `sync percentiles`.
 
 use std::time::Duration;
 
 use super::{Out, Screen, number};
 use crate::bundle::Line;
 
-/// The tail of syncs.
+/// The percentiles of fsync latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SyncTail {
-    /// Half of them were faster.
+    /// The median.
     pub p50: Option<Duration>,
-    /// 99 of 100 were faster.
+    /// The 99th percentile.
     pub p99: Duration,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `fio`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     in_job: bool,
-    /// Below `sync percentiles (usec):`, with the nanoseconds of its unit.
+    /// The unit in nanoseconds, while the parser is below `sync percentiles (usec):`.
     unit: Option<u64>,
     p50: Option<Duration>,
 }
 
-/// How the lines of a job begin.
+/// The prefixes of the lines in a job's report.
 const OF_JOB: &[&str] = &[
     "clat (",
     "lat (",

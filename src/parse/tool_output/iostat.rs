@@ -1,15 +1,15 @@
-//! `iostat`: CPU shares, and with `-x` how busy a device is, by the names of the columns.
+//! Parses `iostat` by column name: CPU usage and, with `-x`, device utilization.
 
 use super::{CpuShares, Out, Screen, number};
 use crate::bundle::Line;
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `iostat`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// Column names of what comes next.
+    /// The column names of the following rows.
     columns: Vec<String>,
     is_cpu: bool,
-    /// Reports of CPUs so far.
+    /// The number of CPU reports so far.
     reports: u32,
 }
 

@@ -1,27 +1,27 @@
-//! Events of Kubernetes, as `kubectl get events` and `kubectl describe pod` list them: the kubelet starts etcd anew because a probe fails.
+//! Parses the events in `kubectl get events` and `kubectl describe pod` in which the kubelet restarts etcd after a failed probe.
 
 use super::{Out, Screen, container::is_etcd};
 use crate::{bundle::Line, text::Untrusted};
 
-/// The kubelet ended etcd's container, to start it anew.
+/// A restart of etcd's container by the kubelet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Restart {
     /// The probe that failed: `liveness` or `startup`.
     pub probe: &'static str,
     /// The pod.
     pub pod: Option<Untrusted>,
-    /// Its namespace.
+    /// The pod's namespace.
     pub namespace: Option<Untrusted>,
-    /// The node on which it runs.
+    /// The node on which the pod runs.
     pub node: Option<Untrusted>,
-    /// It happened a moment ago, or has gone on at the same pace.
+    /// Whether the restarts are ongoing: the last one is recent, or they have continued at the same rate.
     pub recurs: bool,
 }
 
-/// So many seconds ago is a moment: a kubelet with kubeadm's settings needs some two minutes to give etcd up.
+/// The maximum age of a recent event, in seconds. With kubeadm's settings, the kubelet takes about two minutes to give up on etcd.
 const MOMENT: u64 = 600;
 
-/// `2m41s  Normal  Killing  pod/etcd-master-1  Container etcd failed liveness probe, will be restarted`; with `-A` the namespace stands in front.
+/// Parses `2m41s  Normal  Killing  pod/etcd-master-1  Container etcd failed liveness probe, will be restarted`. With `-A` the namespace comes first.
 pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
     let text = line.text().trim();
     let Some(probe) = restarted_for(text) else { return false };
@@ -35,35 +35,35 @@ pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
     true
 }
 
-/// The probe for whose failure a container is started anew.
+/// Returns the failed probe if the text reports a container restart.
 pub(super) fn restarted_for(text: &str) -> Option<&'static str> {
     let (before, _) = text.split_once(" probe, will be restarted")?;
     ["liveness", "startup"].into_iter().find(|probe| before.ends_with(probe))
 }
 
-/// A set of pods has the name of who uses it in front.
+/// Whether a pod is named after etcd. StatefulSet pods are prefixed with the application's name.
 fn is_its(pod: &str) -> bool {
     pod.find("etcd").and_then(|at| pod.get(at..)).is_some_and(is_etcd)
 }
 
-/// A static pod has its node's name behind its own; one of a set is a host by itself.
+/// Returns a pod's host. A static pod's name ends with its node's name; a StatefulSet pod counts as its own host.
 fn node_of(pod: &str) -> &str {
     pod.strip_prefix("etcd-").filter(|node| !node.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(pod)
 }
 
-/// Whether something in an event's column `Age` goes on: `2m41s (x41 over 3h)`, or a moment ago.
+/// Whether an event's `Age` column, such as `2m41s (x41 over 3h)`, shows that it repeats and is still ongoing.
 pub(super) fn recurs(event: &str) -> bool {
     let Some(last) = event.split_whitespace().find_map(age) else { return false };
     let repeated = event.split_once("(x").and_then(|(_, rest)| {
         let (count, rest) = rest.split_once(" over ")?;
         let over = age(rest.split(')').next()?)?;
-        // Two make no rhythm.
+        // Two occurrences do not establish a rate.
         over.checked_div(count.parse::<u64>().ok()?.checked_sub(1).filter(|steps| *steps > 1)?)
     });
     repeated.is_some_and(|pace| last <= MOMENT.max(2 * pace))
 }
 
-/// The seconds of an age as Kubernetes prints it: `41s`, `4m3s`, `3h2m`, `2d5h`.
+/// Parses an age as Kubernetes prints it into seconds: `41s`, `4m3s`, `3h2m`, `2d5h`.
 fn age(word: &str) -> Option<u64> {
     let (mut seconds, mut number) = (0_u64, None);
     for byte in word.bytes() {

@@ -1,4 +1,4 @@
-//! Load averages and CPU shares: `uptime`, `w`, the head of `top`, also busybox's, and what sysstat and `lscpu` say of the number of CPUs.
+//! Parses load averages and CPU usage from `uptime`, `w` and the summary of `top` (including busybox's), and the number of CPUs from sysstat and `lscpu`.
 
 use std::sync::LazyLock;
 
@@ -7,34 +7,34 @@ use memchr::memmem::Finder;
 use super::{Out, Screen, number};
 use crate::bundle::Line;
 
-/// A load average: how many tasks ran or wanted to, or waited for a disk.
+/// A load average: the mean number of tasks that were running, runnable or waiting for a disk.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Load {
-    /// Over one minute.
+    /// The one-minute average.
     pub one: f64,
 }
 
-/// Where CPU time goes, in percent of all CPUs.
+/// CPU usage by category, in percent of all CPUs.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct CpuShares {
-    /// Programs.
+    /// Time in user programs.
     pub user: f64,
-    /// The kernel.
+    /// Time in the kernel.
     pub system: f64,
-    /// Idle while a disk is waited for.
+    /// Idle time while waiting for disk I/O.
     pub iowait: f64,
-    /// Taken by the hypervisor for others. Zero where the tool does not show it.
+    /// Time that the hypervisor gave to other guests. Zero if the tool does not show it.
     pub steal: f64,
     /// Idle.
     pub idle: f64,
-    /// The average since the boot, as the first report of `iostat` and `vmstat` is.
+    /// Whether this is the average since boot, as in the first report of `iostat` and `vmstat`.
     pub since_boot: bool,
 }
 
 /// Reads lines of `uptime` and `top`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// Below the header of `top`'s processes.
+    /// Whether the parser is below the header of `top`'s process list.
     in_processes: bool,
 }
 
@@ -59,7 +59,7 @@ impl Reader {
             return true;
         }
         if self.in_processes && is_process(text) {
-            // What runs is read from a row of etcd by the reader of `ps`.
+            // Leave etcd's row to the `ps` parser, which records that etcd is running.
             return !text.split_whitespace().any(|word| word == "etcd" || word.ends_with("/etcd"));
         }
         self.in_processes = false;
@@ -67,12 +67,12 @@ impl Reader {
     }
 }
 
-/// What each line with load averages has.
+/// Finds the text that every load average line contains.
 static AVERAGE: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("oad average: "));
-/// What the header of processes has.
+/// Finds `PID`, which every process list header contains.
 static PID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("PID"));
 
-/// `16:07:14 up 52 min,  0 user,  load average: 21.84, 21.55, 14.79`, alone or behind `top - `, and busybox's `Load average: 0.1 0.2 0.3 …`.
+/// Parses `16:07:14 up 52 min,  0 user,  load average: 21.84, 21.55, 14.79`, alone or after `top - `, and busybox's `Load average: 0.1 0.2 0.3 …`.
 fn load(text: &str) -> Option<Load> {
     AVERAGE.find(text.as_bytes())?;
     let (before, behind) = text.split_once("load average: ").or_else(|| text.split_once("Load average: "))?;
@@ -88,7 +88,7 @@ fn load(text: &str) -> Option<Load> {
     at(1).and(at(2)).and(at(0)).map(|one| Load { one })
 }
 
-/// `%Cpu(s):  0.0 us,  0.0 sy, …`, `Cpu(s):  0.5%us, …` of procps before 3.3, `CPU:   0% usr …` of busybox. Single CPUs (`%Cpu0`) are left.
+/// Parses `%Cpu(s):  0.0 us,  0.0 sy, …`, `Cpu(s):  0.5%us, …` (procps before 3.3) and `CPU:   0% usr …` (busybox). Lines for single CPUs (`%Cpu0`) are ignored.
 fn cpu_line(text: &str) -> Option<CpuShares> {
     let heads = ["%Cpu(s):", "%CPU(s):", "Cpu(s):", "CPU(s):", "CPU:"];
     let behind = heads.iter().find_map(|head| text.strip_prefix(head))?;
@@ -113,7 +113,7 @@ fn cpu_line(text: &str) -> Option<CpuShares> {
     (has_user && has_idle).then_some(shares)
 }
 
-/// Numbers and letters apart: a comma between two digits is a decimal one.
+/// Splits a text into numbers and words. A comma between two digits is a decimal comma.
 fn words(text: &str) -> Vec<String> {
     let mut out: Vec<String> = vec![String::new()];
     let signs: Vec<char> = text.chars().collect();
@@ -153,7 +153,7 @@ fn is_process(text: &str) -> bool {
     words.next().is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit())) && words.count() >= 7
 }
 
-/// What else stands above the processes: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`, `Mem:  16331616k total, …`, `%Cpu0  : …`.
+/// Whether a line is another part of `top`'s summary: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`, `Mem:  16331616k total, …`, `%Cpu0  : …`.
 fn is_head_of_top(text: &str) -> bool {
     let is_memory =
         ["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"].iter().any(|s| text.starts_with(s));

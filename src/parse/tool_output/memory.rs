@@ -1,13 +1,13 @@
-//! `free`: how much memory the host has, and how much of it programs can still get.
+//! Parses the share of available memory from the output of `free`.
 
 use super::{Out, Screen, number};
 use crate::bundle::Line;
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `free`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     is_open: bool,
-    /// The place of the column of what programs can still get, the cache included: procps has it since 3.3.10.
+    /// The index of the `available` column, which includes the cache. procps has had it since 3.3.10.
     available: Option<usize>,
 }
 

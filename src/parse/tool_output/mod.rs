@@ -1,6 +1,6 @@
-//! Screens of other tools that are pasted beside etcd's answers: load, disks, sockets, clocks, certificates, limits, containers.
+//! Parses the output of other tools that users paste along with etcd's: load, disks, sockets, clocks, certificates, limits and containers.
 //!
-//! Each is known by its content, whether or not the command that printed it was pasted too.
+//! Each output is recognised by its content, whether or not its command was pasted too.
 
 mod auth_status;
 mod certificate;
@@ -36,53 +36,53 @@ pub use usage::Usage;
 
 use super::{etcdctl::Said, host::services::Service, log::When};
 
-/// What a screen says.
+/// A fact parsed from a tool's output.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Screen {
     /// Load averages: `uptime`, the first line of `top`, `w`.
     Load(Load),
     /// How many CPUs the host has: the banner of sysstat, `lscpu`.
     Cpus(u64),
-    /// Where CPU time goes, in percent: `top`, `iostat`, `vmstat`.
+    /// CPU usage in percent: `top`, `iostat`, `vmstat`.
     Cpu(CpuShares),
-    /// How busy a device is: `iostat -x`. No rule reads it yet.
+    /// A row of device utilization: `iostat -x`. No rule uses it yet.
     Device,
-    /// How much of the memory programs can still get, in percent: `free`. Old ones do not say it.
+    /// The available memory in percent: `free`. Old versions do not report it.
     Memory(Option<f64>),
-    /// What etcd takes of its host: `top`, `ps aux`.
+    /// etcd's memory and CPU usage: `top`, `ps aux`.
     Usage(Usage),
-    /// How long syncs took: `fio`.
+    /// The fsync latency: `fio`.
     Sync(SyncTail),
-    /// What `etcdctl check perf` found wrong.
+    /// A failed check of `etcdctl check perf`.
     Perf(PerfCheck),
-    /// Who listens where: `ss`, `netstat`.
+    /// A listening socket: `ss`, `netstat`.
     Listener(Listener),
-    /// Who is connected to etcd: `ss`, `netstat`.
+    /// A client connected to etcd: `ss`, `netstat`.
     Connected(Connected),
-    /// How far off a clock is: `chronyc tracking`, `timedatectl`, `ntpq -p`.
+    /// The clock's offset and synchronisation state: `chronyc tracking`, `timedatectl`, `ntpq -p`.
     Clock(Clock),
-    /// What the clock shows: `date`, `timedatectl`.
+    /// The host's current time: `date`, `timedatectl`.
     Date(When),
-    /// The time of a certificate: `openssl x509`, `kubeadm certs check-expiration`.
+    /// A certificate's validity period: `openssl x509`, `kubeadm certs check-expiration`.
     Certificate(Certificate),
-    /// How many files may be open, or are: `/proc/PID/limits`, `ulimit`, `lsof`.
+    /// The limit or number of open files: `/proc/PID/limits`, `ulimit`, `lsof`.
     Files(OpenFiles),
-    /// How a container of etcd is: `kubectl describe pod`, `kubectl get pod -o yaml`, `docker inspect`.
+    /// The state of an etcd container: `kubectl describe pod`, `kubectl get pod -o yaml`, `docker inspect`.
     Container(Container),
-    /// The kubelet starts etcd anew because a probe fails: `kubectl get events`, `kubectl describe pod`.
+    /// The kubelet restarted etcd because a probe failed: `kubectl get events`, `kubectl describe pod`.
     Restart(Restart),
-    /// Whether etcd runs, as a manager of services says.
+    /// Whether etcd is running, according to a service manager.
     Service(Service),
-    /// Whether data of API v2 are left: `etcdutl check v2store`.
+    /// Whether v2 API data remains: `etcdutl check v2store`.
     OldData(bool),
     /// Whether authentication is enabled: `etcdctl auth status`.
     AuthStatus(bool),
 }
 
-/// Most records of one text that are kept.
+/// The maximum number of records kept from one text.
 const MOST: usize = 2_000;
 
-/// Reads the screens of one passage, line by line.
+/// A line-by-line parser for the tool output in one passage.
 #[derive(Debug, Default)]
 pub struct Screens {
     said: Vec<Said<Screen>>,
@@ -101,7 +101,7 @@ pub struct Screens {
     pod: pod::Reader,
 }
 
-/// What readers put their records into.
+/// The sink for the records of all tool parsers.
 struct Out<'o>(&'o mut Vec<Said<Screen>>);
 
 impl Out<'_> {
@@ -113,19 +113,19 @@ impl Out<'_> {
 }
 
 impl Screens {
-    /// The command behind whose prompt the lines stand: a bare number says nothing without it.
+    /// Sets the command that produced the following lines. A bare number is meaningless without it.
     pub fn typed(&mut self, command: &str) {
         self.typed = Some(command.into());
         self.container.typed(command);
         self.pod.typed(command);
     }
 
-    /// Looks at a line that another reader may take: `docker inspect` prints JSON.
+    /// Inspects a line that another parser may consume, since `docker inspect` prints JSON.
     pub fn look_at(&mut self, line: Line<'_>) {
         self.container.line(line, &mut Out(&mut self.said));
     }
 
-    /// Takes the next line. True if it is one of such a screen.
+    /// Parses the next line. Returns true if it is output of a known tool.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let out = &mut Out(&mut self.said);
         let typed = self.typed.as_deref().unwrap_or_default();
@@ -146,17 +146,17 @@ impl Screens {
             || self.certificate.line(line, out)
     }
 
-    /// Takes what was read elsewhere.
+    /// Adds a record that was parsed elsewhere.
     pub fn add(&mut self, said: Said<Screen>) {
         Out(&mut self.said).say(said.what, said.quote);
     }
 
-    /// Takes a row of a process's limits. True if it is one, as [`Screens::line`] would say of it.
+    /// Parses a row of a process's limits. Returns true if it is one, as [`Self::line`] would.
     pub fn limit(&mut self, line: Line<'_>) -> bool {
         self.files.line(line, self.typed.as_deref().unwrap_or_default(), &mut Out(&mut self.said))
     }
 
-    /// All that was said, when the passage is over.
+    /// Ends the passage and returns all records.
     pub fn finish(mut self) -> Vec<Said<Screen>> {
         let out = &mut Out(&mut self.said);
         self.sockets.close(out);
@@ -169,7 +169,7 @@ impl Screens {
     }
 }
 
-/// A number, with a point or, as some locales have it, a comma.
+/// Parses a number with a decimal point or, as in some locales, a decimal comma.
 fn number(word: &str) -> Option<f64> {
     let digits = |w: &str| !w.is_empty() && w.bytes().all(|b| b.is_ascii_digit());
     let is_number = match word.strip_prefix('-').unwrap_or(word).split_once(['.', ',']) {
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
     use crate::bundle::Source;
 
-    /// What a text says, printed behind a command.
+    /// Parses a text as the output of a command.
     pub(super) fn read(typed: &str, text: &str) -> Vec<Screen> {
         let source = Source::new("screen.txt");
         let mut screens = Screens::default();
@@ -199,14 +199,14 @@ mod tests {
         said.into_iter().map(|s| s.what).collect()
     }
 
-    /// The one thing that a text says.
+    /// Parses a text that yields exactly one record.
     pub(super) fn one(typed: &str, text: &str) -> Screen {
         let said: [Screen; 1] = read(typed, text).try_into().unwrap();
         let [screen] = said;
         screen
     }
 
-    /// The lines of a text that no screen is known for.
+    /// Returns the lines that no tool parser recognises.
     pub(super) fn unknown(text: &str) -> Vec<&str> {
         let source = Source::new("screen.txt");
         let mut screens = Screens::default();

@@ -1,9 +1,9 @@
-//! What `etcdutl check v2store` found: whether data of API v2 are left, which etcd 3.6 refuses.
+//! Parses the output of `etcdutl check v2store`: whether v2 API data remains, which etcd 3.6 rejects.
 
 use super::{Out, Screen};
 use crate::bundle::Line;
 
-/// Takes its answer (3.5 to 3.7).
+/// Parses the result line (3.5 to 3.7).
 pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
     let text = line.text().trim().trim_start_matches("Error: ");
     let has_data = match text.split_once(" in ") {

@@ -1,16 +1,16 @@
-//! `etcdctl check perf`: what it measured and found too slow.
+//! Parses the failed checks in the output of `etcdctl check perf`.
 
 use super::{Out, Screen};
 use crate::{bundle::Line, text::Untrusted};
 
-/// A measure that failed.
+/// A failed check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PerfCheck {
-    /// The words behind `FAIL: `.
+    /// The message after `FAIL: `.
     pub failed: Untrusted,
 }
 
-/// What its lines begin with, without `PASS: ` and `FAIL: ` (3.2 to 3.7).
+/// The prefixes of result lines, without `PASS: ` and `FAIL: ` (3.2 to 3.7).
 const MEASURES: &[&str] = &[
     "Throughput is ",
     "Throughput too low: ",
@@ -21,10 +21,10 @@ const MEASURES: &[&str] = &[
     "ERROR(",
 ];
 
-/// Takes a line. True if it is one of that check.
+/// Parses a line. Returns true if it is output of `etcdctl check perf`.
 pub(super) fn line(line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
     let text = line.text().trim();
-    // A progress bar goes before the first line, in the same stream.
+    // A progress bar precedes the first line in the same stream.
     let text = text.rsplit_once('\r').map_or(text, |(_, last)| last);
     let text = ["PASS: ", "FAIL: "].iter().find_map(|mark| from(text, mark)).unwrap_or(text);
     let (mark, words) = match text.split_at_checked(6) {
@@ -34,7 +34,7 @@ pub(super) fn line(line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
     let is_measure = MEASURES.iter().any(|measure| words.starts_with(measure));
     let is_pass = || match mark {
         Some(mark) => mark == "PASS: ",
-        // `Slowest request took too long` goes without a mark.
+        // `Slowest request took too long` has no `FAIL: ` prefix.
         None => !text.contains(" too long: ") && !text.contains(" too high: "),
     };
     if is_measure && !is_pass() {
@@ -43,7 +43,7 @@ pub(super) fn line(line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
     is_measure || (typed.contains("check perf") && matches!(text, "PASS" | "FAIL"))
 }
 
-/// A text from a mark in it on.
+/// Returns the text from the first occurrence of `mark` on.
 fn from<'t>(text: &'t str, mark: &str) -> Option<&'t str> {
     if text.contains(mark) { text.get(text.find(mark)?..) } else { None }
 }

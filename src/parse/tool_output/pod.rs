@@ -1,4 +1,4 @@
-//! `kubectl describe pod`: how etcd's container is, how it ended last, and what probes said.
+//! Parses `kubectl describe pod`: the state of etcd's container, its last termination, and failed probes.
 
 use super::{
     Out, Screen,
@@ -11,26 +11,26 @@ use crate::{
     text::Untrusted,
 };
 
-/// Reads the lines of one or several pods.
+/// A line-by-line parser for the descriptions of one or more pods.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     pod: Option<Untrusted>,
     namespace: Option<Untrusted>,
     node: Option<Untrusted>,
-    /// Below `Containers:`; the container's name stands alone behind two blanks.
+    /// Whether the parser is below `Containers:`, where each container's name is alone on a line, indented by two spaces.
     in_containers: bool,
     in_events: bool,
-    /// The part of a container in which `Reason:` and the like stand.
+    /// The current section of the container, to which `Reason:` and similar keys belong.
     part: Part,
     open: Option<Open>,
-    /// Of a description that somebody cut: the last line that may name a container, and how deep the container's name stands whose lines come.
+    /// For a partial description: the indentation and text of the last line that may name a container.
     named: Option<(usize, String)>,
     within: Option<usize>,
-    /// The pod of etcd for which the command asks, by its name.
+    /// The name of the etcd pod in the command.
     asked: Option<String>,
-    /// Containers that wait for the events below them.
+    /// Finished containers, kept until the events below them have been read.
     done: Vec<(Container, Quote)>,
-    /// The kubelet started etcd anew, by its own word, or by what it said of a probe.
+    /// A restart of etcd by the kubelet, either reported directly or inferred from a failed probe.
     restart: Option<(Restart, Quote)>,
 }
 
@@ -85,15 +85,15 @@ impl Reader {
         true
     }
 
-    /// The command that printed it: `kubectl describe pod gate-etcd-0`.
+    /// Sets the command that produced the output: `kubectl describe pod gate-etcd-0`.
     pub(super) fn typed(&mut self, command: &str) {
         let mut words = command.split_whitespace().skip_while(|word| *word != "describe");
-        // A set of pods has the name of who uses it in front.
+        // StatefulSet pods are prefixed with the application's name.
         let is_its = |word: &&str| word.find("etcd").and_then(|at| word.get(at..)).is_some_and(is_etcd);
         self.asked = words.find(is_its).map(|pod| pod.trim_start_matches("pod/").to_owned());
     }
 
-    /// The part of a description that tells of one container: its name, and right below it `Container ID:  containerd://…`.
+    /// Parses an excerpt that describes one container: its name, directly followed by `Container ID:  containerd://…`.
     fn excerpt(&mut self, text: &str, indent: usize, line: Line<'_>, out: &mut Out<'_>) -> bool {
         if self.within.is_some_and(|name| indent > name) {
             self.of_container(text, line);
@@ -102,7 +102,7 @@ impl Reader {
         if self.within.take().is_some() {
             self.close(out);
         }
-        // Who asked for etcd's pod may have kept the lines of its state alone.
+        // If the command names an etcd pod, the user may have pasted only its state.
         if self.asked.is_some() && indent > 0 && (text.starts_with("State: ") || text.starts_with("Last State: ")) {
             (self.open, self.within) = (Some(Open { name: "etcd".to_owned(), ..Open::default() }), Some(indent - 1));
             self.of_container(text, line);
@@ -118,14 +118,14 @@ impl Reader {
         false
     }
 
-    /// `Name:   etcd-master-1`, `Node:   master-1/10.0.0.11`, `Containers:`, `Events:` and the other headings of a pod.
+    /// Parses a top-level key of a pod, such as `Name:   etcd-master-1`, `Node:   master-1/10.0.0.11`, `Containers:` or `Events:`.
     fn top(&mut self, text: &str, out: &mut Out<'_>) -> bool {
         let Some((key, value)) = text.split_once(':').filter(|(key, _)| is_key(key)) else {
             self.close(out);
             return false;
         };
         let value = value.trim();
-        // Prose has one blank behind the colon, a description aligns its values.
+        // Prose has one space after the colon; a description aligns its values.
         if key == "Name" && text.contains(":   ") && !value.contains(' ') {
             self.close(out);
             self.pod = Some(value.into());
@@ -190,7 +190,7 @@ impl Reader {
     fn end_container(&mut self) {
         let Some(open) = self.open.take() else { return };
         let pod = self.pod.as_ref().map(Untrusted::raw).unwrap_or_default();
-        // Beside etcd there may be an exporter or a backup in its pod.
+        // etcd's pod may also contain an exporter or a backup container.
         let is_it = is_etcd(&open.name) && (open.is_image || open.name == "etcd") || (is_etcd(pod) && open.is_image);
         let Some((run, quote)) = open.run.filter(|_| is_it) else { return };
         let container = Container {
@@ -232,8 +232,7 @@ impl Reader {
     }
 }
 
-/// The probe that failed, where the container was ended by a signal again and again, and not for want of memory: the kubelet's own word on it is kept for
-/// an hour only, or was not copied.
+/// Returns the failed probe if the container was repeatedly killed by a signal, and not for lack of memory. The kubelet's own restart event is kept for only an hour, and may not have been pasted.
 fn killed_for(text: &str, container: &Container) -> Option<&'static str> {
     const OFTEN: u64 = 3;
     let by_signal = |ended: &Ended| matches!(ended.exit_code, Some(137 | 143)) && !ended.by_oom;
@@ -246,7 +245,7 @@ fn ended(line: Line<'_>) -> Ended {
     Ended { by_oom: false, exit_code: None, at: None, quote: line.quote() }
 }
 
-/// `Priority Class Name`: words that begin in upper case.
+/// Whether a text is a key of capitalized words, such as `Priority Class Name`.
 fn is_key(key: &str) -> bool {
     !key.is_empty()
         && key.len() <= 32

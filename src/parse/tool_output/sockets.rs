@@ -1,4 +1,4 @@
-//! `ss` and `netstat`: who listens where, and who is connected to etcd.
+//! Parses listening sockets and etcd's client connections from `ss` and `netstat`.
 
 use std::collections::BTreeMap;
 
@@ -8,48 +8,48 @@ use crate::{
     text::Untrusted,
 };
 
-/// A process that listens.
+/// A listening socket.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listener {
     /// `10.0.0.1:2379`, `*:2379`, `[::]:2379`.
     pub address: Untrusted,
-    /// Its port.
+    /// The port number.
     pub port: u16,
-    /// The program, where who asked was allowed to see it.
+    /// The program's name, if the user had permission to see it.
     pub process: Option<Untrusted>,
-    /// Its process id.
+    /// The process id.
     pub pid: Option<u64>,
-    /// Connections that the kernel took and the process did not.
+    /// The number of connections that the kernel has queued and the process has not accepted.
     pub waiting: u64,
 }
 
 /// A client's connections to one etcd.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Connected {
-    /// Its address, without the port.
+    /// The client's address, without the port.
     pub address: Untrusted,
-    /// The program, where it runs on the host that was asked.
+    /// The client program, if it runs on the same host.
     pub process: Option<Untrusted>,
-    /// How many connections it has.
+    /// The number of connections.
     pub connections: u64,
-    /// What etcd sent to it since they were opened; zero where only connections were listed.
+    /// The bytes that etcd has sent over these connections; zero if the output has no connection details.
     pub bytes: u64,
 }
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `ss` and `netstat`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     in_table: bool,
     open: Vec<Open>,
 }
 
-/// An open connection, as one of its ends is listed.
+/// An open connection, as listed from one of its ends.
 #[derive(Debug)]
 struct Open {
     local: Box<str>,
     peer: Box<str>,
     process: Option<Box<str>>,
-    /// What was sent to the peer.
+    /// The bytes sent to the peer.
     sent: u64,
     quote: Quote,
 }
@@ -60,7 +60,7 @@ const CLIENT_PORT: &str = "2379";
 /// The port on which members usually talk to each other.
 const PEER_PORT: &str = "2380";
 
-/// Most connections of one text that are kept.
+/// The maximum number of connections kept from one text.
 const MOST: usize = 5_000;
 
 /// States in which `ss` prints connections.
@@ -93,7 +93,7 @@ impl Reader {
             return true;
         }
         let first = text.split_whitespace().next().unwrap_or_default();
-        // With a state asked for, ss leaves its column out.
+        // `ss` omits the state column when it filters by state.
         let is_number = self.in_table && first.bytes().all(|b| b.is_ascii_digit());
         if !is_number && !STATES.contains(&first) && !matches!(first, "tcp" | "tcp6" | "udp" | "udp6" | "unix" | "u_str") {
             self.in_table = false;
@@ -138,15 +138,15 @@ impl Reader {
         true
     }
 
-    /// Who was connected, when all lines are read.
+    /// Records the connected clients after all lines have been read.
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let open = std::mem::take(&mut self.open);
-        // `collect` asks for the connections of one port alone, whichever it is.
+        // `collect` lists the connections of a single port, which need not be 2379.
         let is_in = |port: &str, open: &Open| port_of(&open.local) == port || port_of(&open.peer) == port;
         let ends = open.first().into_iter().flat_map(|first| [&first.local, &first.peer]);
         let shared = ends.map(|end| port_of(end)).find(|port| *port != PEER_PORT && open.iter().all(|open| is_in(port, open)));
         let port = if open.iter().any(|open| is_in(CLIENT_PORT, open)) { CLIENT_PORT } else { shared.unwrap_or(CLIENT_PORT) };
-        // A client on the same host is listed by its own end too, and only that names its program.
+        // A client on the same host is also listed from its own end, and only that row names its program.
         let programs: BTreeMap<_, _> =
             open.iter().filter(|open| port_of(&open.peer) == port).map(|open| (&open.local, &open.process)).collect();
         let mut all: BTreeMap<(&str, Option<&str>), Connected> = BTreeMap::new();
@@ -197,7 +197,7 @@ fn listener(words: &[&str]) -> Option<Listener> {
             (told.map(|(_, name)| name), told.and_then(|(pid, _)| pid.parse().ok()))
         }
     };
-    // ss prints the queues behind the state, netstat in front of the address.
+    // `ss` prints the queues after the state, `netstat` before the address.
     let state = words.iter().position(|word| *word == "LISTEN")?;
     let number = |at: usize| words.get(at).and_then(|word| word.parse::<u64>().ok());
     let waiting = number(state + 1).or_else(|| number(1)).unwrap_or_default();

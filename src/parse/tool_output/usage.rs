@@ -1,4 +1,4 @@
-//! What etcd takes of its host, by its row of `top` or `ps aux`.
+//! Parses etcd's memory and CPU usage from its row in `top` or `ps aux`.
 
 use std::sync::LazyLock;
 
@@ -7,24 +7,24 @@ use memchr::memmem::Finder;
 use super::{Out, Screen, number};
 use crate::bundle::Line;
 
-/// What a process of etcd uses.
+/// The resource usage of an etcd process.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Usage {
-    /// Memory, in bytes. What it has mapped of its database counts too.
+    /// Resident memory in bytes, including the mapped pages of the database.
     pub memory: f64,
-    /// The same in percent of the host's memory.
+    /// Resident memory as a percentage of the host's memory.
     pub share: Option<f64>,
-    /// Time of processors, in percent of one.
+    /// CPU usage as a percentage of one CPU.
     pub cpu: Option<f64>,
 }
 
-/// Looks at the rows below a header, and leaves them to others.
+/// Inspects the rows below a header without consuming them.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     columns: Option<Columns>,
 }
 
-/// Where they stand in a row.
+/// The indexes of the relevant columns.
 #[derive(Clone, Copy, Debug)]
 struct Columns {
     memory: usize,
@@ -33,7 +33,7 @@ struct Columns {
     command: usize,
 }
 
-/// What each header has.
+/// Finds `PID`, which every header contains.
 static PID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("PID"));
 
 impl Reader {
@@ -47,7 +47,7 @@ impl Reader {
     }
 }
 
-/// The columns that a header names. A date of several words would shift those behind it.
+/// Locates the columns in a header. Rejects headers with `STARTED`, whose multi-word date would shift the later columns.
 fn columns(header: &str) -> Option<Columns> {
     let names: Vec<&str> = header.split_whitespace().collect();
     let at = |wanted: &[&str]| names.iter().position(|name| wanted.contains(name));
@@ -69,7 +69,7 @@ impl Columns {
     }
 }
 
-/// `157948`, in KiB; `512.3m`, `2.5g` and `0.1t` of `top`.
+/// Parses a size into bytes: `157948` in KiB, or `512.3m`, `2.5g` and `0.1t` from `top`.
 fn size(word: &str) -> Option<f64> {
     let (digits, power) = match word.as_bytes().last()? {
         b'm' => (word.strip_suffix('m')?, 2),

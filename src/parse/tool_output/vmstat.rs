@@ -1,9 +1,9 @@
-//! `vmstat`: CPU shares by the names of the columns.
+//! Parses CPU usage from `vmstat` by column name.
 
 use super::{CpuShares, Out, Screen};
 use crate::bundle::Line;
 
-/// Reads the lines of an output.
+/// A line-by-line parser for the output of `vmstat`.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     columns: Vec<String>,

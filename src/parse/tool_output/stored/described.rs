@@ -1,4 +1,4 @@
-//! The last words of a container in `kubectl describe pod`: behind `Message:` they stand as they were printed, from the beginning of the line.
+//! Extracts a container's last log lines from `kubectl describe pod`, where they follow `Message:` verbatim and unindented.
 
 use super::{
     Share, pod,
@@ -6,25 +6,25 @@ use super::{
 };
 use crate::{bundle::Line, parse::tool_output::container::is_etcd, text::Untrusted};
 
-/// Most lines that they can have: the kubelet keeps 80.
+/// The maximum number of lines in a message. The kubelet keeps 80.
 const MOST_LINES: u32 = 100;
 
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// It is a pod of etcd.
+    /// Whether the pod is an etcd pod.
     is_its: bool,
     node: Option<Untrusted>,
-    /// How a container is, or how it ended, is being told.
+    /// Whether the parser is inside a container's `State` or `Last State`.
     is_state: bool,
-    /// So many lines of a message were read.
+    /// The number of lines read so far, while inside a message.
     message: Option<u32>,
     words: Words,
-    /// Those of containers that are not well.
+    /// The log lines of containers that are not ready.
     lines: Words,
 }
 
 impl Reader {
-    /// Whether the next line is a part of last words, whatever it looks like.
+    /// Whether the next line belongs to a message, whatever it looks like.
     pub(super) fn is_open(&self) -> bool {
         self.message.is_some()
     }
@@ -33,7 +33,7 @@ impl Reader {
         let text = line.text();
         let inner = text.trim_start();
         if let Some(count) = self.message {
-            // What follows them says that they are over.
+            // `Exit Code:` follows the message and marks its end.
             let is_over = text.starts_with(' ') && inner.starts_with("Exit Code:") || count >= MOST_LINES;
             self.message = Some(count + 1).filter(|_| !is_over);
             if is_over {
@@ -68,7 +68,7 @@ impl Reader {
         Share::All
     }
 
-    /// The description is over.
+    /// Finishes the current description.
     pub(super) fn close(&mut self, pod: &mut pod::Reader) {
         let whole = std::mem::take(self);
         let mut lines = whole.lines;

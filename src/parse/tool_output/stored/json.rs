@@ -1,4 +1,4 @@
-//! JSON, laid out or in one line: the keys that lead to each value.
+//! Tracks the path to each value in pretty-printed or single-line JSON.
 
 use std::ops::Range;
 
@@ -7,38 +7,38 @@ use memchr::memmem;
 use super::{Share, Step, pod, words::Value, yaml::closing};
 use crate::bundle::Line;
 
-/// Keys with which an object of Kubernetes begins.
+/// The keys with which a Kubernetes object can begin.
 const BEGINNINGS: &[&str] = &["\"apiVersion\"", "\"kind\"", "\"items\"", "\"metadata\""];
 
-/// Where the states of containers stand, which only a pod has.
+/// The common suffix of the keys for container statuses, which only a pod has.
 const STATUSES: &str = "ontainerStatuses\"";
 
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     path: Vec<Step>,
-    /// Of each step, whether it is a list.
+    /// For each path element, whether it is a list.
     lists: Vec<bool>,
-    /// The key whose value comes.
+    /// The key of the next value.
     key: Option<String>,
-    /// It has a line for each value.
+    /// Whether the JSON has one value per line.
     is_laid_out: bool,
-    /// The outermost object was closed.
+    /// Whether the outermost object has been closed.
     is_over: bool,
-    /// What others may read of a line that holds a whole pod.
+    /// The parts of a single-line pod that other parsers may see.
     told: Vec<Range<usize>>,
-    /// Something in the line is the pod's alone.
+    /// Whether the line contains something that only the pod parser should see.
     is_its: bool,
 }
 
 impl Reader {
-    /// Whether an object begins with a trimmed line, or with a brace that stood alone before it.
+    /// Returns a parser if an object begins on this trimmed line, or with a lone brace on the previous line.
     pub(super) fn begin(text: &str, is_behind_brace: bool) -> Option<Self> {
         let is_object = |text: &str| BEGINNINGS.iter().any(|key| text.starts_with(key));
         let is_part = || text.starts_with('"') && text.ends_with('[') && text.contains(STATUSES);
         if is_behind_brace && is_object(text) {
             return Some(Self { path: vec![Step::Root], lists: vec![false], is_laid_out: true, ..Self::default() });
         }
-        // Of the part that somebody copied the steps to it are missing.
+        // A partial copy lacks the enclosing keys.
         if is_part() {
             return Some(Self {
                 path: vec![Step::Root, Step::Status],
@@ -56,10 +56,10 @@ impl Reader {
         self.is_over
     }
 
-    /// Takes the next line. `None` if it is no part of the object.
+    /// Parses the next line. Returns `None` if it is not part of the object.
     pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Share> {
         let text = line.text();
-        // Behind an object that was cut off, a log may follow.
+        // A log may follow a truncated object.
         if self.is_laid_out && text.starts_with("{\"") {
             return None;
         }
@@ -104,7 +104,7 @@ impl Reader {
         1
     }
 
-    /// A key or a value between quotation marks; its length. A string that does not end was torn.
+    /// Parses a quoted key or value and returns its length, or `None` if the string is truncated.
     fn string(&mut self, line: Line<'_>, at: usize, pod: &mut pod::Reader) -> Option<usize> {
         let inner = line.text().get(at + 1..)?;
         let end = closing(inner, '"')?;
@@ -118,7 +118,7 @@ impl Reader {
         Some(end + 2)
     }
 
-    /// A number, `true`, `false` or `null`; its length.
+    /// Parses a number, `true`, `false` or `null` and returns its length.
     fn bare(&mut self, line: Line<'_>, at: usize, pod: &mut pod::Reader) -> Option<usize> {
         let rest = line.text().get(at..)?;
         let end = rest.find([',', '}', ']', ' ']).unwrap_or(rest.len());
@@ -131,7 +131,7 @@ impl Reader {
         let key = self.key.take().unwrap_or_default();
         let is_its = pod.share(&self.path, &key, value.word()) == Share::Pod;
         self.is_its |= is_its;
-        // In a line with many values each is quoted by itself, with its key.
+        // In a line with many values, quote each one separately with its key.
         let text = line.text();
         let with_key =
             place.start.checked_sub(key.len() + 3).filter(|from| text.get(*from..).is_some_and(|t| t.starts_with('"')));

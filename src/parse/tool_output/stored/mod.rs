@@ -1,7 +1,6 @@
-//! Pods as Kubernetes keeps them: `kubectl get pod -o yaml` and `-o json`, of one or of many, whole or the part that somebody copied.
+//! Parses pod objects from `kubectl get pod -o yaml` and `-o json`: one pod or many, complete or partially copied.
 //!
-//! Most of such an object is settings, which complain of nothing, and of a container that ended the last lines of its log. Whether these are the past
-//! or the best evidence there is, shows only when the whole object was read. So they are kept until then, and others read the rest of the text alone.
+//! Such an object consists mostly of settings, which report no problems, and of the last log lines of terminated containers. Only the complete object shows whether those lines are outdated or the best available evidence. They are therefore held back until its end, and other parsers see only the rest of the text.
 
 mod described;
 mod json;
@@ -13,10 +12,10 @@ pub use pod::Pod;
 
 use crate::bundle::Line;
 
-/// A step on the way to a value: the key of an object, or an item of a list.
+/// One element of the path to a value: an object key or a list item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// The outermost object of JSON.
+    /// The outermost JSON object.
     Root,
     Item,
     Items,
@@ -31,7 +30,7 @@ enum Step {
     Waiting,
     Terminated,
     Command,
-    /// Whom an event is about.
+    /// The object that an event refers to.
     Involved,
     Other,
 }
@@ -57,15 +56,15 @@ impl Step {
     }
 }
 
-/// Deepest value that is followed; a pod has some twelve steps.
+/// The maximum nesting depth that is followed. A pod has about twelve levels.
 const DEEPEST: usize = 64;
 
-/// Whose a line is.
+/// Which parsers get to see a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Share {
-    /// Anybody's: no line of a pod, or one that others read as well.
+    /// All parsers: the line is not part of a pod, or is useful to them too.
     All,
-    /// The pod's alone.
+    /// Only the pod parser.
     Pod,
 }
 
@@ -81,14 +80,14 @@ pub struct Pods {
 enum Form {
     #[default]
     None,
-    /// A brace stood alone in a line.
+    /// The previous line was a lone opening brace.
     Brace,
     Yaml(yaml::Reader),
     Json(json::Reader),
 }
 
 impl Pods {
-    /// Takes the next line, and says whose it is.
+    /// Parses the next line and returns which parsers should see it.
     pub fn line(&mut self, line: Line<'_>) -> Share {
         let taken = match &mut self.form {
             Form::Yaml(yaml) => yaml.line(line, &mut self.reader),
@@ -107,7 +106,7 @@ impl Pods {
         self.begin(line)
     }
 
-    /// What is not within an object may begin one.
+    /// Handles a line outside any object, which may start one.
     fn begin(&mut self, line: Line<'_>) -> Share {
         let text = line.text().trim();
         let is_behind_brace = matches!(self.form, Form::Brace);
@@ -133,12 +132,12 @@ impl Pods {
         !matches!(self.form, Form::None) || self.described.is_open()
     }
 
-    /// The next pod of which all was read.
+    /// Removes and returns the next completely parsed pod.
     pub fn take(&mut self) -> Option<Pod> {
         self.reader.next()
     }
 
-    /// The text is over.
+    /// Flushes the pod that is pending at the end of the text.
     pub fn finish(&mut self) {
         self.form = Form::None;
         self.described.close(&mut self.reader);

@@ -1,4 +1,4 @@
-//! What the object of a pod says: where it runs, how its containers are and ended, and etcd's command line.
+//! Extracts a pod's node, the states and terminations of its containers, and etcd's command line from the pod object.
 
 use std::collections::VecDeque;
 
@@ -20,46 +20,46 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most bytes of a command line that are kept.
+/// The maximum length of a command line, in bytes.
 const LONGEST_COMMAND: usize = 16 * 1024;
-/// Most containers of a pod that are kept; OpenShift's etcd has eight.
+/// The maximum number of containers kept for one pod. OpenShift's etcd pod has eight.
 const MOST_CONTAINERS: usize = 64;
-/// Most pods of etcd that wait to be taken.
+/// The maximum number of parsed pods in the queue.
 const MOST_PODS: usize = 1_000;
 
-/// A pod of which all was read.
+/// A completely parsed pod.
 #[derive(Debug, Default)]
 pub struct Pod {
-    /// The node on which etcd runs in it.
+    /// The node on which the pod's etcd container runs.
     pub node: Option<Untrusted>,
-    /// How etcd's container is.
+    /// The state of etcd's container.
     pub container: Option<Said<Screen>>,
     /// etcd's command line.
     pub flags: Option<Said<EtcdFlags>>,
-    /// The last lines of the logs of containers that do not run well, and what others say of the pod. Of one that is well again they are the past.
+    /// The last log lines of unhealthy containers, and other messages about the pod. The log lines of a recovered container are outdated and omitted.
     pub lines: Vec<Held>,
 }
 
-/// Gathers what objects say, value by value.
+/// Builds pods from their objects, value by value.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     name: Option<Untrusted>,
     namespace: Option<Untrusted>,
     node: Option<Untrusted>,
-    /// The container whose settings are being read, and those of etcd.
+    /// The spec of the container that is being read.
     settings: Settings,
     of_etcd: Option<Settings>,
     status: State,
     states: Vec<State>,
     told: Words,
-    /// Whether it is an event about another program than etcd.
+    /// Whether the object is an event about a program other than etcd.
     is_of_others: bool,
-    /// The value that may go on in the next line is one of the last words of a container.
+    /// Whether the current value, which may continue on the next line, holds a container's last log lines.
     is_last_words: bool,
     pods: VecDeque<Pod>,
 }
 
-/// How a container is set up.
+/// The spec of a container.
 #[derive(Debug, Default)]
 struct Settings {
     name: String,
@@ -68,7 +68,7 @@ struct Settings {
     quote: Option<Quote>,
 }
 
-/// How a container is.
+/// The status of a container.
 #[derive(Debug, Default)]
 struct State {
     name: String,
@@ -76,42 +76,42 @@ struct State {
     run: Option<(Run, Quote)>,
     reason: Option<Untrusted>,
     since: Option<(When, Untrusted)>,
-    /// How it ended: now, and before it was started for the last time.
+    /// The terminations in `state` and in `lastState`.
     ended: [Option<Ended>; 2],
     ready: Option<bool>,
     restarts: Option<u64>,
     last_words: Words,
 }
 
-/// Whose a value is, by the steps to it.
+/// Returns which parsers should see the value at this path.
 pub(super) fn share(path: &[Step], key: &str) -> Share {
     match below_lists(path) {
-        // Which release it is, others read too.
+        // Other parsers read the etcd version from the image.
         [Step::Spec, Step::Containers, Step::Item] if key == "image" => Share::All,
         [Step::Spec, Step::Containers, Step::Item, ..] | [Step::Status, Step::Statuses, Step::Item, ..] => Share::Pod,
         _ => Share::All,
     }
 }
 
-/// Whether the last of these steps leads to a whole object.
+/// Whether a path points to a whole object rather than into one.
 pub(super) fn is_whole(path: &[Step]) -> bool {
     below_lists(path).is_empty()
 }
 
-/// The steps within one object.
+/// Returns the part of a path within one object, without the enclosing lists.
 fn below_lists(path: &[Step]) -> &[Step] {
     let outer = path.iter().take_while(|step| matches!(step, Step::Root | Step::Items | Step::Item)).count();
     path.get(outer..).unwrap_or_default()
 }
 
 impl Reader {
-    /// Whose a value is. What an event says of another program's container, "Back-off restarting failed container", is nobody's, unless it names etcd.
+    /// Returns which parsers should see a value. The message of an event about another program, such as "Back-off restarting failed container", is hidden unless it mentions etcd.
     pub(super) fn share(&self, path: &[Step], key: &str, value: &str) -> Share {
         let is_event = self.is_of_others && key == "message" && below_lists(path).is_empty();
         if is_event && !value.contains("etcd") { Share::Pod } else { share(path, key) }
     }
 
-    /// A value, or its first line.
+    /// Records a value, or the first line of a multi-line value.
     pub(super) fn value(&mut self, path: &[Step], key: &str, value: Value<'_>, line: Line<'_>) {
         self.is_last_words = false;
         let word = value.word();
@@ -132,19 +132,19 @@ impl Reader {
         }
     }
 
-    /// A further line of the value.
+    /// Records a continuation line of the current value.
     pub(super) fn more(&mut self, value: Value<'_>, line: Line<'_>) {
         if self.is_last_words {
             self.status.last_words.take(value, line);
         }
     }
 
-    /// What others say of it in a line that they do not get.
+    /// Records a message about the pod from a line that other parsers do not see.
     pub(super) fn tell(&mut self, line: Line<'_>) {
         self.told.take(Value::Line(line.text()), line);
     }
 
-    /// The last of these steps is left.
+    /// Handles the end of the innermost element of `path`.
     pub(super) fn leave(&mut self, path: &[Step]) {
         match below_lists(path) {
             [] => self.end_pod(),
@@ -169,7 +169,7 @@ impl Reader {
         }
     }
 
-    /// The pod is over, or the rest of it is missing.
+    /// Finishes the current pod, which may be incomplete.
     pub(super) fn end_pod(&mut self) {
         self.end_settings();
         self.end_state();
@@ -180,7 +180,7 @@ impl Reader {
         }
     }
 
-    /// A description is over, which has these last words.
+    /// Queues a pod from `kubectl describe pod`, with its last log lines.
     pub(super) fn end_described(&mut self, node: Option<Untrusted>, lines: Words) {
         let lines = lines.into_lines();
         if !lines.is_empty() && self.pods.len() < MOST_PODS {
@@ -188,7 +188,7 @@ impl Reader {
         }
     }
 
-    /// The next pod that says something.
+    /// Removes and returns the next queued pod.
     pub(super) fn next(&mut self) -> Option<Pod> {
         self.pods.pop_front()
     }
@@ -215,7 +215,7 @@ impl Reader {
 }
 
 impl Settings {
-    /// A word of the command line. A script has several lines, and what a variable stands for is not known.
+    /// Appends an argument to the command line. Skips scripts, which span several lines, and variables, whose values are unknown.
     fn word(&mut self, value: Value<'_>, line: Line<'_>) {
         let word = unescaped(value.word());
         let is_plain = !word.is_empty() && !word.contains(['\n', '$', ' ']) && !value.word().contains("\\n");
@@ -228,7 +228,7 @@ impl Settings {
         }
     }
 
-    /// The flags, where etcd is started without a shell.
+    /// Returns etcd's flags, if it is started without a shell.
     fn flags(self) -> Option<Said<EtcdFlags>> {
         let is_program = |word: &&str| !word.starts_with('-') && (*word == "etcd" || word.ends_with("/etcd"));
         let words: Vec<&str> = self.command.split(' ').filter(|word| !is_program(word)).collect();
@@ -281,7 +281,7 @@ impl State {
         }
     }
 
-    /// Whether it runs, or has done what it was started for.
+    /// Whether the container is ready or, if that is unknown, running.
     fn is_well(&self) -> bool {
         self.ready.unwrap_or_else(|| self.run.as_ref().is_some_and(|(run, _)| *run == Run::Running))
     }
@@ -293,7 +293,7 @@ impl State {
         member: Option<Untrusted>,
     ) -> Option<Said<Screen>> {
         let [now, before] = self.ended;
-        // Of the part that somebody copied the present state may be missing.
+        // A partial copy may lack the current state.
         let is_down = || before.as_ref().filter(|_| self.ready == Some(false)).map(|ended| (Run::Down, ended.quote.clone()));
         let (run, quote) = self.run.or_else(is_down)?;
         let (name, namespace) = pod;

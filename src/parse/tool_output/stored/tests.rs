@@ -1,4 +1,4 @@
-//! Pods as people send them: whole, in lists, in one line, cut off, and what stands around them.
+//! Tests for pods as users send them: complete, in lists, on one line, truncated, and surrounded by other text.
 
 use super::*;
 use crate::{
@@ -7,7 +7,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// What pods say, and the lines that others read too.
+/// Returns the pods, and the lines that other parsers also see.
 fn read(text: &str) -> (Vec<Pod>, Vec<&str>) {
     let source = Source::new("pod.yaml");
     let (mut pods, mut found, mut others) = (Pods::default(), Vec::new(), Vec::new());

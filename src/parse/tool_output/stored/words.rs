@@ -1,45 +1,45 @@
-//! The last lines of a container's log, as its pod keeps them: lines of their own, or one string with `\n` in it.
+//! Collects the last lines of a container's log from its pod object, where they are separate lines or one string containing `\n`.
 
 use crate::bundle::{Held, Line};
 
-/// Most bytes of them that are kept of a pod: the kubelet keeps 12 KiB.
+/// The maximum number of log bytes kept for one pod. The kubelet keeps 12 KiB.
 const MOST: usize = 64 * 1024;
 
-/// What stands of a value in a line.
+/// The part of a value that is on one line.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Value<'a> {
-    /// A line of a block of lines.
+    /// A line of a multi-line block.
     Line(&'a str),
-    /// Words without escapes.
+    /// Text without escapes.
     Plain(&'a str),
-    /// What stands between quotation marks.
+    /// The text between double quotes, still escaped.
     Escaped(&'a str),
 }
 
 impl<'a> Value<'a> {
-    /// The words of a short value.
+    /// Returns the raw text.
     pub(super) fn word(self) -> &'a str {
         let (Self::Line(text) | Self::Plain(text) | Self::Escaped(text)) = self;
         text
     }
 }
 
-/// The lines, each with the place where it begins.
+/// The collected log lines, each with the location where it begins.
 #[derive(Debug, Default)]
 pub(super) struct Words {
     lines: Vec<Held>,
     bytes: usize,
-    /// What stands between the last line and the piece that goes on with it, where it is not at its end.
+    /// The separator to insert before the next piece, if the last line is unfinished.
     joint: Option<&'static str>,
 }
 
 impl Words {
-    /// What comes next is another value.
+    /// Ends the current value, so that the next piece starts a new line.
     pub(super) fn close(&mut self) {
         self.joint = None;
     }
 
-    /// Takes what stands of them in a line.
+    /// Adds the part of a value that is on this line.
     pub(super) fn take(&mut self, value: Value<'_>, line: Line<'_>) {
         match value {
             Value::Line(text) => {
@@ -51,15 +51,15 @@ impl Words {
         }
     }
 
-    /// What stands of a string in this line, without escapes. It may have begun in an earlier one.
+    /// Adds a piece of a string without escapes. The string may have begun on an earlier line.
     fn plain(&mut self, line: Line<'_>, text: &str) {
         self.go_on(line, text, text.to_owned());
         self.joint = Some(" ");
     }
 
-    /// The same of a string between quotation marks.
+    /// Adds a piece of a double-quoted string, splitting it at each `\n`.
     fn escaped(&mut self, line: Line<'_>, raw: &str) {
-        // Where YAML breaks a string a blank was, or nothing if a backslash ends the line.
+        // A YAML line break replaces a space, or nothing if the line ends with a backslash.
         let cut = raw.strip_suffix('\\').filter(|text| text.bytes().rev().take_while(|byte| *byte == b'\\').count() % 2 == 0);
         let mut rest = cut.unwrap_or(raw);
         loop {
@@ -72,7 +72,7 @@ impl Words {
         self.joint = Some(if cut.is_some() { "" } else { " " });
     }
 
-    /// Puts words behind the last line if that is not at its end, else into one of their own.
+    /// Appends text to the last line if that is unfinished, and otherwise starts a new line.
     fn go_on(&mut self, line: Line<'_>, raw: &str, words: String) {
         self.bytes += words.len();
         if self.bytes > MOST {
@@ -99,13 +99,13 @@ impl Words {
         self.joint = None;
     }
 
-    /// The lines that say something.
+    /// Returns the lines that are not blank.
     pub(super) fn into_lines(self) -> Vec<Held> {
         self.lines.into_iter().filter(|line| !line.text().trim().is_empty()).collect()
     }
 }
 
-/// Where the next `\n` stands.
+/// Returns the offset of the next `\n` escape.
 fn line_end(text: &str) -> Option<usize> {
     let mut bytes = text.bytes().enumerate();
     while let Some((at, byte)) = bytes.next() {
@@ -116,7 +116,7 @@ fn line_end(text: &str) -> Option<usize> {
     None
 }
 
-/// A string's words without the escapes of JSON and YAML.
+/// Resolves the JSON and YAML escapes in a string.
 pub(super) fn unescaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut chars = text.chars();

@@ -1,35 +1,35 @@
-//! YAML as kubectl writes it, line by line: the keys that lead to each value, by how far they stand in.
+//! Tracks the path to each value in kubectl's YAML, line by line, using indentation.
 
 use super::{Share, Step, pod, words::Value};
 use crate::bundle::Line;
 
-/// With these lines an object begins, or the part of one that tells of its containers.
+/// The keys that begin an object, or an excerpt with its container statuses.
 const BEGINNINGS: &[&str] = &["apiVersion: ", "kind: ", "items:", "containerStatuses:", "initContainerStatuses:", "lastState:"];
 
 #[derive(Debug)]
 pub(super) struct Reader {
-    /// How far its first line stands in.
+    /// The indentation of the object's first line.
     base: usize,
-    /// The steps to the current line, and where each stands: an item between its dash and what is right below the list's key.
+    /// The path to the current line. `places` has the nesting position of each element; a list item ranks between its list's key and its own keys.
     path: Vec<Step>,
     places: Vec<usize>,
-    /// A value that goes on in lines that stand further in than this.
+    /// The indentation, style and visibility of a value that continues on more deeply indented lines.
     open: Option<(usize, Style, Share)>,
 }
 
 /// How a value over several lines is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Style {
-    /// Behind `|` or `>`.
+    /// A block scalar after `|` or `>`.
     Block,
-    /// Between quotation marks that are not closed yet.
+    /// A quoted string that is not closed yet.
     Quoted(char),
-    /// Without any.
+    /// An unquoted string.
     Plain,
 }
 
 impl Reader {
-    /// Whether an object begins with a line.
+    /// Returns a parser if an object begins on this line.
     pub(super) fn begin(text: &str) -> Option<Self> {
         let inner = text.trim_start();
         let base = text.len() - inner.len();
@@ -38,7 +38,7 @@ impl Reader {
             return None;
         }
         let mut reader = Self { base, path: Vec::new(), places: Vec::new(), open: None };
-        // Of the part that somebody copied the steps to it are missing.
+        // A partial copy lacks the enclosing keys.
         reader.path = if key.contains("ontainerStatuses:") {
             vec![Step::Status]
         } else if key.starts_with("lastState:") {
@@ -51,7 +51,7 @@ impl Reader {
         Some(reader)
     }
 
-    /// Takes the next line. `None` if it is no part of the object.
+    /// Parses the next line. Returns `None` if it is not part of the object.
     pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Share> {
         let text = line.text().trim_end();
         let inner = text.trim_start();
@@ -108,7 +108,7 @@ impl Reader {
         share
     }
 
-    /// Whether a line goes on with the value of an earlier one.
+    /// Parses a line that continues the previous value. Returns `None` if it does not.
     fn go_on(&mut self, line: Line<'_>, (indent, inner): (usize, &str), pod: &mut pod::Reader) -> Option<Share> {
         let (column, style, share) = self.open?;
         if indent <= column && !inner.is_empty() {
@@ -137,7 +137,7 @@ impl Reader {
         }
     }
 
-    /// Leaves the steps that stand as far in as this, or further.
+    /// Pops all path elements at this nesting position or deeper.
     fn leave(&mut self, place: usize, pod: &mut pod::Reader) {
         while self.places.last().is_some_and(|at| *at >= place) {
             pod.leave(&self.path);
@@ -151,7 +151,7 @@ fn quoted(text: &str, quote: char) -> Value<'_> {
     if quote == '"' { Value::Escaped(text) } else { Value::Plain(text) }
 }
 
-/// `key: value`, `key:`. Kubernetes has no blanks in keys, prose has.
+/// Splits `key: value` or `key:`. Unlike prose, Kubernetes keys contain no spaces.
 fn key_of(text: &str) -> Option<(&str, &str)> {
     let (key, value) = match text.strip_prefix('"') {
         Some(rest) => rest.split_once("\":")?,
@@ -161,14 +161,14 @@ fn key_of(text: &str) -> Option<(&str, &str)> {
     is_key.then_some((key, value.trim()))
 }
 
-/// Where a quotation mark closes a string.
+/// Returns the offset of the quote that closes a string.
 pub(super) fn closing(text: &str, quote: char) -> Option<usize> {
     let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
         match c {
             '\\' if quote == '"' => drop(chars.next()),
             c if c == quote => {
-                // In single ones a doubled one stands for itself.
+                // In a single-quoted string, a doubled quote is a literal quote.
                 if quote == '\'' && text.get(at + 1..).is_some_and(|rest| rest.starts_with('\'')) {
                     chars.next();
                 } else {
