@@ -1,24 +1,24 @@
-//! What a single line says exactly: the sentence of a page that fits it better than the general one, and the values that stand in it.
+//! Matches a single line to a specific sentence of a page, and extracts the values for that sentence.
 
 use jiff::Timestamp;
 
 use super::{Rule, row::ShownBy};
 use crate::{facts::is_local, text::escape, words::Values};
 
-/// Where members listen as a rule, the older ports last: nobody knows whose another one is.
+/// etcd's usual ports, the legacy ones last. Any other port may belong to a different service.
 const PORTS: &[&str] = &["2379", "2380", "4001", "7001"];
 
-/// What a line says.
+/// A page sentence that matches a line.
 pub(super) struct Exact {
     /// The sentence of the page.
     pub(super) variant: &'static str,
-    /// Which of the lines says it.
+    /// The index of the matching line.
     pub(super) at: usize,
-    /// What the sentence repeats of it.
+    /// The values extracted from the line.
     pub(super) values: Values,
 }
 
-/// The first of a row's sentences that one of the lines asks for.
+/// Returns the first of a rule's sentences that matches one of the lines.
 pub(super) fn exact(rule: &Rule, lines: &[&str]) -> Option<Exact> {
     rule.sentences.iter().find_map(|sentence| {
         let ShownBy::Text(words) = sentence.shown_by else { return None };
@@ -28,13 +28,13 @@ pub(super) fn exact(rule: &Rule, lines: &[&str]) -> Option<Exact> {
     })
 }
 
-/// The values of a line, if it has these words.
+/// Returns the placeholder values if the line matches the pattern `words`.
 fn values(words: &'static str, line: &str) -> Option<Values> {
     let begin = words.split('{').next()?;
     line.match_indices(begin).find_map(|(at, _)| values_behind(words.get(begin.len()..)?, line.get(at + begin.len()..)?))
 }
 
-/// The same where both go on: `{port}: refused`, and `2379: refused`.
+/// Matches the rest of a pattern against the rest of a line, such as `{port}: refused` against `2379: refused`.
 fn values_behind(mut words: &'static str, mut line: &str) -> Option<Values> {
     let mut values = Values::new();
     while let Some((name, rest)) = words.strip_prefix('{').and_then(|words| words.split_once('}')) {
@@ -44,14 +44,14 @@ fn values_behind(mut words: &'static str, mut line: &str) -> Option<Values> {
         let end = if fixed.is_empty() { word.len() } else { line.find(fixed)? };
         let value = word.get(..end)?.trim_end_matches([',', '.', ':']);
         let time = value.parse::<Timestamp>().ok();
-        // What ends with the text may have been cut; of a time that shows, and a number has no end of its own.
+        // A value at the end of the text may be truncated. A truncated time fails to parse, and a number is accepted as is.
         let is_number = value.bytes().all(|byte| byte.is_ascii_digit());
         let is_cut = end == line.len() && time.is_none() && !is_number;
         let is_anybodys = name == "members" && is_local(value) || name == "port" && !PORTS.contains(&value);
         if value.is_empty() || is_cut || is_anybodys {
             return None;
         }
-        // In UTC two times can be compared.
+        // Convert times to UTC so that they can be compared.
         values.insert(name, time.map_or_else(|| escape(value).to_string(), |time| time.to_string()));
         (words, line) = (rest.get(fixed.len()..)?, line.get(end + fixed.len()..)?);
     }

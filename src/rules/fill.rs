@@ -21,10 +21,10 @@ use crate::{
     words::{EN, Words, append, fill, fill_by, sentence_by},
 };
 
-/// How many commands can stand in one another; a longer chain is a circle.
+/// Maximum nesting depth of commands; a longer chain is a cycle.
 const DEEPEST: u8 = 6;
 
-/// Commands behind which etcd is started.
+/// Commands that leave etcd running.
 const STARTS: [&str; 4] = ["{start}", "{restart}", "{apply-settings}", "{apply-unit}"];
 
 /// Commands that change etcd's settings.
@@ -33,17 +33,17 @@ const EDITS: [&str; 3] = ["{apply-settings}", "{edit-settings}", "{join-settings
 /// Commands that stop etcd.
 const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
 
-/// What a page's words are filled with.
+/// The context for filling in a page's placeholders.
 #[derive(Clone, Copy)]
 pub(super) struct Filling<'f> {
     pub(super) facts: &'f Facts,
     /// The language.
     pub(super) words: &'f Words,
-    /// The members where to act.
+    /// The members to act on.
     pub(super) members: &'f [MemberAt],
-    /// What the rule says itself.
+    /// The values that the rule supplies.
     pub(super) values: &'f Values,
-    /// Which of the page's sentences is told.
+    /// The page sentence in use.
     pub(super) variant: &'f str,
     /// The first sign of the fault, and the last one.
     pub(super) first: Option<&'f Moment>,
@@ -57,7 +57,7 @@ pub(super) struct Filling<'f> {
 }
 
 impl<'f> Filling<'f> {
-    /// Of no member in particular.
+    /// Creates a context that refers to no particular member.
     pub(super) fn of_cluster(facts: &'f Facts, values: &'f Values, is_outage: bool, words: &'f Words) -> Self {
         Self {
             facts,
@@ -140,7 +140,7 @@ impl Filling<'_> {
         filled
     }
 
-    /// A step with what the platform has to say to it: how it writes the flags that are to be set, or that it starts etcd by itself.
+    /// Appends platform notes to a step, such as how to write the flags or that the platform restarts etcd itself.
     fn with_form(&self, mut sentence: String, command: Option<&str>) -> String {
         if command.is_some_and(|command| command.contains("{start}")) && self.is_started_again() {
             append(&mut sentence, &format!(" {}", self.words.started_again));
@@ -173,7 +173,7 @@ impl Filling<'_> {
         sentence_by(text, &|name| self.in_words(name), &|_| String::new())
     }
 
-    /// A command with its values, or with `<NAME>` for what the evidence does not tell. None where the platform has no such command.
+    /// Fills in a command, with `<NAME>` for unknown values. Returns `None` if the platform has no such command.
     pub(super) fn command(&self, text: &str) -> Option<String> {
         let is_missing = |name: &str| self.in_shell(name, 0).is_none_or(|command| command.is_empty());
         let is_there = |part: &&str| {
@@ -192,20 +192,20 @@ impl Filling<'_> {
         let programs = ["talosctl ", "kubectl ", "etcd-triage "];
         let can_run = |part: &&str| self.platform().has_shell() || programs.iter().any(|program| fill(part).starts_with(program));
         let whole = text.split("; ").filter(is_there).filter(can_run).collect::<Vec<_>>().join("; ");
-        // What lies in a pod lies on no host.
+        // A data directory inside a pod is not accessible on a host.
         let is_inside = self.platform().kind == Kind::Pods && whole.contains("{data-dir}");
         let filled = (!whole.is_empty() && !is_inside).then(|| fill(&whole))?;
         Some(if self.facts.is_before_cluster_flag() { filled.replace(" --cluster", "") } else { filled })
     }
 
-    /// The command of a question: as much of it as the platform has, else what each etcd answers.
+    /// Returns the parts of a question's command that the platform supports, or else the health check.
     pub(super) fn ask(&self, text: &str) -> String {
         let parts = || text.split("; ").filter_map(|part| self.command(part)).collect::<Vec<_>>().join("; ");
         let known = self.command(text).unwrap_or_else(parts);
         if known.is_empty() { self.command("{endpoint-health}").unwrap_or_default() } else { known }
     }
 
-    /// Whether the kubelet was seen to start etcd's pod again and again: then nobody else has to.
+    /// Whether the kubelet already keeps restarting etcd's pod, so that no manual start is needed.
     fn is_started_again(&self) -> bool {
         let is_here = |shown: &Shown| {
             let host = self.members.first().and_then(|at| self.facts.member(*at)?.host.as_ref());
@@ -216,7 +216,7 @@ impl Filling<'_> {
             && self.facts.containers().any(|(shown, container)| container.run == Run::Down && is_here(shown))
     }
 
-    /// Whether etcd does not run on the hosts where to act: there is nothing to stop before a start.
+    /// Whether etcd is down on all members to act on, so that nothing needs stopping before a start.
     fn are_down(&self) -> bool {
         !self.members.is_empty() && self.members.iter().all(|at| self.is_down(*at))
     }
@@ -226,7 +226,7 @@ impl Filling<'_> {
         self.commands("start").first().is_some_and(|command| command.contains(" describe pod"))
     }
 
-    /// What confirms a finding: `command: what to see`.
+    /// Fills in a confirmation of the form `command: expected output`.
     pub(super) fn confirm(&self, text: &str) -> Option<String> {
         let (command, shows) = text.split_once(": ").unwrap_or((text, ""));
         let command = self.command(command)?;
@@ -242,7 +242,7 @@ impl Filling<'_> {
         !self.commands(name).is_empty() && !self.is_missing(name, 0)
     }
 
-    /// Whether the platform says that it has no command of this name, or lacks one that this command needs.
+    /// Whether the platform disables this command, or lacks one that it needs.
     fn is_missing(&self, name: &str, depth: u8) -> bool {
         self.commands(name).last().is_some_and(|last| last.is_empty() || self.needs_missing(last, depth))
     }
@@ -269,7 +269,7 @@ impl Filling<'_> {
         commands
     }
 
-    /// A value as a reader sees it.
+    /// Returns a placeholder's value for use in prose.
     pub(super) fn in_words(&self, name: &str) -> Option<String> {
         let names = |members: &[MemberAt]| {
             let hosts: Vec<Untrusted> = members.iter().map(|at| self.host(*at)).collect();
@@ -285,7 +285,7 @@ impl Filling<'_> {
             "enabled" => {
                 let (_, enabled) = self.facts.sightings(msg::AUTH_ENABLED).last()?;
                 let enabled = moment(&enabled.last)?;
-                // In UTC, as that of the evidence. Without a zone it stays as it is, to the second.
+                // Use UTC, like the evidence. A time without a zone is kept as read, to the second.
                 let as_read = || enabled.as_read.escaped().to_string().split('.').next().map(str::to_owned);
                 enabled.at.map(|at| at.to_string()).or_else(as_read)
             }
@@ -297,7 +297,7 @@ impl Filling<'_> {
         }
     }
 
-    /// A value as a shell takes it.
+    /// Returns a placeholder's value for use in a shell command.
     pub(super) fn in_shell(&self, name: &str, depth: u8) -> Option<String> {
         let usual = match self.platform().id {
             "rke2" => "/var/lib/rancher/rke2",
@@ -308,7 +308,7 @@ impl Filling<'_> {
         Some(self.facts.data_root.as_ref().map_or_else(|| found.clone(), |root| found.replace(usual, root.raw())))
     }
 
-    /// The same where all data lies in the usual place.
+    /// Like `in_shell`, but assumes the platform's default data root.
     fn in_usual_shell(&self, name: &str, depth: u8) -> Option<String> {
         let word = |text: &str| word(text).filter(|_| !is_masked(text));
         if let Some(own) = self.platform().kind.word(name) {
@@ -344,7 +344,7 @@ impl Filling<'_> {
     fn ready(&self, name: &str) -> Option<String> {
         let around = |at: Timestamp, n: i64| at.checked_add(SignedDuration::from_mins(n)).ok();
         let end = self.last.and_then(|last| last.at);
-        // What led to a long fault stands before its beginning; of one that went on for days the last part is enough to read.
+        // The cause precedes the start of a fault. For a very long fault, the last part of the log is enough.
         let is_near = |first: &Timestamp| end.is_some_and(|end| end.duration_since(*first) < LONGEST_READ);
         let begin = self.first.and_then(|first| first.at).filter(is_near).or(end);
         let local = |at: Timestamp| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
@@ -367,7 +367,7 @@ impl Filling<'_> {
             "client-port" => Some(self.client_port()),
             "peer-port" => Some(self.values.get(name).cloned().unwrap_or_else(|| "2380".to_owned())),
             "data-dir" => self.mounted(),
-            // A rule that names a file system has its row as evidence. In a chroot the flag's path lies in another one.
+            // A file system named by the rule is backed by a `df` row. In a chroot, the flag's path is on a different one.
             "mount" if self.values.contains_key(name) => word(self.values.get(name)?),
             "mount" if self.file_system().is_none() => {
                 let path = self.mounted().or_else(|| word(self.evidence("data-dir")?.raw()))?;
@@ -384,7 +384,7 @@ impl Filling<'_> {
         }
     }
 
-    /// Where the data of a container lies on its host: the flag names the folder that the container sees.
+    /// Returns a shell expression for the host path of a container's data directory. The flag gives only the path inside the container.
     fn mounted(&self) -> Option<String> {
         let Kind::Container(program) = self.platform().kind else { return None };
         let is_plain = |path: &Untrusted| path.raw().chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
@@ -400,8 +400,7 @@ const LONGEST_READ: SignedDuration = SignedDuration::from_hours(6);
 /// Months as journalctl prints them in English.
 const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/// The beginning of a journal's lines in the ten minutes of a time without year or zone: `Aug 08 09:3`, be it read as `Aug  8 09:36:01`, `8月 08 09:36:01`
-/// or `2026-08-08 09:36:01`.
+/// Returns the journal line prefix for the ten minutes around a time without a zone: `Aug 08 09:3` for `Aug  8 09:36:01`, `8月 08 09:36:01` or `2026-08-08 09:36:01`.
 fn ten_minutes(as_read: &str) -> Option<String> {
     let words: Vec<&str> = as_read.split([' ', 'T', '月']).filter(|word| !word.is_empty()).collect();
     let (month, day, time) = match words.as_slice() {
@@ -420,17 +419,17 @@ fn ten_minutes(as_read: &str) -> Option<String> {
     Some(format!("{month} {day:02} {ten}"))
 }
 
-/// A command for a question, with the host on which to run it: of the platform, as the steps are.
+/// Returns the platform's command for a question, with the host to run it on.
 pub(super) fn question(facts: &Facts, at: Option<MemberAt>, command: &str, words: &Words) -> String {
     let (members, values) = (Vec::from_iter(at), Values::new());
     let filling = Filling { members: &members, ..Filling::of_cluster(facts, &values, false, words) };
     let host = at.map(|at| format!(" # on {}", facts.key(at).escaped())).unwrap_or_default();
-    // Where the platform has no shell, what each etcd answers is asked for.
+    // Fall back to the health check if the platform has no shell.
     let command = filling.command(command).or_else(|| filling.command("{endpoint-health}")).unwrap_or_default();
     format!("{command}{host}")
 }
 
-/// How etcdctl is run where a host does not have it by itself.
+/// Returns the platform's command for running etcdctl on a host that does not have it installed.
 pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     let values = Values::new();
     let of_cluster = Filling::of_cluster(facts, &values, is_outage, &EN);

@@ -1,21 +1,18 @@
-//! `client.lease`: leases are granted in storms and left to run out.
+//! `client.lease`: clients grant leases in bursts and let them expire.
 
 use jiff::SignedDuration;
 
 use super::prelude::*;
 
-/// Grants a second that are a storm. A small cluster has fewer than 200 requests a second of all kinds (etcd's guide to hardware, "Small
-/// cluster", 3.1 to 3.6), and each grant is a write, as its end is; the leader ends no more than 1000 a second (`leaseRevokeRate`,
-/// lease/lessor.go, 3.2 to 3.7).
+/// Grants per second that count as a lease storm. A small cluster serves under 200 requests per second in total (etcd's hardware guide, "Small cluster", 3.1 to 3.6), and each grant and each expiry is a write. The leader revokes at most 1000 leases per second (`leaseRevokeRate`, lease/lessor.go, 3.2 to 3.7).
 const STORM: f64 = 200.0;
 
-/// Fewest grants that are looked at where both times are known, for a client that takes some leases at its start is no storm.
+/// Minimum number of grants between two timed samples. A client that takes a few leases at startup is not a storm.
 const FEWEST: f64 = 200.0;
 
-/// Grants between two samples of which the time is not known: they lie seconds to a minute apart, and 1000 are a storm of five seconds.
+/// Minimum number of grants between two untimed samples. Such samples are seconds to a minute apart, and 1000 grants are five seconds of a storm.
 const STORM_UNTIMED: f64 = 5.0 * STORM;
 
-/// Whether so many grants between two samples are a storm.
 fn is_storm(granted: f64, between: Option<SignedDuration>) -> bool {
     match between.filter(SignedDuration::is_positive) {
         Some(between) => granted >= FEWEST && granted / between.as_secs_f64() >= STORM,
@@ -39,10 +36,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
     }
     let Some(mut draft) = Draft::of("active", shown) else { return Ruling::of(None, is_known) };
-    // The same grants are counted by each member, so members are no independent evidence.
+    // Every member counts the same grants, so several members are not independent evidence.
     draft.harms(Harm::None).value("granted", most).counted(most as u64);
     draft.values.extend(seconds.map(|seconds| ("within", seconds)));
-    // Who uses leases that are gone already is the one who makes so many.
+    // A request with an expired lease identifies the client that grants so many.
     let failed = facts.sightings(msg::REQUEST_FAILED);
     let failed = failed.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
     let says = |line: &Evidence, words| line.quote.excerpt().raw().contains(words);

@@ -1,16 +1,16 @@
-//! `client.proxy`: an HTTP proxy that the environment names stands between etcd and who asks it.
+//! `client.proxy`: an HTTP proxy set in the environment intercepts requests to etcd.
 
 use std::collections::BTreeSet;
 
 use super::prelude::*;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    // Members ask each other through it too, if their environment names one (`http.ProxyFromEnvironment`, `pkg/transport/transport.go`, 3.1 to 3.7).
+    // Peer traffic also uses a proxy set in the member's environment (`http.ProxyFromEnvironment`, `pkg/transport/transport.go`, 3.1 to 3.7).
     let complaints = peer_complaints::with_reason(facts, &[Reason::Proxied]);
     let Some(first) = complaints.first() else {
         return Ruling::of_logs(facts, by_clients(facts));
     };
-    // The environment of who asks is where to act.
+    // The fix belongs in the environment of the connecting member.
     let named: BTreeSet<Party> = complaints.iter().filter_map(|a| a.by.clone()).collect();
     let cures = peer_complaints::cures(facts, &complaints, &named);
     Ruling::Fail(vec![peer_complaints::draft(facts, first, &complaints, &named, cures)])
@@ -26,7 +26,7 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// The first line of what the proxy answered: a whole page can follow.
+/// Returns the status line of the proxy's response, which a whole page may follow.
 fn answer(words: &str) -> Option<&str> {
     words.get(words.find("HTTP/1.")?..)?.split(['\\', '\r', '\n', '"']).next()
 }

@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use super::prelude::*;
 
-/// etcd 2.2 and later, from a difference of one second on (`rafthttp/probing_status.go`). Only a member that sees its peer behind
-/// itself prints it: a fast member blames innocent peers, a slow one is blamed by the others.
+/// Logged by etcd 2.2 and later for a difference of one second or more (`rafthttp/probing_status.go`). Only the member whose clock is ahead logs it: a fast member blames correct peers, and a slow one is blamed by the others.
 const MESSAGE: MessageId = msg::PEER_CLOCK_DIFFERENCE;
 
-/// The same second, for what a time service says of its own clock.
+/// etcd's one-second threshold, applied to the offset that a time service reports.
 const SKEW_US: u64 = 1_000_000;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -18,14 +17,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of(drafts, facts.has_logs() || is_kept())
 }
 
-/// What the time service of a host says of its clock: a second kind of evidence where peers complain too.
+/// Adds the offsets that time services report. They confirm a finding if peers complain too.
 fn by_time_service(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, clock) in facts.clocks() {
         let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= SKEW_US) else { continue };
         let line = screens::line(facts, shown).note("status of its time service");
         let member = screens::member_of(facts, shown);
         if let Some(draft) = drafts.iter_mut().find(|draft| member.is_some_and(|at| draft.members.contains(&at))) {
-            // Of two clocks that differ it tells whose is wrong.
+            // The time service shows which of the two clocks is wrong.
             if draft.values.remove("unclear").is_some() {
                 draft.reword_active("active").members = Vec::from_iter(member);
             }
@@ -39,10 +38,10 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// What members say of each other's clocks.
+/// Builds a finding from the clock differences that members log about their peers.
 fn by_peers(facts: &Facts) -> Option<Draft> {
     let mut all = peer_complaints::with_message(facts, MESSAGE);
-    // The difference is taken from an answer's time and half of its way (`probing_status.go`): a slow way makes one where there is none.
+    // etcd estimates the difference from the response time and half the round trip (`probing_status.go`), so a slow link can fake one.
     let pinged = round_trips::pinged(facts);
     all.retain(|complaint| {
         !round_trips::is_of_slow_link(&pinged, complaint)
@@ -50,12 +49,12 @@ fn by_peers(facts: &Facts) -> Option<Draft> {
     });
     let first = all.first()?;
     let mut named = peer_complaints::odd_ones(&all);
-    // Of two members nothing tells which clock is right.
+    // With two members, the logs cannot show which clock is right.
     let is_pair = facts.voters() == Some(2);
     if is_pair {
         named = all.iter().flat_map(|a| [a.by.clone(), a.of.clone()]).flatten().collect();
     }
-    // Nor does one log of which nobody knows how many members it could complain of.
+    // A single log cannot show it either if the cluster size is unknown.
     let is_alone = facts.voters().is_none() && named.len() == 1 && all.iter().all(|a| std::ptr::eq(a.log, first.log));
     let is_over = all.iter().all(|a| is_long_over(a.log, a.last));
     let mut draft = peer_complaints::describe(facts, first, &all, &named);
@@ -79,7 +78,7 @@ fn by_peers(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// `7 min`, `82 s`: nobody needs it closer.
+/// Formats a difference coarsely: `7 min`, `82 s`.
 fn readable(difference: Duration) -> String {
     match difference.as_secs() {
         0..120 => format!("{} s", difference.as_secs()),

@@ -1,9 +1,9 @@
-//! `cluster.fragile`: a note on clusters that are built so that the loss of one member, or none, stops them.
+//! `cluster.fragile`: a note on cluster sizes and member states that reduce fault tolerance.
 
 use super::prelude::*;
 use crate::facts::Member;
 
-/// What the list of members says of one, and the page's variant for it.
+/// A page variant, and a function that returns the matching state from the member list.
 type Kind = (&'static str, fn(&Member) -> Option<&Known<bool>>);
 
 const KINDS: [Kind; 2] = [

@@ -1,4 +1,4 @@
-//! `config.heartbeat`: heartbeat interval and election timeout are shorter than the network or the machines can keep, or differ.
+//! `config.heartbeat`: the heartbeat interval and election timeout are too short for the network or the hosts, or differ between members.
 
 use std::{
     collections::BTreeSet,
@@ -13,23 +13,23 @@ use crate::{
     rules::queries::late_heartbeats::Late,
 };
 
-/// etcd's guide asks for ten round trips at least (tuning.md of 2.1 to 3.7).
+/// etcd recommends an election timeout of at least ten round trips (tuning.md, 2.1 to 3.7).
 const TRIPS: f64 = 10.0;
 
-/// An election timeout that ordinary disks and schedulers do not keep: single syncs of a quarter of a second are met in healthy clusters.
+/// An election timeout this short is too tight for ordinary disks and schedulers: healthy clusters see occasional fsyncs of 250 ms.
 const SHORT: Duration = Duration::from_millis(250);
 
-/// Elections, or moments of late heartbeats, that are no start's or hand-over's.
+/// Minimum numbers of elections and of late heartbeats. Starts and leader transfers explain fewer.
 const MANY_ELECTIONS: u64 = 10;
 const MANY_LATE: u64 = 20;
 
-/// Answers to a ping from which on the fastest tells how far a host is.
+/// Minimum number of ping replies for the fastest one to indicate a host's distance.
 const FEWEST_ANSWERS: u64 = 2;
 
-/// What a heartbeat interval is rounded up to, in milliseconds.
+/// The suggested heartbeat interval is rounded up to a multiple of this, in milliseconds.
 const STEP_MS: f64 = 50.0;
 
-/// Round trips below which a network is none that asks for longer timeouts, in milliseconds.
+/// Round trips shorter than this never call for longer timeouts.
 const SHORT_TRIP_MS: f64 = 5.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -71,14 +71,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// The line that tells a time. Of a long command line only the beginning is quoted, and the flag may stand beyond it.
+/// Returns the evidence for a timing flag. Long command lines are truncated, so a flag that was cut off is added as a note.
 fn by_flag(flag: &str, known: &Known<Duration>) -> Evidence {
     let (line, words) = (Evidence::of(known.quote.clone()), known.quote.excerpt().raw());
     let is_beyond = words.contains(" --") && !words.contains(flag);
     if is_beyond { line.note(format!("{flag}={}", known.value.as_millis())) } else { line }
 }
 
-/// Members so far apart that the default timeout, or a longer one, is too short for the way between them. Without a word on the timeout etcd has its default.
+/// Reports members so far apart that the default election timeout, or a longer one, is too short. An unknown timeout is assumed to be the default.
 fn by_distance(facts: &Facts, trip: &Trip, symptom: Symptom) -> Option<Draft> {
     let told = facts.timings.values().find_map(|timing| timing.election.as_ref());
     let election = told.map_or(DEFAULT_ELECTION, |known| known.value);
@@ -94,17 +94,16 @@ fn by_distance(facts: &Facts, trip: &Trip, symptom: Symptom) -> Option<Draft> {
     Some(draft)
 }
 
-/// In which way a timeout does not fit.
+/// The reason why an election timeout is too short.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Misfit {
-    /// To the measured round trips.
+    /// Too short for the measured round trips.
     Trip,
-    /// To ordinary machines.
+    /// Too short for ordinary hosts.
     Short,
 }
 
-/// Only a timeout below the default is somebody's choice against the network; with the default it is the network that is slow, or the distance
-/// ([`by_distance`]).
+/// Returns why a timeout is too short. Only a timeout below the default is a misconfiguration; otherwise the network is slow or the members are far apart ([`by_distance`]).
 fn misfit(timing: &Timing, trip: Option<&Trip>) -> Option<Misfit> {
     let election = timing.election.as_ref()?.value;
     if election >= DEFAULT_ELECTION {
@@ -120,8 +119,7 @@ fn is_too_long(trip: &Trip, election: Duration) -> bool {
     trip.ms >= SHORT_TRIP_MS && trip.ms * TRIPS > election.as_secs_f64() * 1e3
 }
 
-/// Those whose election timeout is not what most were told; where there is no majority, all of them. The interval of one that never leads
-/// does no harm.
+/// Returns the members whose election timeout differs from the most common one, or all members on a tie. Heartbeat intervals are not compared: they are harmless on a member that never leads.
 fn differing(facts: &Facts) -> BTreeSet<Option<MemberAt>> {
     let known: Vec<_> = facts.timings.iter().filter_map(|(at, timing)| Some((*at, timing.election.as_ref()?.value))).collect();
     let alike = |value: Duration| known.iter().filter(|(_, other)| *other == value).count();
@@ -131,11 +129,11 @@ fn differing(facts: &Facts) -> BTreeSet<Option<MemberAt>> {
     known.iter().filter(|(_, value)| is_split || !usual.contains(value)).map(|(at, _)| *at).collect()
 }
 
-/// A way between two members.
+/// A round trip between two members.
 struct Trip {
-    /// How long it mostly takes, in milliseconds.
+    /// The typical duration in milliseconds.
     ms: f64,
-    /// Whether it leads into another network than the one where other members are: then it is long, and not merely slow.
+    /// Whether the target is in a different network than the other members, which suggests distance rather than congestion.
     is_far: bool,
     line: Evidence,
 }
@@ -150,7 +148,7 @@ fn trips(facts: &Facts) -> Vec<Trip> {
     let is_far = |host: &str| host.parse().is_ok_and(|own| !addresses.iter().any(|other| *other != own && are_near(*other, own)));
     let is_member = |ping: &&Ping| {
         let target = ping.target.raw();
-        // Where members are known by names alone, who is asked inside a private network for the sake of etcd is one of them.
+        // If members are known only by name, assume that a pinged private address is a member.
         let is_private = || target.parse().is_ok_and(|address: Ipv4Addr| address.is_private());
         peer_complaints::by_address(facts, target).is_some() || addresses.is_empty() && is_private()
     };
@@ -177,24 +175,24 @@ fn trips(facts: &Facts) -> Vec<Trip> {
     trips
 }
 
-/// The addresses of all members that are known by one.
+/// Returns all known non-local IP addresses of members.
 fn addresses(facts: &Facts) -> Vec<IpAddr> {
     let urls = facts.members.iter().flat_map(|member| member.peers.iter().chain(&member.endpoints));
     let hosts = urls.map(|url| address_of(url.raw())).filter(|address| !is_local(address)).map(host_of);
     hosts.filter_map(|host| host.parse().ok()).collect()
 }
 
-/// Whether two addresses are mostly of one network: the first 24 bits are equal, or the first 64 of IPv6.
+/// Whether two addresses are probably in one network: the same /24 for IPv4, or the same /64 for IPv6.
 fn are_near(a: IpAddr, b: IpAddr) -> bool {
     match (a, b) {
         (IpAddr::V4(a), IpAddr::V4(b)) => a.octets().iter().zip(b.octets()).take(3).all(|(a, b)| *a == b),
         (IpAddr::V6(a), IpAddr::V6(b)) => a.segments().iter().zip(b.segments()).take(4).all(|(a, b)| *a == b),
-        // Two families tell nothing.
+        // Addresses of different families cannot be compared.
         _ => true,
     }
 }
 
-/// What a timeout that does not fit brings.
+/// The logged effects of a timeout that is too short.
 struct Symptom {
     elections: u64,
     late: u64,
@@ -205,7 +203,7 @@ struct Symptom {
 impl Symptom {
     fn tell(self, facts: &Facts, draft: &mut Draft) {
         draft.value("elections", self.elections).value("late", self.late);
-        // While elections follow each other nobody answers healthy; else writes succeed, late.
+        // During constant elections no member is healthy. Otherwise writes succeed, but slowly.
         let is_served = facts.health.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
         draft.harms(if is_served { Harm::Slow } else { Harm::All }).over(self.is_over).show(self.lines);
     }
@@ -226,7 +224,7 @@ fn symptom(facts: &Facts) -> Option<Symptom> {
     if let Some(late) = late {
         lines.extend([line_of(facts, late.log, late.first), line_of(facts, late.log, late.last)]);
     }
-    // Each change of the leader took an election, whoever started it.
+    // Each leader change took an election, on this member or another.
     let elections = elections.max(changes.as_ref().map_or(0, |changes| changes.count));
     let ends = [changes.as_ref().map(|changes| changes.is_over), late.map(|late| late.is_over)];
     let is_over = ends.iter().flatten().all(|over| *over) && ends.iter().any(Option::is_some);

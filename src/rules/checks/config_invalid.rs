@@ -1,4 +1,4 @@
-//! `config.invalid`: what a line of a refused setting does not say: what the others have, and which files a private key and its certificate are.
+//! `config.invalid`: finds wrong settings, and adds details that etcd's error omits, such as the other members' values and the files of a key pair.
 
 mod flags;
 
@@ -47,21 +47,20 @@ fn complete(facts: &Facts, drafts: &mut Vec<Draft>) {
     setups::complete_refused(facts, drafts);
 }
 
-/// Members that tell their clients `localhost`, as a copied example does: clients on other hosts find no etcd there, and a health check asks its own host
-/// as often as there are members.
+/// Reports members that advertise `localhost` to clients, as copied examples do. Remote clients find no etcd there, and a health check queries its own host once per member.
 fn shared(facts: &Facts) -> Option<Draft> {
     let (url, quote) = facts.shared_address()?;
     let mut draft = Draft::new("shared", Evidence::of(quote.clone()));
     draft.show(facts.of_whoever.iter().take(3).cloned().map(Evidence::of));
     draft.value("shared-url", url.escaped()).value("other-way", "").harms(Harm::None);
-    // Where each was asked at an address of its own it is a matter for later.
+    // Not urgent if each member was queried at its own address.
     if facts.of_whoever.is_empty() || !facts.health.is_empty() {
         draft.at_most(Severity::Info);
     }
     Some(draft)
 }
 
-/// A member that ends because it takes itself for removed, though the cluster still lists it: something else answers in the place of its peers.
+/// Reports a member that exits as removed although the cluster still lists it: another server responds in place of its peers.
 fn proxied(facts: &Facts) -> Option<Draft> {
     lines::MEMBER_REMOVED.search(facts).into_iter().find_map(|mut draft| {
         let at = draft.members.first().copied()?;
@@ -71,11 +70,11 @@ fn proxied(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// A member that listens for clients at its own host alone, and tells them an address of the network: who asks there is refused.
+/// Reports a member that listens for clients only locally but advertises a network address, where connections are refused.
 fn unheard(facts: &Facts) -> Option<Draft> {
     let is_all_local = |urls: &Untrusted| urls.raw().split(',').all(|url| is_local(address_of(url)));
     facts.flags.iter().find_map(|(at, flags)| {
-        // One that does not run is refused as well.
+        // A stopped member also refuses connections.
         let is_down =
             |at: &MemberAt| facts.halted(*at).is_some() || facts.member(*at).is_some_and(|member| member.stands_still.is_some());
         let at = (*at).filter(|at| !is_down(at))?;
@@ -89,13 +88,12 @@ fn unheard(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// Whether nobody but the host itself reaches an address.
+/// Whether a URL has a loopback address.
 fn is_inside(url: &str) -> bool {
     is_loopback(address_of(url))
 }
 
-/// A member that tells the others an address of the network and listens for them at its own host alone, as every member does that is not told where to
-/// listen. One that serves is reached all the same, such as by a proxy beside it.
+/// Reports a member that advertises a network address to peers but listens only on loopback, which is the default. A serving member is reachable anyway, for example through a sidecar proxy.
 fn deaf(facts: &Facts) -> Option<Draft> {
     const LISTENS: &str = "listening for peers on ";
     let serves = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|seen| seen.message.class == Class::Serving);
@@ -110,7 +108,7 @@ fn deaf(facts: &Facts) -> Option<Draft> {
         let (url, quote) = match told.0.get("listen-peer-urls") {
             Some(said) => (said.what.raw().to_owned(), said.quote.clone()),
             None => {
-                // The log of a few lines has all of its addresses: of more the first and the last are kept.
+                // Only the first and last matching lines are kept, so all addresses are known only for up to two lines.
                 let mut own = facts
                     .sightings(msg::LISTENING_PEERS)
                     .filter(|(log, seen)| seen.count <= 2 && (at.is_none() || log.member == at));
@@ -131,7 +129,7 @@ fn deaf(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// Members that are to find each other at link-local addresses: without the name of an interface the kernel refuses to connect there (`invalid argument`).
+/// Reports link-local peer addresses without an interface name. The kernel refuses to connect to them (`invalid argument`).
 fn zoneless(facts: &Facts) -> Option<Draft> {
     let is_zoneless = |url: &&str| {
         let host = host_of(address_of(url)).to_ascii_lowercase();
@@ -149,7 +147,7 @@ fn zoneless(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// The same by who listens: etcd takes members at its own host alone, and another one is refused at an address of the network.
+/// Reports a loopback-only peer listener from the socket list, if another member is refused at a network address.
 fn closed(facts: &Facts) -> Option<Draft> {
     const PORT: u16 = 2380;
     let at_port = || facts.listeners().filter(|(_, listener)| listener.port == PORT);
@@ -158,7 +156,7 @@ fn closed(facts: &Facts) -> Option<Draft> {
     if facts.has_answers() || !at_port().all(|(_, other)| is_inside(other.address.raw())) {
         return None;
     }
-    // Another host has its own sockets.
+    // The socket list applies only to its own host.
     let is_there = |words: &str| shown.host.as_ref().is_none_or(|host| words.contains(host.raw()));
     let is_refused = |seen: &Sighting| {
         let words = seen.last.quote.excerpt().raw();
@@ -171,10 +169,10 @@ fn closed(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Where etcdctl asks if it is told nothing: the ports of both of its generations.
+/// The default endpoints of etcdctl v2 and v3.
 const DEFAULT_ENDPOINTS: &[&str] = &["127.0.0.1:2379", "127.0.0.1:4001", "[::1]:2379", "localhost:2379"];
 
-/// A member that listens at an address of the network alone, and an etcdctl that was not told so. All that is known is that nobody listens where it asked.
+/// Reports an etcdctl that was refused at its default endpoint while the member listens only on a network address.
 fn asked_elsewhere(facts: &Facts) -> Option<Draft> {
     if facts.has_answers() || facts.has_logs() {
         return None;
@@ -196,7 +194,7 @@ fn asked_elsewhere(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Members that all look for a cluster to join: there is none yet, or their data is elsewhere.
+/// Reports members that all try to join an existing cluster. There is none yet, or their data is elsewhere.
 fn founding(facts: &Facts) -> Option<Draft> {
     let seen: Vec<_> = facts.sightings(msg::START_NO_CLUSTER).filter(|(log, _)| log.member.is_some()).collect();
     let joins = |at: MemberAt| facts.flag_of(at, "initial-cluster-state").is_some_and(|state| state.raw() == "existing");
@@ -210,8 +208,7 @@ fn founding(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A flag for a rescue that was left in the settings: at each start etcd removes all other members from its data (`restartAsStandaloneNode`, `raft.go` of
-/// 2.0 to 3.5; `bootstrap.go` from 3.6 on).
+/// Reports `--force-new-cluster` left in the settings. At each start etcd then removes all other members from its data (`restartAsStandaloneNode`, `raft.go` of 2.0 to 3.5; `bootstrap.go` from 3.6 on).
 fn forced(facts: &Facts) -> Option<Draft> {
     let Forced { member, flags, removed } = facts.forced()?;
     let mut draft = Draft::new("forced-left", told_of(facts, member, &flags.quote));
@@ -233,7 +230,7 @@ fn forced(facts: &Facts) -> Option<Draft> {
 /// Flags that take URLs, each of which needs its scheme (`types.NewURLs`, `client/pkg/types/urls.go` of 2.0 to 3.7).
 const URLS: &[&str] = &["listen-peer-urls", "listen-client-urls", "initial-advertise-peer-urls", "advertise-client-urls"];
 
-/// An address where etcd wants a URL, of a member that nobody has seen alive: its own log need not be there to say it.
+/// Reports a URL flag without a scheme on a member that was never seen running. This works without the member's log.
 fn without_scheme(facts: &Facts, at: MemberAt, flags: &Known<EtcdFlags>) -> Option<Draft> {
     let member = facts.member(at)?;
     if member.runs.is_some() || facts.healthy_answer(at).is_some() || facts.takes_part(at) || flags.value.origin != Origin::Bare {
@@ -250,7 +247,7 @@ fn lacks_scheme(urls: &str) -> bool {
     urls.split(',').any(|url| !url.is_empty() && !url.contains("://"))
 }
 
-/// The flag with its addresses as URLs: with TLS where the member has a certificate for them.
+/// Formats the flag with full URLs, using `https` if the member has a matching certificate.
 fn with_scheme(facts: &Facts, at: Option<MemberAt>, name: &str, urls: &str) -> String {
     let certificate = if name.contains("peer") { "peer-cert-file" } else { "cert-file" };
     let has_tls = facts.flags_of(at).is_some_and(|flags| flags.value.value(certificate).is_some());
@@ -260,14 +257,14 @@ fn with_scheme(facts: &Facts, at: Option<MemberAt>, name: &str, urls: &str) -> S
     format!("--{name}={}", Untrusted::from(urls.as_str()).escaped())
 }
 
-/// An address where etcd wants a URL: how it has to be written.
+/// Adds the corrected flag to a finding about a URL without a scheme.
 fn tell_url(facts: &Facts, draft: &mut Draft) {
     let Some((urls, name)) = draft.lines().find_map(refused_url) else { return };
     let set_to = with_scheme(facts, draft.members.first().copied(), name, &urls);
     draft.value("setting", format!("--{name}")).value("set-to", set_to).reword_active("schemeless");
 }
 
-/// Value and flag in `invalid value "10.0.0.1:2380" for flag -listen-peer-urls: …`, if its URL has no scheme.
+/// Parses the value and flag from `invalid value "10.0.0.1:2380" for flag -listen-peer-urls: …`, if the URL has no scheme.
 fn refused_url(line: &str) -> Option<(String, &'static str)> {
     let (value, rest) = line.split_once("invalid value ")?.1.split_once(" for flag -")?;
     let name = URLS.iter().find(|name| rest.starts_with(**name))?;
@@ -275,7 +272,7 @@ fn refused_url(line: &str) -> Option<(String, &'static str)> {
     lacks_scheme(value).then(|| (value.to_owned(), *name))
 }
 
-/// A private key that is not its certificate's: which files these are.
+/// Adds the file names to a finding about a private key that does not match its certificate.
 fn name_key_pair(facts: &Facts, draft: &mut Draft) {
     const MISMATCH: &str = "private key does not match public key";
     if !draft.lines().any(|line| line.contains(MISMATCH)) {

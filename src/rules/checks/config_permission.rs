@@ -8,7 +8,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// The program that may not be executed, or what is in the way of a file that etcd has to write.
+/// Adds details: a binary that cannot be executed, or the path that blocks a file etcd must write.
 fn denied(facts: &Facts, drafts: &mut [Draft]) {
     for draft in drafts.iter_mut().filter(|_| facts.refused_program.is_some()) {
         if draft.lines().any(|line| line.contains("EXEC spawning ")) {

@@ -1,4 +1,4 @@
-//! `config.port-in-use`: the port is taken, or the address is not one of this host.
+//! `config.port-in-use`: the port is already in use, or the address does not belong to this host.
 
 use super::prelude::*;
 
@@ -8,7 +8,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// Who listens on the port.
+/// Adds the process that listens on the port, and flags addresses of other hosts.
 fn who_listens(facts: &Facts, drafts: &mut [Draft]) {
     for draft in drafts.iter_mut() {
         let is_foreign = draft.lines().any(|line| line.contains("cannot assign requested address"));

@@ -1,4 +1,4 @@
-//! `cpu.starvation`: etcd does not get to run: its quota is used up, the host gives its time to others, or it was stopped.
+//! `cpu.starvation`: etcd is starved of CPU by its quota or by other workloads, or was paused.
 
 use std::{cmp::Ordering, time::Duration};
 
@@ -18,39 +18,37 @@ use crate::{
     rules::thresholds::SLOW_FSYNC_SECS,
 };
 
-/// Share of periods with a quota used up from which on etcd waits for its quota rather than for anything else. Go programs run into a quota
-/// at times (garbage collection takes all processors at once) and are well: three in a hundred were seen at a healthy cluster.
+/// Share of throttled periods at which the CPU quota is etcd's main delay. Healthy Go programs are throttled occasionally, because garbage collection uses all CPUs at once: 3% was seen in a healthy cluster.
 const THROTTLED: f64 = 0.25;
-/// Shares that need no other sign, and of how many periods: every other one for five seconds at the usual period of 100 ms, or nearly all.
+/// Pairs of throttled share and period count that need no other evidence: half of five seconds at the usual 100 ms period, or nearly all.
 const MOSTLY_THROTTLED: &[(f64, u64)] = &[(0.5, 50), (0.8, 10)];
-/// Fewest periods that say anything.
+/// Minimum number of periods for a meaningful share.
 const FEWEST_PERIODS: u64 = 10;
 
-/// Stolen time from which on it is felt: what providers of clouds and RHEL's guide to tuning call contention.
+/// Share of steal time that cloud providers and RHEL's tuning guide call contention.
 const STOLEN: f64 = 0.1;
 
-/// Pressure and run queue that speak for want of processor time beside a leader that was away. Alone they say nothing: healthy clusters
-/// were recorded at a pressure of 97 % and eleven tasks a processor.
+/// CPU pressure and run queue length that confirm starvation when the leader stalled. Alone they prove nothing: healthy clusters were recorded at 97% pressure and eleven tasks per CPU.
 const PRESSED: f64 = 50.0;
 const QUEUED: f64 = 4.0;
 
-/// Processors that are used up, in percent: nothing idle, and hardly anything that waits for a disk.
+/// Limits for saturated CPUs, in percent: almost no idle time and little I/O wait.
 const NO_IDLE: f64 = 5.0;
 const LITTLE_WAITING: f64 = 10.0;
 
-/// Grave absences that are no moment's weather.
+/// Minimum number of severe stalls; fewer are noise.
 const FEWEST_GRAVE: u64 = 3;
 
-/// An absence of so many election timeouts is a process that was stopped, or a machine that stood still: once is enough.
+/// A stall of this many election timeouts means a paused process or machine. One such stall is enough.
 const STOPPED: u32 = 3;
 
-/// An absence that no sync of less than a second accounts for, with the two heartbeat intervals that pass before and time for the rest.
+/// Shortest stall that an unlogged fsync (under one second) cannot explain, allowing for two heartbeat intervals and other work.
 const LONGER_THAN_A_LINE: Duration = Duration::from_millis(1700);
 
-/// Watches on one member that are no cluster's own: the API servers of Kubernetes have one for each kind of resource, and 50 to 130 were seen at a member.
+/// An unusual number of watches on one member. Kubernetes API servers hold one per resource type; 50 to 130 per member were seen.
 const MANY_WATCHES: f64 = 1000.0;
 
-/// Behind a single stop, time in which the samples of a collection were surely taken: the interval of this program's own is 15 s.
+/// Time after a single pause within which a collection has certainly taken its samples. This program samples 15 s apart.
 const CALM: SignedDuration = SignedDuration::from_secs(20);
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -79,7 +77,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if drafts.is_empty() && facts.members.is_empty() {
         drafts.extend(facts.machines.iter().filter_map(|machine| by_quota(machine, None)));
     }
-    // Lines that say that the process was not there when raft's clock ticked.
+    // These lines show that the process did not run when raft's clock ticked.
     let missed = facts.sightings(msg::RAFT_TICK_MISSED).map(|(_, sighting)| sighting.count).sum::<u64>();
     match open {
         _ if !drafts.is_empty() => Ruling::Fail(drafts),
@@ -98,7 +96,7 @@ enum Judged {
     Unknown,
 }
 
-/// One member, with what may speak against it.
+/// One member and the evidence that it may be starved.
 struct Suspect<'a> {
     facts: &'a Facts,
     member: Option<MemberAt>,
@@ -108,12 +106,12 @@ struct Suspect<'a> {
 
 impl Suspect<'_> {
     fn judge(&self) -> Judged {
-        // A process that was stopped by a signal and not woken is down, whatever its clock or its disk show.
+        // A process suspended by a signal is down, regardless of its timing and disk metrics.
         if self.member.is_some_and(|at| self.facts.halted(at).is_some()) {
             return Judged::Unknown;
         }
         let syncs = wal_syncs::of_member(self.facts, self.member);
-        // Its disk was slow when it was late, though it no longer is.
+        // The disk was slow at the time of the late heartbeats, although it has recovered.
         if syncs.as_ref().is_some_and(|(measured, _)| wal_syncs::slow_before(self.facts, measured).is_some()) {
             return Judged::Fine;
         }
@@ -131,7 +129,7 @@ impl Suspect<'_> {
                 Some(Kind::Slow | Kind::Starved) | None => Judged::Unknown,
             };
         };
-        // It stood still for shorter, and does so again: the collection met it.
+        // A shorter pause counts if it recurred during the collection.
         let is_again = late.longest.is_some_and(|(away, _)| away >= self.stop_limit() / 2) && self.is_missed();
         let is_stop = is_again || late.longest.is_some_and(|(away, _)| away >= self.stop_limit());
         let is_grave = late.grave >= FEWEST_GRAVE || late.is_dense || (is_stop && late.grave > 0);
@@ -153,13 +151,13 @@ impl Suspect<'_> {
         self.facts.election_of(self.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED)
     }
 
-    /// Whether anything of etcd's own shows that it was away: a late heartbeat, or syncs that stalled.
+    /// Whether etcd's own data shows a stall: a late heartbeat or stalled fsyncs.
     fn is_felt(&self) -> bool {
         let stalls = wal_syncs::of_member(self.facts, self.member).is_some_and(|(_, syncs)| syncs.kind != Kind::Fine);
         self.late.is_some_and(|late| !late.is_over && is_noticed(late)) || stalls
     }
 
-    /// Whether a request that was made on its own host got no answer in time, though it answers others that it is well.
+    /// Whether a request made on the member's own host timed out.
     fn is_missed(&self) -> bool {
         const LATE: &[&str] = &["exceeded header timeout", "deadline exceeded", "timed out"];
         let is_late =
@@ -167,7 +165,7 @@ impl Suspect<'_> {
         self.member.is_some() && self.facts.errors.iter().any(is_late)
     }
 
-    /// The leader was away again and again, or once for long, while its disk was fast.
+    /// Reports a leader that stalled repeatedly, or once for long, while its disk was fast.
     fn by_absence(&self, late: &Late<'_>, is_stop: bool) -> Draft {
         let is_single = is_stop && late.grave < FEWEST_GRAVE;
         let variant = if is_single { "stopped" } else { "away" };
@@ -183,7 +181,7 @@ impl Suspect<'_> {
         draft
     }
 
-    /// Stolen time on a screen of `top`, `vmstat` or `iostat`.
+    /// Reports steal time shown by `top`, `vmstat` or `iostat`.
     fn by_screen(&self) -> Option<Draft> {
         let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
         let (shown, shares) = seen.last().filter(|(_, shares)| shares.steal >= STOLEN * 100.0 && self.is_felt())?;
@@ -193,7 +191,7 @@ impl Suspect<'_> {
         Some(felt(draft, Some(self), true))
     }
 
-    /// A screen on which the processors have no time left, beside a leader that was away for long and a disk that is not slow.
+    /// Reports saturated CPUs in tool output, if the leader had a severe stall and the disk is not slow.
     fn by_idle(&self, kind: Option<Kind>) -> Option<Draft> {
         let late = self.late.filter(|late| late.grave > 0 && !late.is_over && kind.is_none_or(|kind| kind == Kind::Stalls))?;
         let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
@@ -210,8 +208,7 @@ impl Suspect<'_> {
         Some(draft)
     }
 
-    /// The others wait long for its answers to their probes again and again, while its own to them come back at once: the link is fast, and so is its disk,
-    /// so that the process is what stands still.
+    /// Reports a member that repeatedly answers probes late while its own probes return at once. The link and the disk are fast, so the process itself stalls.
     fn by_trips(&self, kind: Option<Kind>) -> Option<Draft> {
         let at = self.member.filter(|_| kind == Some(Kind::Fine))?;
         let late = round_trips::probed(self.facts).late.into_iter().filter(|way| way.to == at).map(|way| way.line);
@@ -228,7 +225,7 @@ impl Suspect<'_> {
         Some(draft)
     }
 
-    /// Its syncs are slow by its own clock, while the host waits for processors and hardly for a disk.
+    /// Reports fsyncs that only appear slow: the host waits for CPU and hardly for the disk.
     fn by_syncs(&self, kind: Option<Kind>) -> Option<Draft> {
         let (measured, syncs) = wal_syncs::of_member(self.facts, self.member).filter(|_| kind == Some(Kind::Starved))?;
         let [cpu, disk] = wal_syncs::waited_for_cpu(self.facts, measured)?;
@@ -245,14 +242,14 @@ impl Suspect<'_> {
         Some(draft)
     }
 
-    /// A run queue far longer than there are processors, on a screen.
+    /// Returns tool output that shows a run queue far longer than the number of CPUs.
     fn queued(&self) -> Option<Evidence> {
         let cpus = self.facts.cpus().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last().map(|(_, cpus)| *cpus)?;
         let (shown, load) = self.facts.loads().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last()?;
         (cpus > 0 && load.one >= QUEUED * cpus as f64).then(|| Evidence::of(shown.quote.clone()))
     }
 
-    /// Whether a screen is of this member's host; one without a host is, where there is one log alone.
+    /// Whether tool output comes from this member's host. Output without a host matches if there is at most one log.
     fn is_on(&self, host: Option<&Untrusted>) -> bool {
         match (host, self.member) {
             (Some(host), Some(at)) => self.facts.member_on(host) == Some(at),
@@ -261,8 +258,7 @@ impl Suspect<'_> {
         }
     }
 
-    /// A stop that is over: who stands still answers nobody, so a later answer ends it. So does what was measured since, if it is in bounds, by
-    /// commands that were run a while after the last sign.
+    /// Whether a pause is over. A later healthy response proves that, and so do normal metrics collected well after the last sign.
     fn is_well_again(&self, late: &Late<'_>) -> bool {
         let in_bounds = wal_syncs::of_member(self.facts, self.member)
             .is_some_and(|(_, syncs)| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
@@ -279,7 +275,7 @@ impl Suspect<'_> {
         answers || in_bounds && since.is_some_and(|since| since >= CALM)
     }
 
-    /// The log alone: the leader was away for longer than a sync can take without a line of its own, and there is no such line.
+    /// Reports from the log alone: the leader stalled so long that a slow fsync would have been logged, and none was.
     fn by_silence(&self, late: &Late<'_>) -> Draft {
         let longest = late.longest.map_or(late.last, |(_, mark)| mark);
         let mut draft = Draft::new("silent-disk", line_of(self.facts, late.log, longest));
@@ -301,7 +297,7 @@ impl Suspect<'_> {
         }
     }
 
-    /// The buckets that show how nearly all syncs were fast.
+    /// Adds the histogram buckets that show that nearly all fsyncs were fast.
     fn show_syncs(&self, draft: &mut Draft) {
         let Some((measured, syncs)) = wal_syncs::of_member(self.facts, self.member) else { return };
         let Some(sample) = measured.last() else { return };
@@ -313,7 +309,7 @@ impl Suspect<'_> {
     }
 
     fn placed(&self, mut draft: Draft) -> Draft {
-        // Who asks for so much takes the time.
+        // A slow request can identify the client that uses the CPU time.
         draft.show(clients::slow_request(self.facts, self.member)).harms(Harm::Slow);
         let sample = self.facts.measured.iter().find(|m| m.member == self.member).and_then(Measured::last);
         if let Some((watches, quote)) = sample.and_then(|s| s.gauge(Metric::Watchers)).filter(|(n, _)| *n >= MANY_WATCHES) {
@@ -328,7 +324,7 @@ impl Suspect<'_> {
         draft
     }
 
-    /// Rare stalls of a member that does not lead: only its host tells a disk that stalls from a process that did not get to run.
+    /// Returns the open question for rare stalls of a follower. Only host data distinguishes a stalling disk from CPU starvation.
     fn stalls(&self) -> Open {
         Open::new("stalls", Values::new(), vec!["cpu pressure and quota", "disk statistics"]).at(self.facts, self.member)
     }
@@ -341,8 +337,7 @@ impl Suspect<'_> {
     }
 }
 
-/// Whether a whole log tells of an absence that only a sync of well over a second could explain, and of no such sync. etcd 3.0 and later
-/// write a line for each sync of more than a second; an excerpt may have left them out, and 2.x writes none.
+/// Whether a complete log shows a stall that needs an fsync of well over a second, but no such fsync. etcd 3.0 and later log every fsync over one second; an excerpt may omit those lines, and 2.x logs none.
 fn is_silent_of_disk(late: &Late<'_>) -> bool {
     let log = &late.log.log;
     let has = |class: Class| log.sightings().any(|s| s.message.class == class);
@@ -353,7 +348,7 @@ fn is_silent_of_disk(late: &Late<'_>) -> bool {
     is_whole && !is_told && late.longest.is_some_and(|(away, _)| away >= LONGER_THAN_A_LINE)
 }
 
-/// Its control group ran into its quota.
+/// Reports a cgroup that is throttled by its CPU quota.
 fn by_quota(machine: &Machine, suspect: Option<&Suspect<'_>>) -> Option<Draft> {
     let throttling = machine.throttling().filter(|t| t.periods >= FEWEST_PERIODS)?;
     let is_felt = suspect.is_some_and(Suspect::is_felt);
@@ -373,7 +368,7 @@ fn by_quota(machine: &Machine, suspect: Option<&Suspect<'_>>) -> Option<Draft> {
     Some(felt(draft, suspect, is_felt))
 }
 
-/// The hypervisor gave its time to others, and etcd felt it.
+/// Reports steal time by the hypervisor, if etcd was affected.
 fn by_steal(machine: &Machine, suspect: &Suspect<'_>) -> Option<Draft> {
     let steal = machine.steal().filter(|steal| steal.share >= STOLEN && suspect.is_felt())?;
     let mut draft = Draft::of("stolen", steal.quotes.iter().cloned().map(Evidence::of))?;
@@ -382,7 +377,7 @@ fn by_steal(machine: &Machine, suspect: &Suspect<'_>) -> Option<Draft> {
     Some(felt(draft, Some(suspect), true))
 }
 
-/// What etcd felt of it, as a second kind of evidence.
+/// Adds the effects on etcd as independent evidence.
 fn felt(mut draft: Draft, suspect: Option<&Suspect<'_>>, is_felt: bool) -> Draft {
     draft.harms(Harm::Slow).agreed(is_felt);
     if let Some(suspect) = suspect.filter(|_| is_felt) {
@@ -394,12 +389,12 @@ fn felt(mut draft: Draft, suspect: Option<&Suspect<'_>>, is_felt: bool) -> Draft
     draft
 }
 
-/// Whether heartbeats were so late that a cluster with the default interval would have told it. Who sets a shorter one reads of every breath.
+/// Whether heartbeats were late enough to be logged at the default interval. A shorter interval logs every small delay.
 fn is_noticed(late: &Late<'_>) -> bool {
     late.longest.is_some_and(|(away, _)| away >= DEFAULT_HEARTBEAT * 2)
 }
 
-/// Lines of the host that speak for want of processor time.
+/// Returns host evidence of CPU shortage: high pressure or a long run queue.
 fn pressed(machine: &Machine) -> Vec<Evidence> {
     let pressure = machine.pressure(Resource::Cpu, Amount::Some).filter(|p| p.avg60 >= PRESSED || p.avg10 >= PRESSED);
     let queue = machine.run_queue().filter(|(queue, processors)| queue.minute >= QUEUED * *processors as f64);

@@ -9,7 +9,7 @@ use crate::{
     words::ITEM,
 };
 
-/// Whether a member can run one of the versions that are known for it: 3.5.0 to 3.5.2 (etcd-io/etcd#13766).
+/// Whether a member runs 3.5.0 to 3.5.2 (etcd-io/etcd#13766), or no version is known.
 fn is_early(facts: &Facts) -> bool {
     let mut versions = facts.members.iter().filter_map(|member| member.version.as_ref()).peekable();
     versions.peek().is_none() || versions.any(|version| ["3.5.0", "3.5.1", "3.5.2"].contains(&version.raw()))
@@ -18,11 +18,11 @@ fn is_early(facts: &Facts) -> bool {
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let (odd, hashed) = by_hashes(facts);
     let (odd_by_revision, revisions) = by_revisions(facts);
-    // Members that agree up to an early revision can differ after it: the wider circle counts.
+    // Members that agree at an early revision can differ later, so use the larger set.
     let is_wider = odd_by_revision.len() > odd.len();
     let none_agree = is_wider && !odd.is_empty();
     let odd = if is_wider { odd_by_revision } else { odd };
-    // The answers say it more plainly than metrics do.
+    // Status responses show it more clearly than metrics.
     let (revisions, entries) = match facts.outrunning_revisions() {
         Some((outrunning, entries)) if revisions.is_empty() => (outrunning, Some(entries)),
         _ => (revisions, None),
@@ -65,7 +65,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         let is_compared = |group: &Vec<&HashOf>| group.iter().any(|h| group.iter().any(|other| h.member != other.member));
         return Ruling::of(None, facts.comparable_hashes().iter().any(is_compared));
     };
-    // A healthy answer does not cure it: each member is well by itself, with other content.
+    // A healthy response does not resolve this: each member works, but with different data.
     draft.harms(if variant == "left" { Harm::All } else { Harm::Data });
     draft.values.extend((variant == "left").then(|| ("left", String::new())));
     draft.values.extend(none_agree.then(|| ("none-agree", String::new())));
@@ -98,13 +98,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// Whether all alarms are those of members that were removed since, and those that are there have the same data.
+/// Whether all alarms belong to removed members, and the remaining members have the same data.
 fn is_left(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
     let is_gone = |alarm: &&AlarmSeen| alarm.member.and_then(|at| facts.member(at)).is_some_and(|member| !member.expected);
     let members = |group: &Vec<&HashOf>| group.iter().map(|hash| hash.member).collect::<BTreeSet<_>>().len();
     let are_equal = |group: &Vec<&HashOf>| group.iter().all(|hash| group.first().is_some_and(|first| first.hash == hash.hash));
     let all = facts.expected().count();
-    // A member that refuses a request says that there is an alarm, and not whose: the list does.
+    // A rejected request shows only that there is an alarm. The alarm list names the member.
     let mut listed = alarms.iter().filter(|alarm| alarm.quote.excerpt().raw().contains("memberID")).peekable();
     listed.peek().is_some()
         && facts.listed
@@ -112,17 +112,15 @@ fn is_left(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
         && facts.comparable_hashes().iter().any(|group| members(group) == all && are_equal(group))
 }
 
-/// One hash differs, and a write that came in before or after it could be the reason.
+/// Returns the open question for one differing hash that a concurrent write could explain.
 fn unsure(facts: &Facts, member: MemberAt) -> Open {
     Open::new("unsure", Values::new(), vec!["etcdctl endpoint hashkv at one revision"]).at(facts, [member])
 }
 
-/// Compactions that one member alone cannot follow from which on they are no slip of whoever asks. Each API server that outlives a restored backup asks once
-/// for what is gone (`compact`, apiserver/pkg/storage/etcd3/compact.go).
+/// Minimum number of compactions that fail on one member only; fewer can be client errors. Each API server that outlives a restore requests one missing revision (`compact`, apiserver/pkg/storage/etcd3/compact.go).
 const SEVERAL: u64 = 3;
 
-/// A member that is told again and again to compact up to revisions that it has not reached, each time further on. Members apply the same entries in the
-/// same order (`applierV3backend.Compaction`, 3.0 to 3.7), so it has less than those who gave these revisions.
+/// Reports a member that repeatedly fails to compact to ever higher revisions that it has not reached. Members apply the same entries in the same order (`applierV3backend.Compaction`, 3.0 to 3.7), so it has less data than the others.
 fn outpaced(facts: &Facts) -> Option<Draft> {
     let revision = |mark: &Mark| {
         let (_, behind) = mark.quote.excerpt().raw().split_once("compaction:<revision:")?;
@@ -141,8 +139,7 @@ fn outpaced(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A member was told to compact up to a revision that it does not have: a client's mistake, which all members log, or it holds less than the
-/// others.
+/// Returns the open question for a compaction to a future revision. Either a client is wrong, which all members log, or this member lacks data.
 fn behind(facts: &Facts) -> Option<Open> {
     let seen: Vec<&MemberLog> = facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
     let log = seen.first()?;
@@ -154,7 +151,7 @@ fn behind(facts: &Facts) -> Option<Open> {
     Some(Open::new("behind", Values::new(), missing).at(facts, log.member))
 }
 
-/// Those whose revision at one index fewer have, and the revision of each.
+/// Returns the members with a minority revision at the same raft index, and every member's revision.
 fn by_revisions(facts: &Facts) -> (Vec<MemberAt>, Vec<RevisionAt>) {
     let revisions = facts.contradicting_revisions();
     let with = |revision: i64| revisions.iter().filter(|r| r.revision == revision).count();
@@ -164,7 +161,7 @@ fn by_revisions(facts: &Facts) -> (Vec<MemberAt>, Vec<RevisionAt>) {
     (odd, revisions)
 }
 
-/// Those whose revision contradicts most others: with three, the one of whom two differ; with two, both.
+/// Returns the members whose revision contradicts the most others: the outlier of three, or both of two.
 fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberAt> {
     let contradicts = |a: &RevisionAt, b: &RevisionAt| a.revision.abs_diff(b.revision) > a.index.abs_diff(b.index) + 10;
     let with = |a: &RevisionAt| revisions.iter().filter(|b| contradicts(a, b)).count();
@@ -172,7 +169,7 @@ fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberAt> {
     revisions.iter().filter(|a| most > 0 && with(a) == most).map(|a| a.member).collect()
 }
 
-/// Those whose hash fewer have, and a hash of each kind.
+/// Returns the members with a minority hash, and the compared hashes.
 fn by_hashes(facts: &Facts) -> (Vec<MemberAt>, Vec<&HashOf>) {
     for hashes in facts.comparable_hashes() {
         let mut by_hash: BTreeMap<u32, Vec<&HashOf>> = BTreeMap::new();

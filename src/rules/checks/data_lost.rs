@@ -10,19 +10,19 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// Members that a cluster has at most, by etcd's advice (FAQ: 7), where their number is not known.
+/// The cluster size assumed when it is unknown: the largest that etcd's FAQ recommends.
 const MOST_VOTERS: usize = 7;
 
-/// Up to where the member's log reaches, which tells an empty directory from an old one.
+/// Adds the last index of the member's raft log, which distinguishes an empty data directory from an old one.
 fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
-    // Somebody else acknowledged entries in its name; it never held them.
+    // A copy of the member acknowledged the entries under its ID; the member never held them.
     let is_copys =
         |draft: &Draft| facts.copied_data().any(|copy| [copy.of, copy.member].iter().any(|at| draft.members.contains(at)));
     drafts.retain(|draft| !is_copys(draft));
     if drafts.is_empty() {
         return drafts.extend(founded_again(facts));
     }
-    // A new log begins with one entry for each initial member, or none with `existing`: more than that was once written.
+    // A new log starts with one entry per initial member, or none with `existing`. More entries mean that it was in use.
     let fresh = facts.voters().unwrap_or(MOST_VOTERS) as u64;
     for draft in drafts {
         let seen = facts.logs.iter().filter(|log| log.member.is_none_or(|at| draft.members.contains(&at)));
@@ -33,7 +33,7 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
         };
         draft.value("asked", asked).value("held", held).number("asked_index", asked).number("last_index", held);
         draft.reword_active(match id {
-            // Its own note of what is agreed on lies in the log whose end is lost: no other copy's.
+            // The commit index is stored in the same WAL that lost its tail, so this is not an older copy.
             msg::RAFT_COMMIT_BEYOND_LOG => "torn",
             _ if is_cut_short(facts, draft) => "torn",
             _ if held <= fresh => "wiped",
@@ -43,7 +43,7 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Whether etcd itself cut the log off at a damaged record, and stopped soon after for what was behind it.
+/// Whether etcd truncated the WAL at a damaged record, and then stopped soon after over the missing entries.
 fn is_cut_short(facts: &Facts, draft: &Draft) -> bool {
     const SOON: SignedDuration = SignedDuration::from_mins(1);
     let is_its = |log: &MemberLog| log.member.is_none_or(|at| draft.members.contains(&at));
@@ -55,7 +55,7 @@ fn is_cut_short(facts: &Facts, draft: &Draft) -> bool {
     })
 }
 
-/// Members that found their cluster a second time, with the same ids: their data directories were emptied, and nobody was left who would have refused them.
+/// Reports members that bootstrapped their cluster a second time with the same IDs. Their data directories were emptied, and no member was left to reject them.
 fn founded_again(facts: &Facts) -> Option<Draft> {
     let is_again = |log: &MemberLog, start: &Sighting| {
         let served = log.log.sightings().filter(|s| s.message.class == Class::Serving);
@@ -76,21 +76,21 @@ fn founded_again(facts: &Facts) -> Option<Draft> {
         draft.reword_active("headless").value("headless", "yes");
         draft.show([line_of(facts, headless.0, headless.1).note("the database was there")]);
     }
-    // Whoever tries settings empties the directories before each attempt.
+    // During setup, users empty the directories before each attempt.
     if setups::is_being_set_up(facts) {
         draft.harms(Harm::None).at_most(Severity::Info);
     }
     Some(draft)
 }
 
-/// Where a member that took itself for new found an old database: the WAL alone is gone. etcd skips each entry whose index the database has already had.
+/// Returns the line where a bootstrapping member found an old database, which means only the WAL is gone. etcd then skips every entry up to the database's index.
 fn had_database<'a>(log: &'a MemberLog, start: &Sighting) -> Option<(&'a MemberLog, &'a Mark)> {
     let restored = log.log.sightings().find(|s| s.message.id == msg::START_DATABASE_INDEX).map(|s| &s.last)?;
-    // A container's log has the record as a string, and a copy may have blanks in it: only a number that was read counts.
+    // Container logs escape the record, and copies may add spaces. Only a parsed number counts.
     let line = restored.quote.excerpt().raw().replace(['\\', ' '], "");
     let index = line.rsplit_once("\"index\":")?.1.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()?;
     (index > 0 && start.last.is_before(restored)).then_some((log, restored))
 }
 
-/// A cluster that was made anew longer ago is the one that its users know.
+/// A cluster that was recreated longer ago than this is the one its users expect.
 const A_DAY: SignedDuration = SignedDuration::from_hours(24);

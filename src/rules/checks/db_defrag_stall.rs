@@ -15,7 +15,7 @@ fn told<'l>(log: &'l MemberLog, message: MessageId) -> Option<&'l Sighting> {
     log.log.sightings().find(|seen| seen.message.id == message)
 }
 
-/// The log goes on, and does not say that it ended.
+/// Reports a defragmentation that has not finished although the log continues.
 fn running(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let start = &told(log, msg::DB_DEFRAG_STARTED)?.last;
     let ends = [msg::DB_DEFRAG_FINISHED, msg::DB_DEFRAG_FAILED].iter().filter_map(|end| told(log, *end));
@@ -27,24 +27,24 @@ fn running(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     (lasts >= LONG && !is_over).then_some(draft)
 }
 
-/// The longest one, by what etcd measured (3.5 and later), else by the dates of its lines.
+/// Reports the longest finished defragmentation, by its logged duration (3.5 and later) or else by timestamps.
 fn ended(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let end = told(log, msg::DB_DEFRAG_FINISHED)?;
     let start = told(log, msg::DB_DEFRAG_STARTED).map(|start| &start.last);
     let by_dates = || Some((Duration::try_from(end.last.since(start?)?).ok()?, end.last.clone()));
     let (took, mark) = end.longest.clone().or_else(by_dates).filter(|(took, _)| *took >= LONG)?;
-    // A planned one that nobody noticed needs no attention.
+    // A defragmentation that delayed no request needs no attention.
     let waited = log.log.sightings().find_map(|seen| seen.longest.as_ref().filter(|wait| has_waited(wait, took, &mark)));
     let mut draft = Draft::new("ended", line_of(facts, log, &mark));
     draft.show(waited.map(|(_, request)| line_of(facts, log, request))).harms(Harm::None);
     draft.on(log.member, log.writer.host.as_ref()).over(waited.is_none() || is_long_over(log, &mark));
     draft.seen(None, moment(&mark)).value("took", took.as_secs());
-    // `etcdutl defrag` prints one such line too, of a member that does not run.
+    // `etcdutl defrag` also prints one such line, for a stopped member.
     draft.guess(end.count == 1 && end.longest.is_some());
     Some(draft)
 }
 
-/// Whether a request waited for long, and was answered or given up while the database was defragmented, or right after.
+/// Whether a slow request ended during the defragmentation or right after it.
 fn has_waited((wait, request): &(Duration, Mark), took: Duration, end: &Mark) -> bool {
     const LATE: Duration = Duration::from_secs(1);
     let since = request.since(end).map(|since| since.as_secs_f64());

@@ -5,14 +5,13 @@ use super::prelude::*;
 /// Share in use below which the mixin warns (`etcdDatabaseHighFragmentationRatio`, 3.5 and 3.6: in use < 50 % of the file).
 const LOW_SHARE: f64 = 0.5;
 
-/// Size of the file below which it does not matter, in bytes: that of one file of the write-ahead log. Ours: the mixin asks for 100 MiB in use, which keeps
-/// silent on a file of gigabytes that holds little; etcdctl's tables round to decimal sizes.
+/// Smaller files are ignored. This is the size of one WAL file, and our own choice: the mixin requires 100 MiB in use, so it misses a nearly empty file of gigabytes. The value is decimal because etcdctl's tables round to decimal sizes.
 const MATTERS: f64 = 64e6;
 
-/// Raft entries that members asked one after the other may be apart. A member that is further behind holds other data.
+/// Maximum raft index difference between members queried in sequence. A member further behind holds different data.
 const SAME_INDEX: u64 = 1_000;
 
-/// A file, its size and what of it is in use.
+/// The total and used size of one database file.
 struct Seen {
     member: Option<MemberAt>,
     total: f64,
@@ -35,10 +34,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of(draft, is_known)
 }
 
-/// Share of the quota up to which a file has room to grow: etcd writes to its free pages first, so most files never get there.
+/// Share of the quota up to which a file has room to grow. etcd reuses free pages first, so most files never reach it.
 const FAR: f64 = 0.5;
 
-/// Whether the files of all members are far from their quotas: then the free pages in them hurt nobody.
+/// Whether all database files are far below their quotas, so that free pages are harmless.
 pub(in crate::rules) fn can_wait(facts: &Facts) -> bool {
     let measured = facts.measured.iter().filter_map(|measured| {
         let quota = measured.gauge(Metric::QuotaBackendBytes).filter(|quota| *quota > 0.0);
@@ -85,7 +84,7 @@ fn by_status(facts: &Facts) -> Vec<Seen> {
     out
 }
 
-/// Members at the same place in the log whose files differ by a factor: the small ones were defragmented, or came by a snapshot.
+/// Reports members at about the same raft index whose file sizes differ by a factor. The small files were defragmented or came from a snapshot.
 fn uneven(facts: &Facts) -> Option<Draft> {
     let mut sizes: Vec<(MemberAt, u64, u64, &Quote)> = Vec::new();
     for (at, status) in &facts.statuses {

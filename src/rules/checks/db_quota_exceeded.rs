@@ -1,15 +1,15 @@
-//! `db.quota-exceeded`: the backend reached its quota, the NOSPACE alarm is on, and no write is taken.
+//! `db.quota-exceeded`: the backend reached its quota, the NOSPACE alarm is raised, and writes are rejected.
 
 use super::prelude::*;
 use crate::parse::etcdctl::{AlarmKind, Status};
 
-/// A smaller quota than the largest request (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7) is a slip: 8 bytes, where 8 GB were meant.
+/// A quota below the maximum request size (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7) is a typo, such as 8 bytes instead of 8 GB.
 const SMALLEST: u64 = 3 << 19;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::NoSpace).collect();
     let refused: Vec<_> = facts.errors.iter().filter(|error| error.text.raw().contains("database space exceeded")).collect();
-    // `no space left on device` is the file system and none of these.
+    // `no space left on device` concerns the file system and does not match here.
     let logged: Vec<_> = named_lines(facts, Code::DB_QUOTA_EXCEEDED).collect();
 
     let listed = alarms.iter().map(|alarm| told_of(facts, alarm.member, &alarm.quote));
@@ -22,7 +22,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
         return Ruling::of(None, facts.no_alarms.is_some() || unnamed(facts).is_some());
     };
-    // The alarm list is the present; a log line is the past, and of two lists in one text the later one counts.
+    // The alarm list shows the current state, log lines the past. Of two lists in one file, the later one counts.
     let is_before = |list: &Quote, quote: &Quote| {
         let (list, quote) = (list.citation(), quote.citation());
         list.path() == quote.path() && quote.line() < list.line()
@@ -39,7 +39,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         lines.all(|quote| is_before(at, quote)) && logged.iter().all(|(_, sighting)| is_before(at, &sighting.last.quote))
     };
     if facts.disarmed.as_ref().is_some_and(is_last) && !draft.is_over() {
-        // Whether it stays off depends on the space that was freed, and nobody asked since.
+        // Whether the alarm stays off depends on the freed space, which was not checked afterwards.
         draft.harms(Harm::Untold).value("disarmed", "yes");
     }
     let told: Vec<MemberAt> = alarms.iter().filter_map(|alarm| alarm.member).collect();
@@ -71,13 +71,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// The line with which the alarm was taken back, if nothing was refused after it.
+/// Returns the line that disarmed the alarm, if no write was rejected after it.
 fn disarmed(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> {
     let (_, end) = facts.sightings(msg::ALARM_DISARMED).next()?;
     logged.iter().all(|(_, sighting)| sighting.last.is_before(&end.last)).then(|| end.last.quote.clone())
 }
 
-/// A status that names no alarm: from 3.4 on each member's status names all that are raised (`Status`, etcdserver/api/v3rpc/maintenance.go).
+/// Returns a status that proves there is no alarm. From 3.4 on, every status lists all raised alarms (`Status`, etcdserver/api/v3rpc/maintenance.go).
 fn unnamed(facts: &Facts) -> Option<Quote> {
     let names_alarms = |status: &Status| {
         let minor =
@@ -95,7 +95,7 @@ fn is_v2_only(facts: &Facts) -> bool {
     !versions.is_empty() && versions.iter().all(|v| v.is_some_and(|v| v.raw().starts_with("2.")))
 }
 
-/// Those on which the alarm is; where it was not listed, those whose backend has reached its quota: one member is enough to stop all.
+/// Adds the members that have the alarm or, without an alarm list, those at their quota. One such member blocks all writes.
 fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
     let size =
         |(at, status): &(MemberAt, Known<Status>)| Some((*at, status.value.db_size?.bytes, quotas::of(facts, *at, status)));
@@ -112,21 +112,21 @@ fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
         draft.values.extend(quota.map(|quota| ("quota", quotas::in_words(quota))));
         draft.values.extend(quota.filter(|quota| *quota < SMALLEST).map(|_| ("tiny", String::new())));
         draft.values.extend(quota.filter(|quota| bytes.saturating_mul(2) < *quota).map(|_| ("leftover", String::new())));
-        // Nobody names the quota, and the database is far from the default: a smaller one was set, or the alarm is an old one. A defragmentation cures neither.
+        // The quota is unknown and the database is far below the default, so the quota is smaller or the alarm is old. Defragmentation fixes neither.
         let is_small = quota.is_none() && quotas::smallest(facts).is_none() && *bytes < quotas::LOW;
         draft.values.extend(is_small.then(|| [("small", String::new()), ("leftover", String::new())]).into_iter().flatten());
-        // From the alarm on nothing is written any more: where nobody names the quota, it is about this size.
+        // Writes stop at the alarm, so an unknown quota is about this size.
         let reached = quota.unwrap_or(*bytes);
         draft.values.extend(quotas::is_raised(reached).then(|| ("raised", "yes".to_owned())));
         quotas::tell(draft, reached);
     } else if let Some(quota) = quotas::smallest(facts) {
         quotas::tell(draft, quota);
-        // A quota that was raised leaves the alarm of the old one on.
+        // Raising the quota does not clear the alarm.
         draft.values.extend(quotas::is_raised(quota).then(|| ("set", quotas::in_words(quota))));
     }
     quotas::compare(facts, &members, draft);
     let is_told = ["tiny", "leftover", "theirs"].iter().any(|name| draft.values.contains_key(name));
-    // Somebody set a quota that no cluster can live with: what frees space helps for a moment.
+    // The configured quota is too small for any cluster, so freeing space helps only briefly.
     if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= quotas::LOW)) && !is_told {
         draft.value("tiny", "").value("low", "");
     }

@@ -3,12 +3,11 @@
 use super::prelude::*;
 use crate::parse::etcdctl::AlarmKind;
 
-/// Share of the quota from which on this warns. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7) waits for 95 % and calls that critical;
-/// a bundle is looked at once, so it is said a step earlier.
+/// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7) alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
 const NEAR: f64 = 0.85;
 const CRITICAL: f64 = 0.95;
 
-/// A database, which share of its quota it has, and the lines that say so.
+/// The share of its quota that a database uses, with the evidence.
 struct Seen {
     member: Option<MemberAt>,
     share: f64,
@@ -19,7 +18,7 @@ struct Seen {
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut seen: Vec<Seen> = by_metrics(facts).chain(by_status(facts)).collect();
     let is_known = !seen.is_empty();
-    // With the alarm on it is not near any more.
+    // Once the alarm is raised, the quota is exceeded rather than near.
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
     seen.retain(|s| s.share >= NEAR && !is_reached);
     let most = seen.iter().map(|s| s.share).fold(0.0, f64::max);
@@ -46,7 +45,7 @@ fn by_metrics(facts: &Facts) -> impl Iterator<Item = Seen> {
     })
 }
 
-/// Up to 3.5 a status names no quota: then the settings do.
+/// Returns the usage from statuses. Up to 3.5 a status has no quota, so the flags supply it.
 fn by_status(facts: &Facts) -> impl Iterator<Item = Seen> {
     facts.statuses.iter().filter_map(|(at, status)| {
         let size = status.value.db_size?.bytes as f64;

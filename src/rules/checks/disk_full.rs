@@ -3,19 +3,19 @@
 use super::prelude::*;
 use crate::parse::host::df::FileSystem;
 
-/// Where etcd's data lie unless a flag says otherwise: packages, kubeadm, OpenShift.
+/// The default data directory of packages, kubeadm and OpenShift.
 const USUAL: &str = "/var/lib/etcd";
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut drafts = lines::DISK_FULL.search(facts);
     for draft in &mut drafts {
-        // A write-ahead log on a disk of its own: what is known of the data directory's disk says nothing of it.
+        // If the WAL is on its own disk, the usage of the data directory's disk does not apply.
         let apart = draft.members.first().and_then(|at| facts.flag_of(*at, "wal-dir"));
         let apart = apart.filter(|folder| draft.lines().any(|line| line.contains(folder.raw())));
         draft.values.extend(apart.map(|folder| ("mount", folder.escaped().to_string())));
     }
     let rows = of_etcd(facts);
-    // A file takes space and an inode: where either has run out, room in the other is none.
+    // A file needs both space and an inode, so running out of either fills the file system.
     let lacks = |host, row: &FileSystem, inodes: bool| {
         let is_twin = |twin: &FileSystem| twin.mount == row.mount && twin.inodes == inodes && twin.used >= 100;
         rows.iter().any(|(other, twin)| *other == host && is_twin(twin))
@@ -44,7 +44,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     }
 }
 
-/// A file system that was full and has room again by a later `df`, where a member does not answer and no line tells why.
+/// Returns an open question if a member does not respond, and a file system was full but has space in a later `df`.
 fn was_full(facts: &Facts, rows: &[(Option<&Untrusted>, &FileSystem)]) -> Option<Open> {
     let is_missing = |at: MemberAt| facts.answers_of(at).next().is_some() && facts.healthy_answer(at).is_none();
     let (host, then) = facts.file_systems.iter().find(|(host, then)| {
@@ -59,13 +59,13 @@ fn was_full(facts: &Facts, rows: &[(Option<&Untrusted>, &FileSystem)]) -> Option
     facts.expected().any(is_missing).then_some(open)
 }
 
-/// A file system that is no fuller than this, in percent, takes etcd's writes again; above, what root alone may use can be all that is left.
+/// Highest usage at which etcd can write again. Above it, only the space reserved for root may be left.
 const HAS_ROOM: u8 = 95;
 
-/// Space was made since etcd complained: what `df` says is newer. The fault is over then, but for a process that ended with it and was not started again.
+/// Updates a finding if a newer `df` shows free space. The fault is then over, unless etcd exited and was not restarted.
 fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence, drafts: &mut [Draft]) {
     let member = host.and_then(|host| facts.member_on(host));
-    // What somebody pasted beside a log of nobody in particular is about the same host.
+    // Output pasted next to an unattributed log is assumed to come from the same host.
     let is_known = member.is_some() || host.is_none() && is_named(facts, row);
     if row.used > HAS_ROOM || row.inodes || !is_known {
         return;
@@ -79,14 +79,14 @@ fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
     draft.show([line]).value("used", row.used).over(!has_ended).reword(if has_ended { "freed-ended" } else { "freed" });
 }
 
-/// Whether etcd's own lines tell of a file in a file system that is mounted for something.
+/// Whether etcd's log mentions a data file under this mount point, other than `/`.
 fn is_named(facts: &Facts, row: &FileSystem) -> bool {
     let folder = format!("{}/", row.mount.raw());
     let mut lines = facts.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
     row.mount.raw().len() > 1 && lines.any(|line| line.contains("/member/") && line.contains(&folder))
 }
 
-/// No line of etcd tells of it, or not yet: the next write does.
+/// Reports a full file system that etcd has not logged yet. Its next write will fail.
 fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence) -> Draft {
     let mut draft = Draft::new(if row.inodes { "inodes" } else { "df" }, line);
     let member = host.and_then(|host| facts.member_on(host));
@@ -100,10 +100,9 @@ fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
     draft
 }
 
-/// Of each host and each kind of row the file system that holds etcd's data most likely: one of which etcd's lines tell, or that is called after etcd,
-/// else the one that lies nearest to the usual place, else the only one that was asked about. Images that are mounted (snaps, CD-ROMs) are always full.
+/// Returns the file system that most likely holds etcd's data, per host and per kind of row (space or inodes). It prefers one that etcd's log mentions or that is named after etcd, then the closest parent of the default directory, then the only one listed. Mounted images (snaps, CD-ROMs) are always full.
 fn of_etcd(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
-    // Of one that was asked about twice in a text the later answer counts.
+    // If a file lists a file system twice, the later row counts.
     let is_outdated = |host: Option<&Untrusted>, row: &FileSystem| {
         let place = row.quote.citation();
         facts.file_systems.iter().any(|(other, later)| {

@@ -5,7 +5,7 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::rules::queries::disk_errors::{KERNEL, by_kernel, device_in};
 
-/// A kernel's line names a device; that etcd's data lie on it takes etcd in the line, or `df`.
+/// Kernel errors that concern etcd: the line names the process, or `df` shows etcd's data on the device.
 const OF_KERNEL: Lines = Lines {
     worded: &[Line {
         messages: KERNEL,
@@ -17,11 +17,10 @@ const OF_KERNEL: Lines = Lines {
     ..LINES
 };
 
-/// How long no sync of the WAL ends where storage hangs: longer than one of a disk that is merely slow.
+/// Storage hangs if no WAL fsync completes for this long. A disk that is merely slow takes less.
 const HANGS: SignedDuration = SignedDuration::from_secs(5);
 
-/// A member that answers questions about itself, knows a leader and has something to write, and of whose writes none ends: its file system is frozen, or
-/// the storage below it does not answer.
+/// Reports members that serve metrics and have a leader and pending proposals, but complete no write. The file system is frozen, or its storage does not respond.
 fn by_standstill(facts: &Facts) -> impl Iterator<Item = Draft> {
     facts.measured.iter().filter_map(|measured| {
         let syncs = |sample: &Exposition| sample.histogram(Metric::WalFsync, &[]).map(|syncs| syncs.count());

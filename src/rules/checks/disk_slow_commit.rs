@@ -1,4 +1,4 @@
-//! `disk.slow-commit`: committing to the database file is too slow, while the write-ahead log is synced in good time.
+//! `disk.slow-commit`: backend commits are slow while WAL fsyncs are fast.
 
 use super::prelude::*;
 use crate::parse::metrics::histogram::Histogram;
@@ -7,20 +7,20 @@ use crate::parse::metrics::histogram::Histogram;
 /// it ends at 0.256; only one that begins there is surely slower.
 const SLOW_P99: f64 = 0.25;
 
-/// A sync of the WAL is fine while its 99th percentile is no higher than this, in seconds: two buckets below the mixin's 0.5.
+/// Highest acceptable p99 of WAL fsyncs, in seconds: two buckets below the mixin's 0.5.
 const FINE_FSYNC: f64 = 0.128;
 
-/// Share of slow commits below which a process that was away for moments looks the same as a slow disk.
+/// Minimum share of slow commits. Below it, brief process stalls look the same as a slow disk.
 const SLOW_SHARE: f64 = 0.05;
 
-/// A median of the WAL's syncs that is fine beside commits of which every other one is slow, in seconds.
+/// Highest acceptable median of WAL fsyncs when half of the commits are slow, in seconds.
 const FINE_HALF: f64 = 0.064;
 
-/// Commits from which on a tail says something, and from which on a median does.
+/// Minimum numbers of commits for a meaningful p99 and a meaningful median.
 const FEWEST: u64 = 100;
 const FEWEST_FOR_MEDIAN: u64 = 30;
 
-/// Between two samples a slow disk commits seldom: so few count where every other one was slow.
+/// Minimum number of commits between two samples if half of them were slow. A slow disk commits rarely.
 const FEWEST_SLOW: u64 = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -29,15 +29,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of(judged.into_iter().flatten(), is_known)
 }
 
-/// `None` where it was not measured; a draft where it is slow.
+/// Returns `None` without metrics, `Some(None)` if commits are fine, and otherwise the finding.
 fn judge(measured: &Measured) -> Option<Option<Draft>> {
     let (commits, window) = newest(measured, Metric::BackendCommit)?;
     let (syncs, _) = newest(measured, Metric::WalFsync)?;
     let (commit, sync) = (commits.quantile_bounds(0.99)?, syncs.quantile_bounds(0.99)?);
-    // Both slow: the disk as a whole, or a process that does not get to run. That is not this.
+    // If both are slow, the cause is the whole disk or CPU starvation, which other rules report.
     let is_share = commits.share_over(0.256).is_some_and(|share| share >= SLOW_SHARE);
     let by_tail = commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC && is_share && commits.count() >= FEWEST;
-    // On a busy host both have their bad moments; half of all commits is no moment.
+    // A busy host causes occasional spikes in both, but not in half of all commits.
     let halves = commits.quantile_bounds(0.5).zip(syncs.quantile_bounds(0.5));
     if !by_tail && !halves.is_some_and(|(commit, sync)| commit.gt >= SLOW_P99 && sync.le <= FINE_HALF) {
         return Some(None);
@@ -54,7 +54,7 @@ fn judge(measured: &Measured) -> Option<Option<Draft>> {
     Some(Some(draft))
 }
 
-/// The present where it was measured, else the whole time since the start.
+/// Returns the histogram between samples if there is one, or else the one since the start.
 fn newest(measured: &Measured, metric: Metric) -> Option<(Histogram, Window)> {
     let are_slow =
         |few: &Histogram| few.count() >= FEWEST_SLOW && few.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_P99);

@@ -24,20 +24,20 @@ const CRITICAL_P99: f64 = 1.0;
 /// p99 of fio's fdatasync above which etcd's guide to hardware calls a disk too slow (3.x: 10 ms).
 const FIO_WISH: Duration = Duration::from_millis(10);
 
-/// Ten times that: no etcd is well on such a disk. fio alone shows it at one moment, and not whose it is, so it counts where nothing was measured.
+/// Ten times the recommendation: too slow for any etcd. fio shows one moment and not which disk etcd uses, so it counts only without metrics.
 const FIO_SLOW: Duration = Duration::from_millis(100);
 
-/// Messages of slow requests; none of them says why.
+/// Messages about slow requests. None of them gives a cause.
 const REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::REQUEST_STATS];
 
-/// One as slow as this after a slow sync, whose reason nothing else tells, is the same disk.
+/// An unexplained request this slow, after a slow fsync, is attributed to the same disk.
 const STILL_SLOW: Duration = Duration::from_millis(500);
 
-/// So many of them, and one as slow as this, are more than the noise of early releases, which warned from 10 ms on.
+/// Minimum count and duration of slow requests. Early releases warned from 10 ms on, which is noise.
 const FEWEST_REQUESTS: u64 = 3;
 const SLOW_REQUEST: Duration = Duration::from_millis(100);
 
-/// Syncs from which on their tail tells of a disk, and not of a moment.
+/// Minimum number of fsyncs for the p99 to describe the disk rather than one spike.
 const MANY_SYNCS: u64 = 1000;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -47,7 +47,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         match syncs.kind {
             Kind::Fine => drafts.extend(past(facts, measured).or_else(|| beside_delays(facts, measured, &syncs))),
             Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.tail.gt, draft))),
-            // Whoever was stopped by a signal wakes in the middle of a sync, and measures its own absence.
+            // A process suspended by a signal resumes in the middle of an fsync and measures the pause.
             Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
             Kind::Stalls => stalls = stalls.or_else(|| Some(question(facts, measured, &syncs))),
             Kind::Starved => {}
@@ -65,7 +65,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     }
 }
 
-/// What a log says of slow requests.
+/// Returns a log's sightings of slow requests.
 fn requests(log: &MemberLog) -> impl Iterator<Item = &Sighting> {
     log.log.sightings().filter(|s| REQUESTS.contains(&s.message.id))
 }
@@ -75,7 +75,7 @@ fn slowest(log: &MemberLog) -> impl Iterator<Item = &Mark> {
     requests(log).filter_map(|s| s.longest.as_ref()).filter(|(took, _)| *took >= STILL_SLOW).map(|(_, mark)| mark)
 }
 
-/// Slow requests that no measurement, no answer and no other line of the log accounts for: a slow disk is the first to ask about.
+/// Returns an open question for slow requests that nothing else explains. The disk is the first thing to check.
 fn slow_requests(facts: &Facts) -> Option<Open> {
     let seen = || facts.logs.iter().flat_map(|log| log.log.sightings());
     let told = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
@@ -96,13 +96,13 @@ fn slow_requests(facts: &Facts) -> Option<Open> {
     Some(Open::new("requests", values, vec!["metrics, twice", "disk statistics", "cpu pressure"]))
 }
 
-/// All members whose disks are slow in the same way are one finding: what these share is the first to ask about.
+/// Merges the findings if all members' disks are slow in the same way. Shared storage is then the first thing to check.
 fn together(facts: &Facts, mut slow: Vec<(f64, Draft)>) -> Vec<Draft> {
     let are_all = slow.len() > 1
         && slow.len() >= facts.voters().unwrap_or_default()
         && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
     let are_alike = ["measured", "measured-recent"].iter().any(|variant| slow.iter().all(|(_, draft)| draft.is_worded(variant)));
-    // What is said of the fastest one is true of all.
+    // The figures of the fastest member are a lower bound for all.
     slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     let mut drafts: Vec<Draft> = slow.into_iter().map(|(_, draft)| draft).collect();
     if !are_all || !are_alike {
@@ -117,7 +117,7 @@ fn together(facts: &Facts, mut slow: Vec<(f64, Draft)>) -> Vec<Draft> {
     drafts
 }
 
-/// What would tell a disk that stalls from a process that did not get to run, as far as it was not sent.
+/// Asks for the missing evidence that distinguishes a stalling disk from CPU starvation.
 fn question(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Open {
     let mut values = figures(syncs);
     let machine = measured.member.and_then(|at| facts.machine_of(at));
@@ -131,12 +131,12 @@ fn question(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Open {
     Open::new("stalls", values, vec!["disk statistics", "cpu pressure"]).at(facts, measured.member)
 }
 
-/// How many syncs there were, and how slow the slowest.
+/// Returns the fsync count and p99 as page values.
 fn figures(syncs: &Syncs) -> Values {
     Values::from([("p99", seconds(syncs.tail.gt)), ("count", syncs.histogram.count().to_string())])
 }
 
-/// The disk was slow until minutes ago: the leader was late for it, and what was measured last is in bounds.
+/// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the latest metrics are normal.
 fn past(facts: &Facts, measured: &Measured) -> Option<Draft> {
     let before = wal_syncs::slow_before(facts, measured)?;
     let lates = Late::all(facts);
@@ -150,11 +150,10 @@ fn past(facts: &Facts, measured: &Measured) -> Option<Draft> {
     Some(draft)
 }
 
-/// Below the mixin's threshold a tail is borne by many healthy clusters. Where heartbeats are late now and the tail is ten times what etcd's guide to hardware
-/// allows, it is not.
+/// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, if heartbeats are currently late and it is ten times etcd's recommendation.
 fn beside_delays(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
     let is_late = |late: &Late<'_>| !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1);
-    // Of the few of a process that just started one in a hundred is one.
+    // With the few fsyncs of a new process, the p99 is a single fsync.
     let are_few = syncs.histogram.count() < MANY_SYNCS;
     if are_few || syncs.tail.gt < FIO_SLOW.as_secs_f64() || !Late::all(facts).iter().any(is_late) || facts.all_healthy().is_some()
     {
@@ -178,7 +177,7 @@ fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
         (Some(_), Window::BetweenSamples) => "steady-recent",
         (Some(_), Window::SinceStart) => "steady",
     };
-    // How few were within the bound that was passed, first of all.
+    // Quote the bucket of the exceeded bound first.
     let passed = steady.or(*slow_tenth).map_or(SLOW_FSYNC_SECS, |bounds| bounds.gt);
     let buckets = [passed, 0.512, 1.024, 0.008].into_iter().filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
     let total = measured.last()?.total_quote(Metric::WalFsync).filter(|_| slow_mean.is_some());
@@ -194,10 +193,10 @@ fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
     Some(draft)
 }
 
-/// What the log says of single syncs, where no measurement speaks for the member.
+/// Adds logged slow fsyncs to the findings from metrics, or reports them on their own.
 fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (log, sighting) in facts.sightings(SLOW_LINE) {
-        // One or two of them among stalls that are measured, and rare, are a part of the question that is left open.
+        // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
         if kind == Some(Kind::Starved) || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls) {
             continue;
@@ -210,12 +209,12 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
             draft.seen(moment(&sighting.first), moment(&sighting.last));
             continue;
         }
-        // A recent window in bounds cures it; a whole time in bounds does not: a month of good hides a bad hour.
+        // Normal recent metrics show a recovery. Normal totals do not: a good month hides a bad hour.
         let recent = facts.measured.iter().filter(|m| m.member.is_some() && m.member == log.member);
         let cured = recent
             .filter_map(|m| m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99))
             .any(|tail| tail.le <= SLOW_FSYNC_P99_SECS);
-        // A moment of a busy host: a member that is hurt by its disk is slow more than once or twice.
+        // One or two slow fsyncs are a spike on a busy host; a slow disk causes more.
         let is_short = sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
         let is_old = sighting.count <= MAX_IGNORED_SLOW_FSYNCS
             && is_short
@@ -223,7 +222,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
             && !is_still_slow(facts, log, sighting);
         let is_moment = sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_short && facts.all_healthy().is_some()
             || is_single_in_hours(log, sighting);
-        // A slow disk ends no etcd, and one that does not run waits for none: why it ended is another question.
+        // A slow disk does not terminate etcd, and does not affect a stopped one. The exit has another cause.
         let has_ended = log.member.is_some_and(|at| {
             let is_refused = || facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some();
             facts.member(at).is_some_and(|member| member.stands_still.is_some()) || is_refused()
@@ -253,14 +252,14 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// The 99th percentile of the last minutes, in seconds, as OpenShift's operator tells it if the leader changed in them (`fsync_controller.go`):
+/// Parses the recent p99 in seconds, which OpenShift's operator logs after a leader change (`fsync_controller.go`):
 /// `etcd disk metrics exceeded known tresholds: fsync duration value: 3.671040`.
 fn of_operator(line: &str) -> Option<f64> {
     let (_, value) = line.split_once("etcd disk metrics exceeded known ")?.1.split_once("fsync duration value: ")?;
     value.split(|c: char| !c.is_ascii_digit() && c != '.').next()?.trim_end_matches('.').parse().ok()
 }
 
-/// One sync in so long a log, and below this, is one bad moment: nothing says that writes are slow.
+/// A single fsync below `MAX_SPIKE_DURATION` in a log this long is a spike, not evidence of slow writes.
 const HOURS: SignedDuration = SignedDuration::from_hours(6);
 const MOMENT: Duration = Duration::from_secs(2);
 
@@ -276,11 +275,10 @@ fn is_single_in_hours(log: &MemberLog, sync: &Sighting) -> bool {
 /// A sync that takes longer fails the writes that wait for it: etcd gives a request 5 s and two election timeouts (`ReqTimeout`).
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
-/// An absence of the leader, in election timeouts, that is no slow write any more, but something that stood still.
+/// A leader stall of this many election timeouts is a pause rather than a slow write.
 const STOPPED: u32 = 3;
 
-/// Whether its one slow sync is the leader's one long absence. A process or machine that was stopped wakes in the middle of a sync as well, and then
-/// measures its own absence: one line of the log is no word about the disk.
+/// Whether the slow fsync matches one long stall of the leader. A paused process or machine resumes in the middle of an fsync and measures the pause, so that line is no evidence about the disk.
 fn is_of_a_stop(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
     let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED);
     let Some((took, _)) = &sync.longest else { return false };
@@ -292,8 +290,7 @@ fn is_of_a_stop(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
         .any(|(away, _)| is_same(away))
 }
 
-/// What fio measured on the same host, with another program and another clock: a second kind of evidence. Alone it shows a disk at one
-/// moment, which may not be the one under the data directory.
+/// Adds fio results from the same host as independent evidence. Alone they show one moment of a disk that may not hold the data directory.
 fn by_fio(facts: &Facts, drafts: &mut Vec<Draft>) {
     let is_measured = facts.measured.iter().any(|measured| wal_syncs::of(facts, measured).is_some());
     let slowest = facts.sync_tails().filter(|(_, tail)| tail.p99 >= FIO_SLOW).max_by_key(|(_, tail)| tail.p99);
@@ -309,7 +306,7 @@ fn by_fio(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Whether requests are slow as well after the sync, and no measurement or other line accounts for them.
+/// Whether requests stay slow after the fsync, and no metrics or other log lines explain them.
 fn is_still_slow(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
     let is_later = |mark: &Mark| sync.last.is_before(mark) && !is_long_over(log, mark);
     let is_told = |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;

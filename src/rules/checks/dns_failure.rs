@@ -8,21 +8,21 @@ use crate::{
     parse::tool_output::Run,
 };
 
-/// Messages of a start that failed, or waits, for a name.
+/// Messages of a start that fails or waits because a name does not resolve.
 const NAMES: &[MessageId] = &[msg::START_HOST_UNRESOLVED, msg::START_HOST_GAVE_UP, msg::START_SRV_FAILED];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::NameUnresolved]);
-    // The records are asked for with TLS and without it: a cluster has one kind.
+    // etcd looks up SRV records both with and without TLS, and a cluster has only one kind.
     let is_found = facts.sightings(msg::START_SRV_FOUND).next().is_some();
     let names = NAMES.iter().filter(|id| !is_found || **id != msg::START_SRV_FAILED);
     complaints.extend(names.flat_map(|id| peer_complaints::with_message(facts, *id)));
     let Some(first) = complaints.first() else { return Ruling::of_logs(facts, by_clients(facts)) };
-    // A name server serves the host that asks: that host is where to act.
+    // The fix belongs on the host that does the lookup.
     let named: BTreeSet<Party> = complaints.iter().filter_map(|a| a.by.clone()).collect();
     let cures = peer_complaints::cures(facts, &complaints, &named);
     let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
-    // The lines that are shown may end before the name.
+    // The quoted lines may be truncated before the name.
     let errors = facts.logs.iter().flat_map(|log| log.log.sightings()).filter_map(|seen| seen.error.as_ref());
     let mut texts = complaints.iter().map(|complaint| complaint.last.quote.excerpt()).chain(errors);
     draft.values.extend(texts.find_map(|text| clients::looked_up(text.raw())).map(|name| ("host-name", name.to_owned())));
@@ -38,8 +38,7 @@ fn is_addressed(facts: &Facts) -> bool {
     urls.map(|url| host_of(address_of(url.raw()))).any(|host| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok())
 }
 
-/// Clients do not find etcd by its name, and nothing of etcd itself was sent. In Kubernetes a name goes with its pod, so where etcd tells of
-/// trouble of its own, or its container does not run, that is the reason.
+/// Reports clients that cannot resolve etcd's name, if there is no evidence from etcd itself. In Kubernetes a name disappears with its pod, so an etcd fault or a stopped container is the real cause.
 fn by_clients(facts: &Facts) -> Option<Draft> {
     let is_of_etcd = |s: &Sighting| matches!(s.message.class, Class::Start | Class::Serving | Class::Fault) || s.message.fatal;
     let speaks = facts.logs.iter().flat_map(|log| log.log.sightings()).any(is_of_etcd);
@@ -58,8 +57,7 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Whether the name server answers and knows nobody of that name, while the member that is reached misses its leader: Docker, too, forgets the name of a
-/// container that does not run, and that is why there is no majority.
+/// Whether the names do not exist and a reachable member has no leader. Docker also drops the name of a stopped container, so stopped members explain both.
 fn are_of_stopped(facts: &Facts, failures: &[Failure<'_>]) -> bool {
     let has_no_leader = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(false));
     has_no_leader && failures.iter().all(|failure| failure.words.raw().contains("no such host"))

@@ -1,9 +1,9 @@
-//! `fd.exhausted`: etcd may open no more files, and dies of it or does not start, or is about to.
+//! `fd.exhausted`: etcd has reached, or is about to reach, its limit of open files.
 
 use super::prelude::*;
 use crate::parse::tool_output::Listener;
 
-/// The warning ahead of it, from four fifths of the limit on (`etcdserver/metrics.go`, 2.1 to 3.7; looked at every 5 s, later every 10 min).
+/// etcd's warning at 80% of the limit (`etcdserver/metrics.go`, 2.1 to 3.7; checked every 5 s, in later versions every 10 min).
 const NEAR: Lines = Lines { messages: &[msg::FD_80_PERCENT], course: Course::StopsLater, ..LINES };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -12,13 +12,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         drafts = NEAR.search(facts);
         for draft in &mut drafts {
             let variant = if draft.is_over() { "near-over" } else { "near" };
-            // Requests that pile up where the leader is late with everything hold their connections open.
+            // Requests that queue up on an overloaded leader keep their connections open.
             let most = if is_overloaded(facts) { Severity::Info } else { Severity::Warning };
             draft.reword(variant).harms(Harm::None).at_most(most);
         }
     }
     drafts.iter_mut().filter(|draft| draft.is_worded("active")).for_each(|draft| tell_end(facts, draft));
-    // etcd 0.4 and some that grew up with it serve clients at 4001, and peers at 7001.
+    // etcd 0.4, and some clusters from that time, serve clients on 4001 and peers on 7001.
     for draft in &mut drafts {
         let is_old = draft.lines().any(|line| line.contains(":7001: ") || line.contains(":4001: "));
         draft.values.extend(is_old.then(|| ("client-port", "4001".to_owned())));
@@ -37,7 +37,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// The kubelet ends where it cannot watch files, and starts no pod: etcd's neither.
+/// Reports a kubelet that exits because it cannot watch files. It then starts no pod, including etcd's.
 fn by_inotify(facts: &Facts) -> Option<Draft> {
     let (log, seen) = facts.sightings(msg::KUBELET_NO_INOTIFY).next().filter(|_| facts.all_healthy().is_none())?;
     let mut draft = Draft::new("inotify", line_of(facts, log, &seen.last));
@@ -46,14 +46,14 @@ fn by_inotify(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Late heartbeats from which on a leader does not keep up: single ones are weather.
+/// Minimum number of late heartbeats for an overloaded leader; fewer are noise.
 const MANY_LATE: u64 = 20;
 
 fn is_overloaded(facts: &Facts) -> bool {
     facts.sightings(msg::HEARTBEAT_LATE).map(|(_, late)| late.count).sum::<u64>() >= MANY_LATE
 }
 
-/// Says that etcd does not run any more, or that it never got so far.
+/// Rewords the finding if etcd has exited or refused to start.
 fn tell_end(facts: &Facts, draft: &mut Draft) {
     let refused = draft.lines().find_map(refused_limit);
     if let Some(limit) = refused {
@@ -63,36 +63,36 @@ fn tell_end(facts: &Facts, draft: &mut Draft) {
     }
 }
 
-/// The limit with which etcd does not start, out of the line that says so.
+/// Parses the limit from the error with which etcd refuses to start.
 fn refused_limit(line: &str) -> Option<u64> {
     let (before, behind) = line.split_once("of etcd process is too low")?;
     let told = behind.split_once("\"limit\":").map(|(_, number)| number).or_else(|| Some(before.split_once("limit[")?.1))?;
     told.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// A member that takes part, and answers no client: at its limit it keeps the connections that it has, takes no other, and need not say so.
+/// Returns a member that takes part in raft but answers no client. At its limit etcd keeps existing connections and accepts no new ones, possibly without logging it.
 fn unheard(facts: &Facts) -> Option<MemberAt> {
     let has_status = |at: &MemberAt| facts.statuses.iter().any(|(of, _)| of == at);
     let is_silent = |at: &MemberAt| {
         let mut answers = facts.answers_of(*at).peekable();
         !has_status(at) && answers.peek().is_some() && answers.all(|answer| !answer.is_answer() && !answer.is_refused())
     };
-    // Those of another host say nothing of this one.
+    // Open file counts from another host do not apply.
     let is_counted =
         |at: MemberAt| facts.open_files().any(|(shown, _)| screens::member_of(facts, shown).is_none_or(|of| of == at));
     facts.expected().filter(|at| is_silent(at) && !is_counted(*at)).find(|at| facts.takes_part(*at))
 }
 
-/// etcd keeps so many files for itself, and takes no more connections of clients than are left (`ReservedInternalFDNum`, embed/etcd.go of 3.x).
+/// File descriptors that etcd reserves for itself; clients get the rest (`ReservedInternalFDNum`, embed/etcd.go of 3.x).
 const RESERVED: u64 = 150;
 
-/// Where clients are served, if no flag says otherwise.
+/// The default client port.
 const CLIENTS: u16 = 2379;
 
-/// A limit up to which that is soon reached: what a shell gives by default.
+/// A shell's default limit, which etcd soon reaches.
 const LOW: u64 = 1024;
 
-/// A member that answers nobody: connections of clients wait at its port, and its limit leaves room for few. It says nothing of that.
+/// Reports an unresponsive member with connections queued at its port and a low limit. etcd logs nothing in this case.
 fn by_queue(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if facts.healthy_answer(at).is_some() || facts.halted(at).is_some() || facts.answers_of(at).next().is_none() {
         return None;
@@ -108,11 +108,10 @@ fn by_queue(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// So many connections wait at a port only where nobody takes them: etcd takes each at once as long as it may. It is the backlog of a listener that asks
-/// for none (`SOMAXCONN` up to Linux 5.3).
+/// A queue this long means that connections are not being accepted; etcd accepts them at once while it can. This is the default backlog (`SOMAXCONN` up to Linux 5.3).
 const LONG: u64 = 128;
 
-/// Where nothing else is known of the process, the queue at its port alone.
+/// Reports a long accept queue when nothing else is known about the process.
 fn by_long_queue(facts: &Facts) -> Option<Draft> {
     let is_of_etcd = |listener: &Listener| match &listener.process {
         Some(process) => process.raw() == "etcd",
@@ -128,13 +127,13 @@ fn by_long_queue(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Share of the limit, in percent, from which on the next burst of clients meets it, well above the four fifths at which etcd warns.
+/// Percentage of the limit at which the next burst of clients reaches it, well above etcd's own warning at 80%.
 const FULL: u64 = 95;
 
-/// How many files are open, of how many, by the host's own tools. The limit alone shows nothing; beside etcd's words it shows the number.
+/// Compares the open files with the limit, as shown by host tools. A limit without a count is only added to an existing finding.
 fn by_count(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, files) in facts.open_files() {
-        // `ulimit` tells of the shell in which it was typed.
+        // `ulimit` shows the limit of the shell, not of etcd.
         let Some(limit) = files.limit.filter(|_| !files.of_shell) else { continue };
         let line = screens::line(facts, shown).note("the limit");
         if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) {

@@ -1,13 +1,13 @@
-//! `leader.flapping`: the leader keeps changing, beside starts, stops and hand-overs.
+//! `leader.flapping`: the leader keeps changing, not counting starts, stops and leader transfers.
 
 use super::prelude::*;
 
-/// Changes between two samples of metrics, mostly seconds apart, that are no single hand-over.
+/// Minimum number of changes between two metrics samples, usually seconds apart. One can be a leader transfer.
 const MANY_BETWEEN_SAMPLES: f64 = 2.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let logged = leader_changes::most(facts).filter(|changes| changes.count >= leader_changes::MANY);
-    // The samples of each member are of another stretch of time: what the one with the most changes saw, the others may have missed.
+    // Each member's samples cover a different period, so use the member with the most changes.
     let measured = facts.measured.iter().filter_map(|measured| Some((measured, between(measured)?)));
     let measured = measured.reduce(|most, other| if other.1 > most.1 { other } else { most });
     let measured = measured.filter(|(measured, changes)| *changes == 0.0 || !finds_it_again(facts, measured));
@@ -45,8 +45,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of(draft, facts.has_logs() || measured.is_some())
 }
 
-/// Whether a member counts the same leader anew each time that it finds it again, as etcd does (`etcdserver/raft.go`, 3.0 to 3.7): its log names one term
-/// for all of them, or the leader was measured at the same time, and led all the while.
+/// Whether a member only reconnects to the same leader, which etcd counts as a change (`etcdserver/raft.go`, 3.0 to 3.7). Either its log shows a single term, or another member was leader throughout the same period.
 fn finds_it_again(facts: &Facts, measured: &Measured) -> bool {
     let own = facts.sightings(msg::RAFT_LEADER_ELECTED).filter(|(log, _)| log.member.is_some() && log.member == measured.member);
     let mut terms = own.flat_map(|(_, found)| found.pace.recent()).map(|found| found.term).collect::<Vec<_>>();

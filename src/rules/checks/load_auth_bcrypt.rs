@@ -1,29 +1,28 @@
-//! `load.auth-bcrypt`: checks of passwords take the processor's time, and requests wait for them.
+//! `load.auth-bcrypt`: password checks use up the CPU and delay requests.
 
 use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::parse::logbook::pace::Beat;
 
-/// What one check takes: bcrypt at etcd's default cost of 10 is 50 to 100 ms on a server (`--bcrypt-cost`, 3.3 to 3.7; fixed before); with room
-/// for slow and for busy machines.
+/// The duration of one password check, with a margin for slow or busy hosts. bcrypt at etcd's default cost of 10 takes 50 to 100 ms on a server (`--bcrypt-cost`, 3.3 to 3.7; fixed before).
 const CHECK_MS: std::ops::RangeInclusive<u128> = 40..=400;
 const MOST_SECONDS: f64 = 0.2;
 
-/// A login and the slow batch that held it are said within this time: the check is the last thing in the batch.
+/// A login and the slow batch that contains it are logged within this time, because the check ends the batch.
 const TOGETHER: SignedDuration = SignedDuration::from_millis(5);
 
-/// Slow batches with a login in them that are no chance, and logins between two samples that are no person's.
+/// Minimum number of slow batches with a login, and of logins between two samples, to rule out chance and human users.
 const FEWEST: u64 = 3;
 const MANY: f64 = 100.0;
 
-/// Somebody logged in.
+/// Messages of a successful login.
 const LOGIN: &[MessageId] = &[msg::AUTH_AUTHORIZED];
 
-/// Up to 3.0 the check is a part of applying, on each member; later only the member that was asked checks.
+/// Messages of a slow apply. Up to 3.0 every member checks the password while applying; later only the receiving member does.
 const SLOW: &[MessageId] = &[msg::APPLY_ENTRIES_TOO_LONG, msg::APPLY_TOO_LONG];
 
-/// The leader did not get to run.
+/// Messages of a stalled leader.
 const LATE: &[MessageId] = &[msg::HEARTBEAT_LATE];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -35,7 +34,7 @@ fn seen<'a>(log: &'a MemberLog, ids: &'static [MessageId]) -> impl Iterator<Item
     log.log.sightings().filter(move |s| ids.contains(&s.message.id))
 }
 
-/// Slow batches that end when a login is told, and are as long as a check takes.
+/// Reports slow batches that end with a login and last as long as a password check.
 fn by_log(facts: &Facts) -> Option<Draft> {
     let (mut together, mut slow, mut shown) = (0_u64, 0_u64, Vec::new());
     let mut is_active = false;
@@ -45,7 +44,7 @@ fn by_log(facts: &Facts) -> Option<Draft> {
         let held = batches.iter().filter(|batch| is_check(batch) && logins.iter().any(|login| is_together(login, batch))).count();
         let lines = |ids| seen(log, ids).map(|s| s.count).sum::<u64>();
         let (told, late) = (lines(LOGIN), lines(SLOW));
-        // Where members write into one log, they apply the same login in the same moment: then their lines are counted.
+        // Members that share a log apply the same login at the same moment, so count lines instead.
         let is_each = held > 0 && held == batches.len() && told >= late;
         together += if is_each { late } else { held as u64 };
         slow += if is_each { late } else { batches.len() as u64 };
@@ -62,8 +61,7 @@ fn by_log(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Every request of which a log says that it took long was a login, and the leader's heartbeats were late within this time. To apply a login is little work:
-/// what it waits for is the processor, which the checks of passwords before it take. Of more than two requests not all are kept to look at.
+/// Reports a log whose slow requests are all logins, with late heartbeats at the same time. Applying a login is cheap, so it waited for CPU used by password checks. Only two lines per message are kept, so longer series cannot be checked.
 fn by_requests(facts: &Facts) -> Option<Draft> {
     const REQUEST: &str = "authenticate:<name:";
     const MEANWHILE: SignedDuration = SignedDuration::from_mins(1);
@@ -90,7 +88,7 @@ fn is_together(login: &Beat, batch: &Beat) -> bool {
     login.when.difference(&batch.when).is_some_and(|gap| gap.abs() <= TOGETHER)
 }
 
-/// Between two samples there were so many logins that they account for what the process took of the processor.
+/// Reports enough logins between two samples to explain the CPU time of the process.
 fn by_metrics(facts: &Facts, measured: &Measured) -> Option<Draft> {
     let (first, last) = (measured.samples.first().filter(|_| measured.samples.len() > 1)?, measured.last()?);
     let start = |s: &Exposition| s.gauge(Metric::ProcessStartTime).map(|(value, _)| value);

@@ -4,27 +4,27 @@ use std::time::Duration;
 
 use super::prelude::*;
 
-/// Messages that carry the size of an answer.
+/// Messages that include the response size.
 const SIZED: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 
-/// Slow requests with a large answer from which on it is no single list at a client's start.
+/// Minimum number of slow requests with a large response. Fewer can be a client's initial list.
 const FEWEST: u64 = 10;
 
-/// An answer of so many keys or bytes holds up what waits behind it by itself: a heap of copies, and seconds under the lock.
+/// A response with this many keys or bytes delays other requests by itself: it needs many copies and holds the lock for seconds.
 const HUGE_KEYS: u64 = 100_000;
 const HUGE_BYTES: u64 = 32 << 20;
 
 /// Messages of slow requests, and of a leader that is late itself.
 const SLOW: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::HEARTBEAT_LATE, msg::SERVER_OVERLOADED];
 
-/// A read of everything that takes so long is long because of its size, where nothing else is slow.
+/// A full read this slow is attributed to its size, if nothing else is slow.
 const LONG: Duration = Duration::from_secs(1);
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, lists(facts).or_else(|| whole(facts)).into_iter().chain(refused(facts)))
 }
 
-/// A list that is larger than an answer may be fails, again and again: what gRPC cannot carry at all, told by etcd, by a client, or in either's error.
+/// Reports lists that fail because the response exceeds gRPC's size limit, as logged by etcd or a client.
 fn refused(facts: &Facts) -> Option<Draft> {
     let mut seen: Vec<(&MemberLog, u64, &Mark)> = Vec::new();
     for log in &facts.logs {
@@ -38,7 +38,7 @@ fn refused(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Whoever reads every key at once gets a large answer, also from a release whose lines do not tell its size (3.3).
+/// Reports reads of all keys. Their response is large even if the release does not log its size (3.3).
 fn whole(facts: &Facts) -> Option<Draft> {
     let is_whole = |text: &str| clients::reads_all(text) && !["limit:", "count_only:"].iter().any(|less| text.contains(less));
     let (mut count, mut is_active, mut most, mut lines) = (0, false, Duration::ZERO, Vec::new());
@@ -47,7 +47,7 @@ fn whole(facts: &Facts) -> Option<Draft> {
             continue;
         }
         let (longest, mark) = seen.longest.as_ref()?;
-        // One of another kind, and it may be the machine that is slow.
+        // If anything else is slow too, the host may be the cause.
         if ![&seen.first, &seen.last, mark].iter().all(|mark| is_whole(mark.quote.excerpt().raw())) {
             return None;
         }
@@ -82,7 +82,7 @@ fn lists(facts: &Facts) -> Option<Draft> {
             draft.show([line]).value("keys", keys).seen(None, moment(&sighting.last));
         }
     }
-    // A single one explains itself where nothing else is slow.
+    // One huge request is enough if nothing else is slow.
     let is_lone = is_huge && all == 1 && longest >= LONG;
     let mut draft = draft.filter(|_| (large >= FEWEST && large * 4 >= all) || (is_huge && large >= 2) || is_lone)?;
     draft.harms(Harm::Slow).over(!is_active).counted(large).value("all", all);

@@ -1,29 +1,26 @@
-//! `load.too-many-requests`: more is asked for than the members can apply, and requests are turned away.
+//! `load.too-many-requests`: requests arrive faster than members can apply them, and are rejected.
 
 use super::prelude::*;
 
 const CODE: Code = Code::LOAD_TOO_MANY_REQUESTS;
 
-/// Entries that are agreed on and not applied, from which on etcd turns requests away (`maxGapBetweenApplyAndCommitIndex`, v3_server.go of
-/// 3.1 to 3.7: 5000).
+/// The number of committed but unapplied entries at which etcd rejects requests (`maxGapBetweenApplyAndCommitIndex`, v3_server.go of 3.1 to 3.7).
 const GAP: f64 = 5000.0;
 
-/// Events that wait for watchers, and watchers that are behind, from which on they are no burst: a stream's buffer holds 1024 events up to
-/// 3.2, 128 since (`mvcc/watchable_store.go`).
+/// Minimum numbers of pending events and slow watchers; fewer can be a burst. A stream buffers 1024 events up to 3.2, and 128 since (`mvcc/watchable_store.go`).
 const EVENTS: f64 = 10_000.0;
 const WATCHERS: f64 = 100.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let (mut told, count, is_now) = told(facts);
-    // Who turns requests away alone is slow himself; all are asked the same.
+    // All members apply the same requests, so a member that alone rejects them is slow itself.
     let alone = (0..facts.members.len()).filter(|at| facts.turns_away_alone(*at).is_some());
     let slow: Vec<Untrusted> = alone.map(|at| facts.key(at)).collect();
     if !slow.is_empty() && told.iter().all(|line| line.member.as_ref().is_none_or(|member| slow.contains(member))) {
         told.clear();
     }
     let measured: Vec<Backlog> = facts.measured.iter().filter_map(|m| measured(facts, m)).collect();
-    // Where another member keeps up with the same requests, it is not they that are too many, but this one that is slow: what it turns away,
-    // it alone turns away.
+    // If another member keeps up with the same requests, this member is slow and the load is not the cause.
     let keeps_up = |m: &&Measured| gap_of(m).is_some_and(|gap| gap <= GAP);
     let mut swift: Vec<Untrusted> = facts.measured.iter().filter(keeps_up).filter_map(|m| Some(facts.key(m.member?))).collect();
     let is_served = |m: &Measured| m.member.is_none_or(|at| facts.healthy_answer(at).is_some());
@@ -56,10 +53,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// Which sentence says it, by how much, and the lines.
+/// The page variant, the size of the backlog, and the evidence.
 type Backlog = (&'static str, f64, Vec<Evidence>);
 
-/// Lines that say so, of logs and of etcdctl; how many there are, and whether the last is of the present.
+/// Returns the rejections in logs and etcdctl output, their count, and whether they are current.
 fn told(facts: &Facts) -> (Vec<Evidence>, u64, bool) {
     let (mut lines, mut count, mut is_now) = (Vec::new(), 0, false);
     for (log, sighting) in named_lines(facts, CODE) {
@@ -75,7 +72,7 @@ fn told(facts: &Facts) -> (Vec<Evidence>, u64, bool) {
     (lines, count, is_now)
 }
 
-/// What the newest sample of a member shows of a backlog, with how much.
+/// Returns the backlog in a member's newest metrics sample.
 fn measured(facts: &Facts, measured: &Measured) -> Option<Backlog> {
     let sample = measured.last()?;
     let shown = |metrics: &[Metric]| -> Vec<Evidence> {
@@ -89,7 +86,7 @@ fn measured(facts: &Facts, measured: &Measured) -> Option<Backlog> {
     (events > EVENTS && slow > WATCHERS).then(|| ("watchers", events, shown(&[Metric::PendingEvents, Metric::SlowWatchers])))
 }
 
-/// Entries that a member knows to be agreed on and has not applied.
+/// Returns the number of entries that a member has committed but not applied.
 fn gap_of(measured: &Measured) -> Option<f64> {
     Some(measured.gauge(Metric::Committed)? - measured.gauge(Metric::Applied)?)
 }

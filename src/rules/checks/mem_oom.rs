@@ -1,4 +1,4 @@
-//! `mem.oom`: the kernel killed etcd for want of memory.
+//! `mem.oom`: etcd was killed because memory ran out.
 
 use super::prelude::*;
 use crate::{
@@ -6,14 +6,14 @@ use crate::{
     parse::tool_output::{Container, Ended, Run, Usage},
 };
 
-/// The kernel's words with the process that it killed, that it looked for memory for, and Go's own end.
+/// Out-of-memory messages of the kernel, systemd and the Go runtime.
 const MESSAGES: &[MessageId] = &[KILLED, msg::KERNEL_OOM_INVOKED, msg::SYSTEMD_OOM_KILLED, msg::GO_OUT_OF_MEMORY];
 const KILLED: MessageId = msg::KERNEL_OOM_KILLED;
 
-/// The kernel's words with the group that reached its limit; who of it was killed stands in a later line, if that was sent.
+/// The kernel message that names the cgroup at its limit. The killed process is in a later line, which may be missing.
 const GROUP: MessageId = msg::KERNEL_OOM_GROUP;
 
-/// Programs that are etcd or carry it. The kernel cuts a name after 15 letters.
+/// Names of etcd and of programs that embed it. The kernel truncates names to 15 characters.
 const ETCD: &[&str] = &["etcd", "k3s", "rke2", "k0s"];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -41,19 +41,19 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if let Some(open) = swollen(facts).filter(|_| drafts.is_empty()) {
         return Ruling::Unknown(Some(open));
     }
-    // etcd's own log says nothing when it is killed: only the kernel's could deny it.
+    // etcd logs nothing when it is killed, so only the kernel log can rule this out.
     Ruling::of(drafts, is_seen(KILLED))
 }
 
-/// Below this, in bytes, no memory is much for etcd. Large clusters hold some times the size of their database, which is mapped, in keys and answers.
+/// Memory use below this is never suspicious. Large clusters use several times their memory-mapped database size for keys and responses.
 const MUCH: f64 = 4.0 * 1_073_741_824.0;
 const TIMES: f64 = 4.0;
 /// A share of the host's memory, in percent.
 const HALF: f64 = 50.0;
-/// Where the size of the database is not known: twice the largest quota that etcd advises (`quotaWarn`, 8 GiB, 3.2 to 3.7).
+/// The threshold if the database size is unknown: twice the largest recommended quota (`quotaWarn`, 8 GiB, 3.2 to 3.7).
 const BEYOND: f64 = 16.0 * 1_073_741_824.0;
 
-/// etcd holds most of its host's memory, and its database is no reason: nobody was killed yet, and nothing tells what it is for.
+/// Returns an open question if etcd uses most of its host's memory and the database size does not explain it.
 fn swollen(facts: &Facts) -> Option<Open> {
     let sizes = facts.statuses.iter().filter_map(|(_, status)| Some(status.value.db_size?.bytes as f64));
     let database = sizes.chain(facts.measured.iter().filter_map(|m| m.gauge(Metric::DbTotalSize))).reduce(f64::max);
@@ -78,7 +78,7 @@ fn is_etcd(sighting: &Sighting) -> bool {
     ETCD.iter().any(|name| process.starts_with(name))
 }
 
-/// Whether a group or its host is called after etcd, or the group is the unit's.
+/// Whether the host name or the cgroup line mentions etcd.
 fn is_of_etcd(log: &MemberLog, sighting: &Sighting) -> bool {
     let host = log.writer.host.as_ref().is_some_and(|host| host.raw().contains("etcd"));
     host || sighting.first.quote.excerpt().raw().contains("etcd")
@@ -90,7 +90,7 @@ fn by_log(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let is_it = |s: &&Sighting| MESSAGES.contains(&s.message.id) && is_etcd(s) || is_group(s);
     let seen: Vec<&Sighting> = log.log.sightings().filter(is_it).collect();
     let killed = seen.iter().find(|s| s.message.id == KILLED).or(seen.first())?;
-    // Who asks for memory is not always who is killed.
+    // The process that requests memory is not always the one killed.
     if killed.message.id == msg::KERNEL_OOM_INVOKED && names_killed {
         return None;
     }
@@ -102,19 +102,19 @@ fn by_log(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     draft.show(seen.iter().map(|s| line_of(facts, &own, &s.first))).show(cure.iter().flat_map(cure_lines));
     draft.on(own.member, log.writer.host.as_ref()).harms(Harm::Missing).over(cure.is_some()).agreed(stands);
     draft.counted(killed.count).seen(moment(&killed.first), moment(&killed.last));
-    // The kernel says so of a group with a limit of its own; else the host has no memory left.
+    // The kernel logs this for a cgroup with its own limit. Otherwise the host is out of memory.
     if draft.lines().any(|line| line.contains("emory cgroup out of memory")) {
         draft.reword_active("limited").value("limited", "");
         draft.values.extend((killed.count > 1).then(|| ("times", killed.count.to_string())));
     }
-    // Who asks for memory need not be the one that is killed.
+    // The process that requests memory is not always the one killed.
     if killed.message.id == msg::KERNEL_OOM_INVOKED && !stands {
         draft.reword_active("asked");
     }
     Some(draft)
 }
 
-/// How the container runtime saw it end: of the kernel's own word only the kernel's log knows more.
+/// Adds an OOM kill reported by the container runtime. Only the kernel log has more detail.
 fn by_container(facts: &Facts, shown: &Shown, container: &Container, ended: &Ended, drafts: &mut Vec<Draft>) {
     let end = Evidence::of(ended.quote.clone()).member(screens::line(facts, shown).member);
     if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) {

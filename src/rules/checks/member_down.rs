@@ -58,7 +58,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     }
 }
 
-/// Nobody was asked but a port at which nobody listens, and etcd is there at another one.
+/// Returns the open question when only a closed port was queried, and etcd listens on another.
 fn asked_elsewhere(facts: &Facts, wrong: &WrongPort) -> Ruling {
     let url = format!("127.0.0.1:{}", wrong.serves);
     let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
@@ -67,7 +67,7 @@ fn asked_elsewhere(facts: &Facts, wrong: &WrongPort) -> Ruling {
     Ruling::Unknown(Some(open.on(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
 }
 
-/// Nobody was asked but a URL that cannot answer, and etcd of that host listens at another one.
+/// Returns the open question when only an unusable URL was queried, and etcd on that host listens at another.
 fn asked_otherwise(facts: &Facts, wrong: &WrongUrl) -> Ruling {
     let url = wrong.serves.escaped().to_string();
     let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
@@ -79,8 +79,7 @@ fn asked_otherwise(facts: &Facts, wrong: &WrongUrl) -> Ruling {
 /// Variants whose sentence names all members, and whose steps are the same for each.
 const OF_SEVERAL: &[&str] = &["still", "refused", "silent"];
 
-/// Two members that are down in the same way are one finding: whoever reads no further than the headline starts both. Where the quorum is lost with them,
-/// that is the headline, and names them all.
+/// Merges members that are down in the same way, so that the headline names them all. If quorum is lost, that finding is the headline and already names them.
 fn join_alike(facts: &Facts, drafts: &mut Vec<Draft>) {
     let all: Vec<MemberAt> = drafts.iter().filter(|draft| !draft.is_over()).flat_map(|draft| draft.members.clone()).collect();
     if impact_without(facts, &all) == Impact::Outage {
@@ -97,23 +96,22 @@ fn join_alike(facts: &Facts, drafts: &mut Vec<Draft>) {
     *drafts = joined;
 }
 
-/// Whether the members that peers cannot reach are voters that nobody asked for their health: `--cluster` asks only those that once started.
+/// Whether the unreachable members are voters whose health was never queried. `--cluster` skips members that never started.
 fn is_never_asked(facts: &Facts, draft: &Draft) -> bool {
     let is_voter = |at| facts.member(at).is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value));
     !draft.is_over() && draft.members.iter().all(|at| is_voter(*at) && facts.answers_of(*at).next().is_none())
 }
 
-/// Whether somebody asked at the host's own address: etcd often listens at the other ones only.
+/// Whether the query went to loopback, where etcd often does not listen.
 fn is_of_loopback(answer: &HealthAnswer) -> bool {
     answer.error.as_ref().is_some_and(|error| mentions_loopback(error.raw()))
 }
 
-/// Asked for, it gave no good answer, and its own host does not show that it runs. Where nobody says who belongs to the cluster, whom an API
-/// server or somebody else asks is a guess, and only a refusal counts.
+/// Reports a member that gave no healthy response and is not shown running on its host. Without a member list, an endpoint is only a presumed member, and only a refused connection counts.
 fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let is_guess =
         facts.membership.is_none() && facts.answers_of(at).any(|answer| answer.is_refused() && !is_of_loopback(answer));
-    // Its own port refuses, and its host has no process of etcd: whoever else belongs to the cluster, this one does not run.
+    // Its port refuses connections and its host has no etcd process, so it is down whatever the membership.
     let is_stopped = facts.membership.is_none()
         && facts.member(at).is_some_and(|member| member.stands_still.is_some())
         && facts.answers_of(at).any(HealthAnswer::is_refused);
@@ -124,7 +122,7 @@ fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if facts.answers_of(at).any(|answer| answer.is_answer()) || facts.turns_away_alone(at).is_some() {
         return None;
     }
-    // etcdctl says why only in a warning beside its answer, that it waited in vain.
+    // etcdctl reports a timeout, and gives the reason only in a separate warning.
     let failures = facts.answered_failures();
     let warned = failures.iter().find(|failure| failure.asked == Some(at) && failure.reason == Some(Reason::Refused));
     let refused = facts.answers_of(at).find(|answer| answer.is_refused());
@@ -135,21 +133,21 @@ fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
         (None, true) => "refused",
         (None, false) => "silent",
     };
-    // Whom another member follows leads: it is the way of who asked that is cut.
+    // Another member reports it as leader, so only the client's connection is broken.
     if still.is_none() && is_followed(facts, at) {
         return None;
     }
-    // Whom its peers hear runs, whatever keeps it from serving clients.
+    // Peers still receive its messages, so the process is running.
     if variant == "silent" && facts.takes_part(at) {
         return None;
     }
-    // Where nobody answers, the silence of one says nothing of that one.
+    // If no member responds, one member's silence proves nothing about it.
     let knows_leader = |other| facts.statuses.iter().any(|(of, status)| *of == other && status.value.has_leader == Some(true));
     let answers = |other| facts.healthy_answer(other).is_some() || knows_leader(other);
     if variant == "silent" && (!facts.expected().any(answers) || are_too_many_silent(facts)) {
         return None;
     }
-    // Who is refused at its peer port knows more than a client that waited: nobody listens there.
+    // A refusal at the peer port is stronger evidence than a client timeout: nothing listens there.
     if variant == "silent"
         && let Some(mut refused) = by_peers(facts, at).filter(|draft| !draft.is_over())
     {
@@ -160,7 +158,7 @@ fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let mut draft = Draft::of(variant, shown.map(|quote| told_of(facts, at, quote)))?;
     let port = member.endpoints.first().and_then(|url| address_of(url.raw()).rsplit_once(':'));
     draft.values.extend(port.filter(|(_, port)| port.parse::<u16>().is_ok()).map(|(_, port)| ("port", port.to_owned())));
-    // Without a list of members nobody says that one belongs there.
+    // Without a member list, it may not belong to the cluster.
     let are_both = still.is_some() && refused.is_some();
     let is_listed = !is_stopped || member.expected;
     draft.at([at]).agreed(are_both && is_listed).guess(!are_both && (is_guess || variant == "silent"));
@@ -182,8 +180,7 @@ fn is_followed(facts: &Facts, at: MemberAt) -> bool {
     facts.statuses.iter().any(follows)
 }
 
-/// Whether so many members gave no answer in time that the one who is healthy could not be: it commits with a majority. Then the way of who asked is
-/// cut, and not the members' lives.
+/// Whether too many members timed out for any member to be healthy, although one is. Health needs a quorum, so the client's connections are broken, not the members.
 fn are_too_many_silent(facts: &Facts) -> bool {
     let Some(voters) = facts.voters() else { return false };
     let is_voter = |at: &MemberAt| facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value));
@@ -193,9 +190,9 @@ fn are_too_many_silent(facts: &Facts) -> bool {
     facts.expected().any(|at| is_healthy(&at)) && voters.saturating_sub(silent) < quorum(voters)
 }
 
-/// Peers that somebody is no longer connected to, and not a word on why: they are down, or cut off.
+/// Reports a peer that became inactive without a logged reason. It is down or partitioned.
 fn by_inactivity(facts: &Facts) -> Option<Draft> {
-    // The words of an error tell more than that it is away, and other rules read them.
+    // An error message is more specific, and other rules handle it.
     let has_error = |link: &LostLink| {
         let id = facts.member(link.to).and_then(|member| member.id);
         let of_log = facts.logs.iter().filter(|log| log.member == Some(link.from)).flat_map(|log| log.log.sightings());
@@ -211,7 +208,7 @@ fn by_inactivity(facts: &Facts) -> Option<Draft> {
     };
     let links = facts.lost_links();
     let gone: Vec<&LostLink> = links.iter().filter(is_gone).collect();
-    // Who misses several is the one that is cut off, as far as one log tells.
+    // A member that loses several peers is probably partitioned itself.
     let [link] = gone.as_slice() else { return None };
     let log = facts.logs.iter().find(|log| log.member == Some(link.from))?;
     let mut draft = Draft::new("inactive", line_of(facts, log, &link.last));
@@ -220,12 +217,12 @@ fn by_inactivity(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// The list of members has it as added and never started: a voter that is missing from its first day on. A learner has no vote, and is a matter for later.
+/// Reports a member that was added but never started. A learner has no vote, so it is not urgent.
 fn by_list(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let member = facts.member(at).filter(|m| m.expected && m.runs.is_none())?;
     let is_learner = member.learner.as_ref().is_some_and(|known| known.value);
     let started = member.started.as_ref().filter(|started| !started.value)?;
-    // It may have started since, or tries to.
+    // It may have started since, or be trying to.
     let speaks = facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
     if speaks || facts.healthy_answer(at).is_some() {
         return None;
@@ -236,19 +233,19 @@ fn by_list(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// Refused connections that are more than a moment's.
+/// Minimum number of refused connections; fewer can be a brief interruption.
 const MANY_REFUSALS: u64 = 3;
 
-/// What its peers' logs say: connections refused up to the end, and none that came up later.
+/// Reports a member whose peers log refused connections, and whether it came back.
 fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let id = facts.member(at).filter(|m| m.runs.is_none())?.id?;
-    // Who was removed is not expected to answer.
+    // A removed member is not expected to respond.
     if facts.logs.iter().any(|log| log.log.membership.removal_of(id).is_some()) {
         return None;
     }
     let is_it = |s: &&Sighting| s.peer_id() == Some(id);
     let own = || facts.logs.iter().filter(|log| log.member == Some(at) && log.log.understood > 0);
-    // A log of its own that ends before the others' complaints is no sign of life at their time.
+    // Its own log is no sign of life if it ends before the peers' errors.
     let goes_on = |last: &Mark| own().any(|log| log.log.last.as_ref().is_none_or(|end| !end.is_before(last)));
     let others = || facts.logs.iter().filter(|log| log.member != Some(at));
     let of_peer = || others().flat_map(|log| log.log.sightings().filter(is_it).map(move |s| (log, s)));
@@ -256,15 +253,15 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
         let refused = log.log.sightings().filter(is_it).filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let sighting = refused.max_by_key(|s| s.refused)?;
         let last = sighting.last_refused();
-        // Somebody stopped them all.
+        // The whole cluster was being stopped.
         if sighting.refused < MANY_REFUSALS && is_of_end(log, last) {
             return None;
         }
         let back = of_peer().find(|(other, s)| sign_of_link(other, s, last).is_some());
-        // Its own log is better evidence than what others say of it.
+        // Its own log is better evidence than its peers' logs.
         (back.is_some() || !goes_on(last)).then_some((log, sighting, back))
     });
-    // Who complained last knows best how it is now; of two at one time the one who complained more often.
+    // Prefer the latest error and, on a tie, the peer with more errors.
     let (log, sighting, back) = told.reduce(|a, b| {
         let (of_a, of_b) = (a.1.last_refused(), b.1.last_refused());
         let is_more = !of_b.is_before(of_a) && b.1.count > a.1.count;
@@ -278,19 +275,18 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     };
     let mut draft = Draft::new(variant, line_of(facts, log, sighting.last_refused()));
     draft.counted(sighting.count).seen(moment(&sighting.first), moment(sighting.last_refused()));
-    // Whoever asked it for its vote in two terms, and is refused to the end, has not met it at a bad moment.
+    // Vote requests in two terms, with refusals until the end of the log, rule out a brief interruption.
     let is_to_it = |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
     let mut votes = log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
     let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last)) && peer_complaints::calls_in_vain(log);
-    // One line of one peer: nobody listened at that moment, or a firewall sent a reset.
+    // A single line from one peer can be a brief outage or a firewall reset.
     draft.at([at]).guess(sighting.refused < MANY_REFUSALS && !is_missed).over(back.is_some());
     draft.show(back.map(|(other, up)| line_of(facts, other, &up.last).note("a later sign of health")));
     draft.seen_by = Vec::from_iter(log.member);
     Some(draft)
 }
 
-/// A leader's snapshots to it fail again and again within a second, and nothing of its own is there: somebody who is slow takes longer to
-/// fail.
+/// Reports a member without a log to which snapshots repeatedly fail within a second. Sending to a slow member takes longer to fail.
 fn by_snapshots(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let id = facts.member(at).filter(|m| m.runs.is_none())?.id?;
     if facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0) {
@@ -319,8 +315,7 @@ fn is_at_once(sighting: &Sighting) -> bool {
     })
 }
 
-/// etcd refuses to change its members while one of them is not connected, or was added and never started (`isConnectedFullySince` and
-/// `IsReadyToAddVotingMember`, `server.go` of 3.0 to 3.7). Right after another change that is so for some seconds: then a later try goes well.
+/// Reports a rejected membership change. etcd rejects one while a member is disconnected or was added but never started (`isConnectedFullySince` and `IsReadyToAddVotingMember`, `server.go` of 3.0 to 3.7). That also holds for a few seconds after another change, and then a retry succeeds.
 fn by_change(facts: &Facts) -> Option<Draft> {
     const REFUSED: MessageId = msg::MEMBER_CHANGE_REFUSED;
     const WORDS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members"];
@@ -338,7 +333,7 @@ fn by_change(facts: &Facts) -> Option<Draft> {
         .sightings(REFUSED)
         .find(|(_, sighting)| !is_of_stop(sighting))
         .map(|(log, sighting)| by_line(facts, "refused-change", log, sighting));
-    // A leader that is told to stop gets the same words where nobody is left to take over.
+    // A stopping leader logs the same error if no member can take over.
     let is_one = |text: &str| WORDS.iter().any(|words| text.contains(words)) && !text.contains("transfer leadership");
     let told = || facts.errors.iter().rfind(|error| is_one(error.text.raw()));
     let mut draft = logged.or_else(|| Some(Draft::new("refused-change", Evidence::of(told()?.quote.clone()))))?;
@@ -346,9 +341,9 @@ fn by_change(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// It answered that it is not well, and later in the same text that it is.
+/// Reports a member that was unhealthy and, later in the same file, healthy.
 fn by_outdated(facts: &Facts) -> Option<Draft> {
-    // What a wrong certificate or a wrong address gets is the asker's own.
+    // Errors from a wrong certificate or address are the client's fault and are left out.
     const UNWELL: &[&str] = &["got unhealthy result", "no leader", "NO LEADER", "request timed out"];
     let is_unwell =
         |bad: &&HealthAnswer| bad.error.as_ref().is_some_and(|error| UNWELL.iter().any(|words| error.raw().contains(words)));
@@ -360,10 +355,10 @@ fn by_outdated(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// The kubelet waits at most so long before it starts a container that crashed anew (`MaxContainerBackOff`, `pkg/kubelet/kubelet.go`).
+/// The kubelet's maximum delay before it restarts a crashed container (`MaxContainerBackOff`, `pkg/kubelet/kubelet.go`).
 const LONGEST_BACK_OFF: SignedDuration = SignedDuration::from_mins(5);
 
-/// The kubelet starts its container again and again, up to the end of its log, and nothing of etcd itself tells why.
+/// Reports a container that keeps restarting until the end of the kubelet's log.
 fn by_back_off(facts: &Facts) -> Option<Draft> {
     let is_last = |log: &MemberLog, s: &Sighting| {
         let end = log.log.last.as_ref().and_then(|end| end.since(&s.last));
@@ -380,13 +375,13 @@ fn by_back_off(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A start that waits for a discovery service, longer after each try, and has not gone on since.
+/// Reports a start that is still retrying a discovery service.
 fn by_discovery(facts: &Facts) -> Option<Draft> {
     let (log, sighting) = facts.sightings(msg::START_DISCOVERY_WAITS).next()?;
     facts.cure_of_start(log, &sighting.last).is_none().then(|| by_line(facts, "discovery", log, sighting))
 }
 
-/// A member that wants to join was refused where it asked for the others, and ended: at least at that moment none of them listened there.
+/// Reports a joining member that exited because all peers refused its connections. None of them was listening at that moment.
 fn by_joiner(facts: &Facts) -> Option<Draft> {
     let (ended, end) = facts.sightings(msg::START_NO_CLUSTER).next()?;
     let mut asked = facts.sightings(msg::CLUSTER_RESPONSE_FAILED).filter(|(log, _)| std::ptr::eq(*log, ended));
@@ -400,7 +395,7 @@ fn by_joiner(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A finding of one kind of line, which names no member by itself.
+/// Builds a finding from one sighting, without naming a member.
 fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sighting) -> Draft {
     let mut draft = Draft::new(variant, line_of(facts, log, &sighting.last));
     draft.counted(sighting.count).seen(moment(&sighting.first), moment(&sighting.last));
@@ -410,15 +405,14 @@ fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sig
 /// Ports on which etcd serves clients, the older one in its first releases.
 const CLIENT_PORTS: &[&str] = &[":2379", ":4001", "port=2379"];
 
-/// What an API server or another client says, where nothing of etcd itself was sent: nobody listens where it asks. Once is a start in the wrong
-/// order, and so is what a member's own log goes on after.
+/// Reports refused client connections when there is no evidence from etcd itself. A single refusal, or one after which a member's log continues, is only a matter of start order.
 fn by_clients(facts: &Facts) -> Option<Draft> {
     let failures = facts.failures();
     let is_it = |f: &&Failure<'_>| {
         let has_port = || CLIENT_PORTS.iter().any(|port| f.words.raw().contains(port));
         let is_gone = f.reason == Some(Reason::PodAbsent) && f.words.raw().contains("etcd")
             || f.reason == Some(Reason::Refused) && has_port();
-        // The v2 client lists all addresses that it tried. At the host's own address etcd often does not listen.
+        // The v2 client lists every address it tried, and etcd often does not listen on loopback.
         let is_told = f.log.is_some() || !mentions_loopback(f.words.raw());
         is_gone && is_told && f.asked.is_none() && client_failures::is_present(f)
     };

@@ -1,4 +1,4 @@
-//! `member.lagging`: a follower is so far behind that it is sent the whole database, or its answers do not leave.
+//! `member.lagging`: a follower is so far behind that it needs a snapshot, or its responses are dropped.
 
 use std::collections::BTreeMap;
 
@@ -8,16 +8,16 @@ use super::prelude::*;
 use crate::parse::etcdctl::Status;
 use crate::rules::thresholds::SNAPSHOT_CATCH_UP_ENTRIES;
 
-/// Entries by which answers of one command differ in a cluster that keeps up: each member is asked a moment later than the one before.
+/// Maximum index difference in one command's output for a healthy cluster, whose members are queried one after another.
 const CLOSE: u64 = 1000;
 
-/// Snapshots to one follower that are no return or repair of a member.
+/// Minimum number of snapshots to one follower. A restart or repair explains fewer.
 const MANY_SNAPSHOTS: u64 = 3;
 
-/// Kinds of raft's messages that only a follower sends: its answers.
+/// Raft message types that only a follower sends.
 const ANSWERS: &[&str] = &["MsgAppResp", "MsgHeartbeatResp"];
 
-/// Answers that were dropped from which on it is no moment.
+/// Minimum number of dropped messages; fewer are noise.
 const MANY_DROPPED: u64 = 2;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -60,22 +60,22 @@ fn judge(facts: &Facts, at: MemberAt) -> Option<Draft> {
     by_snapshots(facts, at, &snapshots, gap)
 }
 
-/// It was sent the whole database, once where it stays bad, or again and again.
+/// Reports a member that received one snapshot and is still unhealthy, or received several.
 fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Option<(u64, Vec<Evidence>)>) -> Option<Draft> {
     let (log, newest) = snapshots.seen.first()?;
     if snapshots.count < MANY_SNAPSHOTS && (is_joining(facts, at) || has_joined(facts, at)) {
         return None;
     }
-    // One good answer among many in vain is a moment in which it did answer.
+    // One healthy response among many failures does not make it healthy.
     let (good, bad): (Vec<&HealthAnswer>, Vec<&HealthAnswer>) =
         facts.answers_of(at).partition(|answer| answer.health == Health::Healthy);
     let is_healthy = !good.is_empty() && bad.len() <= good.len();
     let is_close = gap.as_ref().map(|(behind, _)| *behind <= CLOSE);
     let is_asked = facts.health.iter().any(|answer| answer.health == Health::Healthy);
-    // Each snapshot after the first says that it had caught up and fell behind once more: a good answer in between ends nothing.
+    // Each further snapshot means that it fell behind again, so a healthy response in between is no recovery.
     let is_again = snapshots.count >= MANY_SNAPSHOTS && is_collected_soon(facts, &newest.last);
     let is_well = is_healthy && is_close != Some(false) && !is_again;
-    // Where nobody asked it, its own log tells that it took the one snapshot and went on.
+    // If it was not queried, its own log can show that it applied the snapshot.
     let is_taken =
         facts.answers_of(at).next().is_none() && snapshots.count < MANY_SNAPSHOTS && has_taken(facts, at, &newest.last);
     let is_over = is_well || is_taken || is_long_over(log, &newest.last);
@@ -98,7 +98,7 @@ fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Opt
     Some(told(facts, at, draft, snapshots))
 }
 
-/// Whether it says after a line that it has a snapshot.
+/// Whether the member logged a received or applied snapshot after `begin`.
 fn has_taken(facts: &Facts, at: MemberAt, begin: &Mark) -> bool {
     let own = [msg::SNAP_RECEIVED, msg::SNAP_APPLIED]
         .iter()
@@ -116,7 +116,7 @@ fn told(facts: &Facts, at: MemberAt, mut draft: Draft, snapshots: &Snapshots<'_>
     draft
 }
 
-/// Sent by others, or received by itself: the larger count of the two, for both tell of the same ones.
+/// Returns the snapshots sent to or received by a member. Both describe the same transfers, so the larger count is used.
 fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
     let id = facts.member(at).and_then(|m| m.id);
     let of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
@@ -129,7 +129,7 @@ fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
     Snapshots { count, seen: received.into_iter().chain(sent).collect() }
 }
 
-/// Whether messages to it were dropped, in a log that tells of a snapshot to it too: it takes less than it is sent.
+/// Whether a log shows both a snapshot to the member and dropped messages to it, so it cannot keep up.
 fn is_dropped_to(facts: &Facts, at: MemberAt) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     facts.logs.iter().filter(|log| log.member != Some(at)).any(|log| {
@@ -139,7 +139,7 @@ fn is_dropped_to(facts: &Facts, at: MemberAt) -> bool {
     })
 }
 
-/// How far it is behind the furthest, by answers of one command; the answers stand in one text.
+/// Returns how far the member's raft index is behind the highest one in the same file.
 fn gap(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     let mut gaps = Vec::new();
     for same in statuses_by_text(facts).values() {
@@ -153,7 +153,7 @@ fn gap(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
         let line = |status: &Known<Status>| Evidence::of(status.quote.clone());
         gaps.push((most_index.saturating_sub(own_index), vec![line(own), line(most)]));
     }
-    // What all of the texts agree on: one that was asked while it was away for a moment shows more.
+    // Use the smallest gap: a query during a brief interruption exaggerates it.
     gaps.into_iter().min_by_key(|(behind, _)| *behind)
 }
 
@@ -165,14 +165,14 @@ fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberAt, Known<Statu
     texts
 }
 
-/// The same by its last answer to `endpoint status`, which tells both from 3.4 on.
+/// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes from 3.4 on.
 fn unapplied_by_status(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     let (_, status) = facts.statuses.iter().rfind(|(member, _)| *member == at)?;
     let behind = status.value.index?.checked_sub(status.value.applied?)?;
     (behind > 0).then(|| (behind, vec![told_of(facts, at, &status.quote)]))
 }
 
-/// What it knows to be committed and has not applied, by its own metrics.
+/// Returns the number of entries that the member has committed but not applied.
 fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     let measured = |at: MemberAt| {
         let sample = facts.measured.iter().find(|m| m.member == Some(at))?.last()?;
@@ -182,7 +182,7 @@ fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
         ((committed - applied) > 0.0).then(|| ((committed - applied) as u64, lines.to_vec()))
     };
     let own = |at: MemberAt| measured(at).or_else(|| unapplied_by_status(facts, at));
-    // Where the others do not keep up with applying either, it is the requests that are too many.
+    // If other members cannot keep up either, the load is the cause.
     let is_common = (0..facts.members.len())
         .filter(|other| *other != at)
         .filter_map(own)
@@ -190,7 +190,7 @@ fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     own(at).filter(|_| !is_common)
 }
 
-/// A follower's own answers to its leader are dropped, though the connection is there.
+/// Reports a follower whose responses to the leader are dropped although the connection is up.
 fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     let is_answer =
         |s: &&Sighting| s.message.id == msg::PEER_SEND_BUFFER_FULL && s.kinds.iter().any(|kind| ANSWERS.contains(&kind.raw()));
@@ -205,12 +205,12 @@ fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<Draft> {
     Some(draft)
 }
 
-/// It does not run, by its own host or by the others' logs up to their end: it is gone, not behind.
+/// Whether the member is down rather than behind, according to its host or its peers' logs.
 fn is_gone(facts: &Facts, at: MemberAt) -> bool {
     facts.member(at).is_none_or(|member| member.stands_still.is_some()) || peer_complaints::refused(facts, at).is_some()
 }
 
-/// A member that just started, for the first time or after a while, or that learns: one snapshot is how it catches up.
+/// Whether the member is a learner or has just started. One snapshot is then the normal way to catch up.
 fn is_joining(facts: &Facts, at: MemberAt) -> bool {
     let is_learner = facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|learns| learns.value);
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
@@ -222,8 +222,7 @@ fn is_joining(facts: &Facts, at: MemberAt) -> bool {
     is_learner || started.into_iter().any(|start| received().any(|snap| is_soon(start, snap)))
 }
 
-/// Whether every snapshot that others sent a member belongs to its first start, by their logs: it was added while they served, and the snapshot
-/// followed the first connection to it. After a restart a member counts all others anew before it serves.
+/// Whether every snapshot sent to the member belongs to its first start: it was added while the senders were serving, and the snapshot followed the first connection. A restarting member also logs all members as added, but before it serves.
 fn has_joined(facts: &Facts, at: MemberAt) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     let is_first = |log: &MemberLog, sent: &Sighting| {
@@ -237,5 +236,5 @@ fn has_joined(facts: &Facts, at: MemberAt) -> bool {
     sent.peek().is_some() && sent.all(|(log, sent)| is_first(log, sent))
 }
 
-/// From the start of a member to the first snapshot that its leader sends: the connections come up in a second, the snapshot follows.
+/// Maximum time from a member's start to its first snapshot. Connections come up within a second, and the snapshot follows.
 const SOON: SignedDuration = SignedDuration::from_secs(30);

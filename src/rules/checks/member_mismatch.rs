@@ -1,4 +1,4 @@
-//! `member.mismatch`: a member belongs to another cluster than its peers, or was started for one that is not theirs.
+//! `member.mismatch`: a member belongs to, or is configured for, a different cluster than its peers.
 
 mod address;
 mod founded;
@@ -16,7 +16,7 @@ use crate::{
     parse::etcdctl::Status,
 };
 
-/// Starts that the cluster's own list of members refuses, with the reason.
+/// Messages of starts that conflict with the cluster's member list, each with its reason.
 const REFUSED: &[(MessageId, &str)] = &[
     (emptied::BOOTSTRAPPED, EMPTIED),
     (msg::START_DISCOVERY_REGISTERED, "the discovery service knows this name already, but the data directory is empty"),
@@ -24,13 +24,13 @@ const REFUSED: &[(MessageId, &str)] = &[
     (msg::START_NAMES_TWICE, "two members in its initial cluster have the same name"),
     (msg::START_NOT_LISTED, "its own data does not name it as a member"),
 ];
-/// Those that a correct list of members cures.
+/// The start failures that a correct member list fixes.
 const UNEQUAL: &[MessageId] = &[emptied::MEMBER_COUNT, msg::START_NAMES_TWICE];
 const EMPTIED: &str = "its data directory is empty, but the cluster knows this member already";
 /// A member that serves as a cluster of its own, as after a restore on one host.
 const OWN: &str = "own";
 
-/// Peer addresses that are not those of the cluster; where a name does not resolve it is no wonder, and another fault.
+/// Peer URLs that differ from the cluster's. Failed name lookups are a different fault and are excluded.
 const OTHER_URLS: Lines = Lines {
     worded: &[Line {
         messages: &[msg::START_PEER_URLS],
@@ -40,10 +40,9 @@ const OTHER_URLS: Lines = Lines {
     ..LINES
 };
 
-/// Peers who mean another member than the one that they reach: an address was given to two, or a member came back under another id. Which of
-/// the two is right such a line does not tell.
+/// Peers that reach a different member ID than they expect: two members share an address, or a member returned with a new ID. The line does not show which ID is right.
 const OTHER_IDS: Lines = Lines {
-    // Who is told that it was removed meets at its address the ids of who came in its place.
+    // A removed member also sees the ID of its replacement at its address.
     worded: &[Line { messages: &[msg::PEER_ID_MISMATCH], without: &[msg::PEER_SAYS_REMOVED], ..LINE }],
     course: Course::StopsLater,
     ..LINES
@@ -109,7 +108,7 @@ fn refused_starts(facts: &Facts) -> Vec<Draft> {
             drafts.push(draft);
         }
     }
-    // One start has one reason: 3.5 says of unequal lists both what is unequal and that the addresses were looked at.
+    // Report one reason per start: for differing lists, 3.5 logs both the difference and a peer URL error.
     let mut by_urls = OTHER_URLS.search(facts);
     by_urls.retain(|draft| !drafts.iter().any(|told: &Draft| told.members == draft.members && told.others == draft.others));
     for draft in &mut by_urls {
@@ -119,7 +118,7 @@ fn refused_starts(facts: &Facts) -> Vec<Draft> {
     drafts
 }
 
-/// The ids of who answers at an address and of whom his peers mean there, once each.
+/// Returns the distinct pairs of the actual and the expected member ID at an address.
 fn unequal_ids(facts: &Facts) -> Vec<(Untrusted, Untrusted)> {
     let pairs = facts.sightings(msg::PEER_ID_MISMATCH).flat_map(|(_, seen)| &seen.unequal);
     pairs.cloned().collect::<BTreeSet<_>>().into_iter().collect()
@@ -127,21 +126,21 @@ fn unequal_ids(facts: &Facts) -> Vec<(Untrusted, Untrusted)> {
 
 const STATE: &str = "initial-cluster-state";
 
-/// Members that were to join, and by their flag founded a cluster of their own: the list of the others has one that never started.
+/// Whether members that should have joined bootstrapped their own cluster with state `new`. The others then list an unstarted member.
 fn is_founding(facts: &Facts, odd: &BTreeSet<MemberAt>) -> bool {
     let is_new = |at: &MemberAt| facts.flag_of(*at, STATE).is_some_and(|state| *state == *"new");
     let is_awaited = facts.members.iter().any(|member| member.started.as_ref().is_some_and(|started| !started.value));
     is_awaited && !odd.is_empty() && odd.iter().all(is_new)
 }
 
-/// Tells such members what their flag has to say.
+/// Adds the correct `--initial-cluster-state` for members that bootstrapped instead of joining.
 fn tell_founding(facts: &Facts, draft: &mut Draft) {
     if is_founding(facts, &draft.members.iter().copied().collect()) {
         draft.value("setting", format!("--{STATE}=new")).value("theirs", "existing").value("formed", "yes");
     }
 }
 
-/// Tells from which address to which one a host went, where the lines of a refused start name both.
+/// Adds a host's old and new address, if the lines of a failed start name them.
 fn tell_move(facts: &Facts, draft: &mut Draft) {
     let hosts: Vec<Untrusted> = draft.members.iter().map(|at| facts.key(*at)).chain(draft.others.clone()).collect();
     let Some((old, new)) = draft.lines().find_map(|line| move_in(line, &hosts)) else { return };
@@ -151,14 +150,13 @@ fn tell_move(facts: &Facts, draft: &mut Draft) {
     let Some(new) = new else { return };
     let new_host = host_of(address_of(&new)).to_owned();
     draft.value("new", word(&new_host));
-    // An address of the other family is one that was there first, and not a new one.
+    // An address of the other IP family is not a new address; the host already had it.
     if old_host.contains(':') == new_host.contains(':') {
         draft.value("new-url", word(&new));
     }
 }
 
-/// k3s and RKE2 name the members that they found, and how their own should be listed (`ETCD.Test`, pkg/etcd/etcd.go); older ones name their address without
-/// scheme and port. A long list cuts the line off: then the host's name, with which the member's begins, tells which row is its own.
+/// Parses the old and new peer URL from the k3s or RKE2 error that lists the found members and the expected entry (`ETCD.Test`, pkg/etcd/etcd.go). Older releases omit scheme and port. If the line is truncated, the member is found by its name, which starts with the host name.
 fn move_in(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> {
     let (_, found) = line.split_once("Found [")?;
     let (found, wanted) = found.split_once("], expect: ").unwrap_or((found, ""));
@@ -171,15 +169,15 @@ fn move_in(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> 
     Some((old.to_owned(), wanted.map(|(_, new)| whole(new))))
 }
 
-/// A member that runs with a copy of another's data, and so votes and acknowledges in its name.
+/// Reports a member that runs on a copy of another's data, and so votes and acknowledges under that member's ID.
 fn by_copy(facts: &Facts) -> Option<Draft> {
-    // Where two members have one address, each is reached under the other's id.
+    // Two members with one address also cause ID mismatches.
     if facts.doubled_member().is_some() {
         return None;
     }
     let copy = facts.copied_data().find(|copy| is_fresh(facts, copy.log, &copy.sighting.last))?;
     let seen = copy.sighting;
-    // One that stopped at once, since its copy is an old one, confirms nothing.
+    // A member that exited at once because its copy is old acknowledges nothing.
     let has_stopped = last_end(facts, copy.member).is_some();
     let (variant, harm) = if has_stopped { ("clone", Harm::None) } else { ("copy", Harm::Data) };
     let mut draft = Draft::new(variant, line_of(facts, copy.log, &seen.last));
@@ -188,15 +186,14 @@ fn by_copy(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Members of one cluster that are a cluster of their own each: a snapshot was restored on every host as if it were the only one. All answer healthy, and
-/// what one of them takes down the others never hear.
+/// Reports members that became separate single-member clusters, because a snapshot was restored on each host on its own. All are healthy, but writes are not replicated.
 fn by_split(facts: &Facts) -> Option<Draft> {
     let alone: Vec<(MemberAt, &Quote)> = facts
         .alone()
         .into_iter()
         .filter_map(|(id, quote)| Some((facts.members.iter().position(|member| member.id == Some(id))?, quote)))
         .collect();
-    // They were of one cluster before, by their logs.
+    // Their logs must show that they shared a cluster before.
     let clusters = |at: MemberAt| facts.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| &log.log.clusters);
     let is_parted =
         |at: MemberAt| alone.iter().any(|(other, _)| *other != at && clusters(at).any(|id| clusters(*other).any(|c| c == id)));
@@ -209,13 +206,11 @@ fn by_split(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// How long a member serves after which nobody is refused any more that found it away, and how close to its log's end a fault of the present shows:
-/// the prober looks every few seconds.
+/// How long a member must serve before refusals from its downtime stop, and how close to the end of a log a current fault appears. The prober retries every few seconds.
 const SERVED: SignedDuration = SignedDuration::from_secs(10);
 const PRESENT: SignedDuration = SignedDuration::from_mins(1);
 
-/// Two members that lead in one term, by rows of one answer: raft gives a term one leader, so they are of two clusters. Where hosts come twice,
-/// two clusters on the same hosts were asked, as some platforms have them.
+/// Reports two leaders of one term in one status output. Raft allows one leader per term, so they belong to two clusters. Repeated hosts are ignored: some platforms run two clusters on the same hosts.
 fn by_leaders(facts: &Facts) -> Option<Draft> {
     let lines: BTreeSet<(&str, u64)> = facts.statuses.iter().map(|(_, status)| line_and_path(status)).collect();
     let is_one_answer = |a: (&str, u64), b: (&str, u64)| a.0 == b.0 && (a.1..=b.1).all(|line| lines.contains(&(a.0, line)));
@@ -245,7 +240,7 @@ fn line_and_path(status: &Known<Status>) -> (&str, u64) {
     (place.path(), place.line())
 }
 
-/// One of the clusters that meet: who says to be of it, and whom others name as of it.
+/// One cluster in an ID mismatch: the members that log its ID as their own, and the peers that others attribute to it.
 #[derive(Default)]
 struct Side {
     writers: BTreeSet<MemberAt>,
@@ -269,7 +264,7 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
     let seen: Vec<(&MemberLog, &Sighting)> = facts.sightings(msg::PEER_CLUSTER_ID_MISMATCH).collect();
     let sides = sides(facts, &seen);
     let right = right_side(facts, &sides);
-    // Whose log it is nobody knows: then the only one whom it names is the other one, and as likely the right one.
+    // If the log's member is unknown, the only peer it names may just as well be the correct one.
     let is_told = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
     let others = sides.iter().filter(|(id, _)| is_told && Some(*id) != right);
     let odd: BTreeSet<MemberAt> = others.flat_map(|(_, side)| side.members()).collect();
@@ -277,13 +272,13 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
     let (first_log, first) =
         seen.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_over = is_over(facts, &odd, log, newest);
-    // A member made anew has a second row, with its host and another id: then the cluster counts on that one.
+    // A recreated member has a second entry with the same host and a new ID, so the cluster still depends on that host.
     let is_counted = |at: MemberAt| facts.expected().any(|other| other == at || facts.key(other) == facts.key(at));
     let are_foreign = !odd.is_empty() && odd.iter().all(|at| facts.is_stranger(*at) && !is_counted(*at));
-    // Who is refused by the others and answers all the same has a quorum without them, and clients write there.
+    // A rejected member that is still healthy has its own quorum, and clients write to it.
     let serves = |at: &MemberAt| facts.healthy_answer(*at).is_some();
     let is_own = !are_foreign && !odd.is_empty() && odd.iter().all(serves) && !is_founding(facts, &odd);
-    // Of who is refused nothing may be known but that.
+    // The rejected member may be completely unknown.
     let callees: Vec<Untrusted> = right
         .and_then(|id| sides.get(id))
         .filter(|_| odd.is_empty())
@@ -294,7 +289,7 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
         (false, Some(_)) if !callees.is_empty() => "stranger",
         (false, Some(_)) if is_own => OWN,
         (false, Some(_)) => "ids",
-        // A wiped member founds a cluster too, beside an old one: only what both write shows that neither is old.
+        // A wiped member also bootstraps a cluster, next to an old one. Only the lines of both sides show that both are new.
         (false, None) if is_first_term(facts) && seen.iter().any(|(log, _)| is_of_both(&seen, log)) => "founding",
         (false, None) => "ids-unclear",
     };
@@ -323,13 +318,13 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Whether one text has the lines of two members: each refuses the cluster of the other.
+/// Whether one log contains lines of two members that reject each other's cluster ID.
 fn is_of_both(seen: &[(&MemberLog, &Sighting)], log: &MemberLog) -> bool {
     let own = || seen.iter().filter(|(of, _)| std::ptr::eq(*of, log)).flat_map(|(_, sighting)| &sighting.unequal);
     own().any(|(a, b)| own().any(|(c, d)| a == d && b == c))
 }
 
-/// Whether all elections that were seen are the first ones of a cluster: the term 1 is that of its making.
+/// Whether all logged elections are a cluster's first. That is term 2, since bootstrap uses term 1.
 fn is_first_term(facts: &Facts) -> bool {
     let term = |mark: &Mark| {
         let (_, term) = mark.quote.excerpt().raw().split_once(" at term ")?;
@@ -355,7 +350,7 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
 
 /// The cluster that is to be kept: the only one with a healthy member, else the one that has more members than any other.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
-    // A member that was restored alone answers as well; its log shows the cluster that it left.
+    // A member that was restored alone is healthy too, but its log shows the cluster it left.
     let has_left = |at: &MemberAt| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
         own.flat_map(|log| &log.log.clusters).filter(|id| sides.contains_key(*id)).collect::<BTreeSet<_>>().len() > 1
@@ -370,7 +365,7 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
     if let (Some((id, _)), None) = (largest.next(), largest.next()) {
         return Some(id);
     }
-    // Who just got the data from a leader is in that one's cluster.
+    // A member that just received a snapshot is in the leader's cluster.
     let is_fed = |at: &MemberAt| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
         own.flat_map(|log| log.log.sightings()).any(|seen| FED.contains(&seen.message.id))
@@ -382,16 +377,15 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
     }
 }
 
-/// What a member says that gets the data from its leader.
+/// Messages of a member that receives a snapshot from its leader.
 const FED: &[MessageId] = &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
 
-/// Everybody is healthy, and nothing was seen of it for long; or who was refused takes part since, whatever became of the other members.
+/// Whether the mismatch is over: all members are healthy and it is old, or the rejected members have served since.
 fn is_over(facts: &Facts, odd: &BTreeSet<MemberAt>, log: &MemberLog, newest: &Mark) -> bool {
     let serves = |at: &MemberAt| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
         let published = own.flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SERVING_PUBLISHED);
-        // Peers try again every few seconds: a while without a refusal says that there is none any more. Of two logs that tell seconds alone the last refusal
-        // and the start can have one time.
+        // Peers retry every few seconds, so a period without rejections shows that they have stopped. With timestamps in whole seconds, the last rejection and the start can coincide.
         published.filter(|s| !s.last.is_before(newest)).any(|s| {
             let ends = [log.until, facts.collected.as_ref().map(|(when, _)| *when)];
             let goes_on = ends

@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 
-/// What the others say of one that still knocks.
+/// The message that peers log when a removed member keeps connecting.
 const REJECTED: MessageId = msg::PEER_REMOVED_REJECTED;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -16,9 +16,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         by_other(facts, log, sighting, &mut drafts);
     }
     for draft in &mut drafts {
-        // What a removed member does or does not costs no client anything.
+        // A removed member does not affect clients.
         draft.harms(Harm::None);
-        // Its place in the list waits for one with an empty data directory.
+        // It was added again, and the new entry needs an empty data directory.
         let is_awaited = |at: &MemberAt| {
             facts.member(*at).is_some_and(|m| m.expected && m.started.as_ref().is_some_and(|started| !started.value))
         };
@@ -27,7 +27,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
         // OpenShift removes the member of its bootstrap machine (`bootstrapteardown`, cluster-etcd-operator), which runs until the installer deletes it.
         let is_of_installer = facts.platform.as_ref().is_some_and(|known| known.value.id == "openshift");
-        // Its own log is in no must-gather: whoever tells himself that he was removed is another one.
+        // A must-gather never has the bootstrap member's log, so a member that logs its own removal is a different one.
         let is_told_by_others = draft.is_worded("rejected") || draft.is_worded("rejected-over");
         if is_of_installer
             && is_told_by_others
@@ -36,7 +36,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         {
             draft.at_most(Severity::Info);
         }
-        // Nobody decided it: the flag that did it is what to mend.
+        // The removal was unintended: the fix is to drop `--force-new-cluster`.
         if facts.forced().is_some_and(|forced| !forced.removed.is_empty()) {
             draft.at_most(Severity::Info);
         }
@@ -44,27 +44,26 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// Whether a member ended because its peers are another cluster: etcd 2.0 has it remove its data directory then too (`etcdserver/server.go`), and tells a
-/// removal by its reason.
+/// Whether a member exited because its peers are a different cluster. etcd 2.0 then also asks to remove the data directory (`etcdserver/server.go`); only the reason distinguishes a removal.
 fn is_stranger(facts: &Facts, at: MemberAt) -> bool {
     let says = |id: MessageId| facts.sightings(id).any(|(log, _)| log.member == Some(at));
     says(msg::PEER_CLUSTER_ID_MISMATCH) && !says(msg::PEER_SAYS_REMOVED)
 }
 
-/// A peer that refuses a removed member: more evidence for what its own log says, or the only one.
+/// Adds a peer's rejection of a removed member to that member's finding, or reports it on its own.
 fn by_other(facts: &Facts, log: &MemberLog, sighting: &Sighting, drafts: &mut Vec<Draft>) {
     let Some(id) = sighting.peer_id() else {
-        // A line without its end does not say whom.
+        // A truncated line does not name the member.
         return if drafts.is_empty() {
             drafts.push(rejected(facts, log, sighting, None))
         };
     };
     let Some(at) = facts.members.iter().position(|m| m.id == Some(id)) else { return };
-    // Who was removed, wiped and added anew has another id by now, and its log tells both.
+    // A member that was removed, wiped and added again has a new ID, and its log shows both.
     let had_id = |log: &&MemberLog| log.log.ids.iter().any(|own| u64::from_str_radix(own.raw(), 16) == Ok(id));
     let now: Vec<MemberAt> = facts.logs.iter().filter(had_id).filter_map(|log| log.member).chain([at]).collect();
     let Some(draft) = drafts.iter_mut().find(|draft| draft.members.iter().any(|member| now.contains(member))) else {
-        // That the streams of a member are refused while it hears of its removal is how a removal goes.
+        // Rejected streams are normal during a removal.
         if !is_farewell(facts, log, sighting) {
             drafts.push(rejected(facts, log, sighting, Some(at)));
         }
@@ -74,14 +73,13 @@ fn by_other(facts: &Facts, log: &MemberLog, sighting: &Sighting, drafts: &mut Ve
     draft.seen_by.extend(log.member.filter(|by| !draft.seen_by.contains(by)));
 }
 
-/// A member that is removed hears of it, ends within seconds, and its open streams are refused meanwhile (`etcdserver/server.go`: a second after the
-/// removal was applied, 2.1 to 3.7).
+/// Time within which a removed member exits; its streams are rejected until then (`etcdserver/server.go`: one second after the removal is applied, 2.1 to 3.7).
 const FAREWELL: SignedDuration = SignedDuration::from_secs(5);
 
-/// A unit or a kubelet that starts it again does so within this time, and then it knocks again.
+/// Time within which systemd or the kubelet would restart the member, causing new rejections.
 const COMES_BACK: SignedDuration = SignedDuration::from_secs(15);
 
-/// Whether the last refusal belongs to the removal itself, and nobody came back after it.
+/// Whether the last rejection belongs to the removal itself, and the member did not return.
 fn is_farewell(facts: &Facts, log: &MemberLog, refusals: &Sighting) -> bool {
     let removal = refusals.peer_id().and_then(|id| log.log.membership.removal_of(id));
     let (Some(removal), Some(last)) = (removal.and_then(|removal| removal.when), refusals.last.when) else { return false };

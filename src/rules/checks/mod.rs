@@ -1,6 +1,6 @@
-//! What rows cannot say, because it has to be measured or compared: a file for each such diagnosis, with a function `decide`. Its row says why.
+//! Diagnoses that need measurements or comparisons, which a row of `rows.toml` cannot express. Each has a file with a `decide` function, and its row gives the reason.
 //!
-//! It reads facts, and names no other diagnosis's code, no parser and no path.
+//! A check reads facts only. It refers to no other diagnosis code, no parser and no path.
 
 pub(super) mod client_lease;
 pub(super) mod client_proxy;

@@ -11,8 +11,7 @@ use crate::{
     },
 };
 
-/// Slow probes from which one side alone is believed: a slow link is measured from both ends, a process that stood still for seconds
-/// makes one or two late answers.
+/// Minimum number of slow probes if only one side reports them. A slow link is seen from both ends, while a paused process causes one or two late responses.
 const ENOUGH_FOR_ONE: f64 = 5.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -23,7 +22,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     };
     let pairs: BTreeSet<(Option<MemberAt>, MemberAt)> = all().map(|slow| (slow.by, slow.to)).collect();
     let loss = loss(facts);
-    // A kernel answers a ping, however its processes are: then it is the network.
+    // The kernel answers pings regardless of process state, so a slow ping means a slow network.
     let is_pinged = !pinged.is_empty();
     let mut touched: BTreeMap<MemberAt, usize> = BTreeMap::new();
     for (by, to) in &pairs {
@@ -32,8 +31,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let most = touched.values().max().copied().unwrap_or(0);
     touched.retain(|_, n| *n == most);
     let is_few = pairs.len() == 1 && probed.most < ENOUGH_FOR_ONE && loss.is_none();
-    // A machine that stops for moments answers late too: then its own syncs stall as well, or its heartbeats are late, and the network is
-    // not what is slow.
+    // A host that pauses also responds late. Its fsyncs then stall or its heartbeats are late, and the network is not the cause.
     if !is_pinged && (is_few || touched.keys().any(|at| stalls(facts, *at) || was_away(facts, *at))) {
         return Ruling::Unknown(None);
     }
@@ -46,11 +44,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// Share of a host's segments that are sent again, from which on a network loses too much: our own figure. TCP's throughput falls with the square
-/// root of the loss (Mathis and others, 1997), and at one in fifty a connection over 10 ms is down to some MB/s.
+/// Share of retransmitted segments that counts as packet loss; our own figure. TCP throughput falls with the square root of the loss (Mathis et al., 1997): at 2%, a 10 ms connection is down to a few MB/s.
 const LOSSY: f64 = 0.02;
 
-/// What the kernel of a host had to send again, where it is much: a second kind of evidence beside etcd's own probes, for it counts all connections.
+/// Returns the evidence and the sent and retransmitted segments of a lossy host. The kernel counts all connections, so this only supports etcd's probes.
 fn loss(facts: &Facts) -> Option<(Vec<Evidence>, u64, u64)> {
     facts.machines.iter().find_map(|machine| {
         let segments = machine.retransmission().filter(|s| s.again as f64 >= s.sent as f64 * LOSSY)?;
@@ -59,11 +56,10 @@ fn loss(facts: &Facts) -> Option<(Vec<Evidence>, u64, u64)> {
     })
 }
 
-/// So many messages to a peer fail between two samples only where few reach it: a leader sends ten heartbeats a second.
+/// Minimum number of failed messages to a peer between two samples. A leader sends ten heartbeats per second.
 const MANY_UNSENT: f64 = 5.0;
 
-/// A member that is heard and does not get what is sent to it, while the kernel of who sends has to send much again: packets are lost on the way to it,
-/// all of them or the large ones. Who stands still is not heard, and a process that is slow loses no packets.
+/// Reports packet loss towards a member: its messages arrive, messages to it fail, and the sender retransmits a lot. A paused process would send nothing, and a slow one loses no packets.
 fn losing(facts: &Facts) -> Option<Draft> {
     facts.measured.iter().find_map(|measured| {
         let (by, sample) = (measured.member?, measured.last()?);
@@ -73,7 +69,7 @@ fn losing(facts: &Facts) -> Option<Draft> {
         };
         let unsent = |peer: &Untrusted| rise(Metric::PeerSentFailures, "To", peer);
         let failing = sample.label_values(Metric::PeerSentFailures, "To").into_iter().filter(|peer| unsent(peer) >= MANY_UNSENT);
-        // Who reaches nobody is himself on the bad end.
+        // If sending fails to several peers, the sender is at fault.
         let [peer] = failing.collect::<Vec<_>>()[..] else { return None };
         let to = facts.member_of_id(peer.raw()).filter(|_| rise(Metric::PeerReceivedBytes, "From", peer) > 0.0)?;
         let rows = measured.samples.iter().flat_map(|sample| sample.labelled(Metric::PeerSentFailures));
@@ -97,7 +93,7 @@ fn stalls(facts: &Facts, at: MemberAt) -> bool {
     syncs.and_then(|syncs| syncs.quantile_bounds(0.99)).is_some_and(|tail| tail.gt >= STALL)
 }
 
-/// Whether its own log tells that it did not run for about an election timeout, as leader.
+/// Whether the member's log shows that it stalled as leader for about an election timeout.
 fn was_away(facts: &Facts, at: MemberAt) -> bool {
     Late::all(facts).iter().any(|late| late.log.member == Some(at) && late.grave > 0)
 }

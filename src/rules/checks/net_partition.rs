@@ -10,11 +10,10 @@ use crate::{
     parse::log::When,
 };
 
-/// Lines with a connection that timed out from which on it is no single lost packet; "no route" is said by the network itself, once is enough.
+/// Minimum number of dial timeouts; fewer can be a lost packet. "No route" comes from the network itself, so one is enough.
 const FEWEST_TIMEOUTS: u64 = 3;
 
-/// A connection that is not answered: the host or the way to it is gone. A process that hangs, is paused or starved is no such case,
-/// since its kernel still takes connections; nor is one that does not run, whose kernel refuses them.
+/// Errors that mean the host or the route is gone. The kernel still accepts connections for a hung, paused or starved process, and refuses them for a stopped one.
 const REASONS: &[Reason] = &[Reason::DialTimeout, Reason::NoRoute];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -23,7 +22,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let (refused, lost) = (peer_complaints::with_reason(facts, &[Reason::Refused]), facts.lost_links());
     unreached.retain(|complaint| !refused.iter().any(|later| is_reached_since(complaint, later, &lost)));
     let mut slow = round_trips::pinged(facts);
-    // Who measures slow trips to a member that is well now has a slow way to it, and no cut one.
+    // Slow round trips between members that are healthy now mean a slow link, not a partition.
     let is_well = |at: MemberAt| facts.healthy_answer(at).is_some();
     slow.extend(round_trips::probed(facts).slow.into_iter().filter(|way| way.by.is_some_and(is_well) && is_well(way.to)));
     if !unreached.is_empty() && unreached.iter().all(|complaint| round_trips::is_of_slow_link(&slow, complaint)) {
@@ -37,14 +36,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let is_rejected = !peer_complaints::with_reason(facts, &[Reason::NoRoute]).is_empty();
     let is_many = unreached.iter().map(|a| a.count).sum::<u64>() >= FEWEST_TIMEOUTS;
     let is_few = !(is_silent || is_many || is_rejected || lasts(&unreached) || unreached.iter().any(|a| is_missed(facts, a)));
-    // Two at once are no lost packet either.
+    // Two unreachable peers also rule out a lost packet.
     let others: BTreeSet<&Party> = unreached.iter().filter_map(|a| a.of.as_ref()).collect();
     let is_decisive = |a: &Complaint<'_>| peer_complaints::calls_in_vain(a.log) || gave_up(a);
     if is_few && others.len() < 2 && !unreached.iter().any(is_decisive) {
         return Ruling::Pass;
     }
     let named = cut_off(facts, &unreached);
-    // Its own host shows that it does not run, or it never did: then there is no process that could be reached.
+    // A member that is stopped or never started has no process to reach.
     let has_begun = |member: &Member| member.started.as_ref().is_none_or(|started| started.value);
     let stands = |at: MemberAt| facts.member(at).is_some_and(|member| member.stands_still.is_some() || !has_begun(member));
     if !named.is_empty() && named.iter().all(|party| matches!(party, Party::Member(at) if stands(*at))) {
@@ -66,7 +65,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// Each return of a member can cost the others their leader: that is what clients notice.
+/// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which clients notice.
 fn tell_elections(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut Draft) {
     let first = unreached.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
     let elections = first.and_then(|first| leader_changes::elections_since(facts, first, &draft.members));
@@ -78,13 +77,13 @@ fn tell_elections(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut Draft)
     }
 }
 
-/// Whether who complains does not run any more, by its own host: what it found before is no word on how the network is. Who wants to join ends over it.
+/// Whether the complaining member has stopped, so that its errors are outdated. A joining member that exited because of the error still counts.
 fn is_of_the_dead(facts: &Facts, complaint: &Complaint<'_>) -> bool {
     let is_gone = |at: MemberAt| facts.member(at).is_some_and(|member| member.stands_still.is_some());
     complaint.log.member.is_some_and(is_gone) && !gave_up(complaint)
 }
 
-/// Whether a host refused the same peer later, and the link stayed down: packets come through again, and now no process listens there.
+/// Whether the same peer later refused a connection and the link stayed down. Packets arrive again, but no process listens.
 fn is_reached_since(complaint: &Complaint<'_>, refused: &Complaint<'_>, lost: &[LostLink]) -> bool {
     let (Some(Party::Member(by)), Some(Party::Member(of))) = (&complaint.by, &complaint.of) else { return false };
     (&complaint.by, &complaint.of) == (&refused.by, &refused.of)
@@ -92,15 +91,14 @@ fn is_reached_since(complaint: &Complaint<'_>, refused: &Complaint<'_>, lost: &[
         && lost.iter().any(|link| (link.from, link.to) == (*by, *of) && link.up_again.is_none())
 }
 
-/// Members that answer their own host and nobody else in time, while who asked in vain does reach others: something on the way drops
-/// what clients send.
+/// Reports members that respond locally but time out for remote clients that can reach other members. Something in between drops client traffic.
 fn unserved(facts: &Facts) -> Vec<Draft> {
     let is_well = |answer: &HealthAnswer| answer.health == Health::Healthy;
     let reaches_others = |by: MemberAt| facts.health.iter().any(|a| a.asked_by == Some(by) && a.member != by && is_well(a));
     let draft = |at: MemberAt| {
         let by_own = || facts.answers_of(at).filter(move |a| a.asked_by == Some(at));
         let own = by_own().find(|a| is_well(a))?;
-        // Who keeps its own host waiting too is busy or stands still at times: nothing on the way is to blame.
+        // If local requests time out too, the member is busy or pausing, and the network is not the cause.
         if by_own().any(|a| !is_well(a) && !a.is_refused() && !a.is_answer()) {
             return None;
         }
@@ -119,11 +117,9 @@ fn unserved(facts: &Facts) -> Vec<Draft> {
     facts.expected().filter_map(draft).collect()
 }
 
-/// Links that fell silent while both sides run: a process that stands still complains of nobody. Both ends say so and none of them that the link is
-/// back, or one of them calls for votes and gets none.
+/// Returns the links that timed out while both sides were running; a paused process logs no errors. Either both ends report the loss and no recovery, or one keeps starting elections without success.
 ///
-/// Open streams tell of a cut after some seconds, and the prober, which dials anew, only after half a minute (`statusMonitoringInterval`,
-/// `rafthttp/probing_status.go`, 3.1 to 3.7); that of 2.3 and 3.0 never gives a reason.
+/// Open streams detect a partition within seconds, but the prober redials only after 30 s (`statusMonitoringInterval`, `rafthttp/probing_status.go`, 3.1 to 3.7). The prober of 2.3 and 3.0 never gives a reason.
 fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
     let mut silent = peer_complaints::with_reason(facts, &[Reason::SilentTimeout]);
     let pairs: BTreeSet<(Party, Party)> = silent.iter().filter_map(|a| Some((a.by.clone()?, a.of.clone()?))).collect();
@@ -141,8 +137,7 @@ fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
     silent
 }
 
-/// Whether a member finds so many links silent within a second, and none of them comes back: that many hosts do not fail at once, and what they share is
-/// its own network. Who stood still itself has its links back at once.
+/// Whether at least three links of a member time out within a second and none recovers. That many hosts do not fail at once, so its own network is at fault. After a pause, links recover at once.
 fn loses_all_at_once(lost: &[LostLink], by: &Party) -> bool {
     const MANY: usize = 3;
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(1);
@@ -163,16 +158,15 @@ fn is_lost_at_both_ends(facts: &Facts, lost: &[LostLink], by: &Party, of: &Party
             .find(is_it)
             .is_some_and(|link| link.reasons.contains(&Reason::SilentTimeout) && !link.reasons.contains(&Reason::Refused))
     };
-    // Without a leader to hear from, a follower that has nothing to send may not say a word of its links.
+    // A follower without a leader has nothing to send, and may log nothing about its links.
     let calls = |at: MemberAt| facts.logs.iter().any(|log| log.member == Some(at) && peer_complaints::calls_in_vain(log));
     is_silent(*by, *of) && (is_silent(*of, *by) || calls(*of))
 }
 
-/// Elections that one side calls for each leader that it hears of, from which on it called them alone: a cut of ten seconds makes some eight, and one of three
-/// members that stands still for a moment one or two (recordings of 2.3.8 and 3.0.17).
+/// Elections started per elected leader that indicate an isolated member. A ten-second partition causes about eight, and a brief pause of one of three members one or two (recordings of 2.3.8 and 3.0.17).
 const ALONE: u64 = 4;
 
-/// Whether who found a link silent calls for votes in vain: since then and not for a moment, or again and again while the link comes and goes.
+/// Whether the complaining member keeps starting elections without success, either continuously since the timeout or repeatedly while the link flaps.
 fn calls_since(complaint: &Complaint<'_>) -> bool {
     let log = complaint.log;
     let of = |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
@@ -183,7 +177,7 @@ fn calls_since(complaint: &Complaint<'_>) -> bool {
     lasts && (is_alone || peer_complaints::calls_in_vain(log))
 }
 
-/// Between two connections of which neither was answered: the prober tries again after five seconds (`rafthttp/probing_status.go`, 2.1 to 3.7).
+/// Minimum time between two failed connections of a lasting fault. The prober retries after five seconds (`rafthttp/probing_status.go`, 2.1 to 3.7).
 const LASTING: SignedDuration = SignedDuration::from_secs(4);
 
 /// Whether connections were not answered for longer than a moment.
@@ -192,40 +186,39 @@ fn lasts(unreached: &[Complaint<'_>]) -> bool {
     marks().any(|first| marks().any(|last| last.since(first).is_some_and(|between| between >= LASTING)))
 }
 
-/// Whether a member that wants to join ended over it: it asks each of the others once (`GetClusterFromRemotePeers`, 2.1 to 3.7).
+/// Whether a joining member exited because of the error. It queries each peer only once (`GetClusterFromRemotePeers`, 2.1 to 3.7).
 fn gave_up(complaint: &Complaint<'_>) -> bool {
     complaint.message.id == msg::CLUSTER_RESPONSE_FAILED
         && complaint.log.log.sightings().any(|s| s.message.id == msg::START_NO_CLUSTER)
 }
 
-/// Whether who is not reached did not answer a client either, by a time limit.
+/// Whether the unreachable member also timed out for a client.
 fn is_missed(facts: &Facts, complaint: &Complaint<'_>) -> bool {
     let Some(Party::Member(at)) = &complaint.of else { return false };
     facts.healthy_answer(*at).is_none() && facts.answers_of(*at).any(|answer| !answer.is_refused() && !answer.is_answer())
 }
 
-/// The side cut off: who has a link to nobody. Where it is not known, those who are not reached.
+/// Returns the isolated members or, if they are unknown, the unreachable ones.
 fn cut_off(facts: &Facts, unreached: &[Complaint<'_>]) -> BTreeSet<Party> {
     let odd = peer_complaints::odd_ones(unreached);
-    // One log that reaches nobody may be that of the side cut off, or of the last one left: where a majority answered, it is the former.
+    // A member that reaches no peer is isolated or the last survivor. If others are healthy, it is isolated.
     let silent = |at: MemberAt| facts.healthy_answer(at).is_none();
     let healthy = facts.expected().filter(|at| !silent(*at)).count();
     let asked: BTreeSet<Party> = odd.iter().filter(|party| matches!(party, Party::Member(at) if silent(*at))).cloned().collect();
     if healthy > 0 && !asked.is_empty() { asked } else { odd }
 }
 
-/// Whether it runs, by its own host or its own log.
+/// Whether the member is running, according to its host or its log.
 fn lives(facts: &Facts, party: &Party) -> bool {
     let Party::Member(at) = party else { return false };
     let has_log = facts.logs.iter().any(|log| log.member == Some(*at) && log.log.understood > 0);
     has_log || facts.member(*at).is_some_and(|m| m.runs.is_some())
 }
 
-/// For so long a dial from before a cut ended can still fail, and take the link down again for a moment (rafthttp's dialler gives up a second after an
-/// election timeout, its streams after five: `ConnReadTimeout`, 2.1 to 3.7).
+/// For this long after a partition ends, an earlier dial can still fail and briefly drop the link. rafthttp's dialer gives up one second after an election timeout, and its streams after five (`ConnReadTimeout`, 2.1 to 3.7).
 const SETTLED: SignedDuration = SignedDuration::from_secs(5);
 
-/// How often a link was lost that had been there for a while; each time, where the lines have no date.
+/// Counts the losses of a link that had been stable. Without timestamps, every loss counts.
 fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let ups: Vec<When> = log
         .log
@@ -236,11 +229,11 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let had_just_come =
         |when: &When| ups.iter().filter_map(|up| when.difference(up)).any(|since| !since.is_negative() && since < SETTLED);
     let brief = lost.pace.recent().filter(|beat| had_just_come(&beat.when)).count();
-    // The first loss ended a link that had been there before: one that came up within the same second came back.
+    // The first loss ended an older link; a connection in the same second is its recovery.
     let is_after = |first: &When| ups.iter().filter_map(|up| first.difference(up)).any(|since| since.is_positive());
     let is_first_brief = lost.first.when.as_ref().is_some_and(|first| had_just_come(first) && !is_after(first));
     let brief = brief.saturating_sub(usize::from(is_first_brief));
-    // Lines of one moment tell of one loss.
+    // Simultaneous lines count as one loss.
     lost.pace.moments.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX))
 }
 
@@ -249,7 +242,7 @@ fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
     let mut most = None;
     for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {
         let is_same = |a: &&Complaint<'_>| std::ptr::eq(a.log, log) && a.peer == lost.peer;
-        // etcd says that a link is lost only when it was there: twice means that it came back.
+        // etcd logs a loss only for an active link, so two losses imply a recovery in between.
         let times = losses(log, lost);
         if times >= 2 && unreached.iter().any(|a| is_same(&a)) && !is_long_over(log, &lost.last) {
             most = most.max(Some(times));

@@ -1,4 +1,4 @@
-//! What a diagnosis in code mostly needs: facts, its row's lines, signs that several look for alike, and the draft of a finding.
+//! Common imports for checks: facts, the log lines of rows, shared queries and the finding builder.
 
 pub(in crate::rules) use crate::{
     bundle::Quote,

@@ -1,4 +1,4 @@
-//! `quorum.lost`: no majority of the members is there, so there is no leader and no write.
+//! `quorum.lost`: a majority of members is unavailable, so there is no leader and writes fail.
 
 use std::collections::BTreeSet;
 
@@ -7,13 +7,13 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::facts::{Crash, Failure, WithoutLeader};
 
-/// Whether a member ended its links, as the kernel does for a process that is gone. What is cut off falls silent instead.
+/// Whether a member's connections were closed, as the kernel does when a process exits. A partition causes timeouts instead.
 fn has_hung_up(lost: &[LostLink], at: MemberAt) -> bool {
     const CUT: [Reason; 3] = [Reason::SilentTimeout, Reason::DialTimeout, Reason::NoRoute];
     lost.iter().any(|link| link.to == at && link.up_again.is_none() && !CUT.iter().any(|reason| link.reasons.contains(reason)))
 }
 
-/// Elections in the log after which "no leader" is no hand-over any more: an election takes one or two timeouts (1 s by default).
+/// Minimum number of logged elections to rule out a normal leader change, which takes one or two timeouts (1 s by default).
 const FEWEST_ELECTIONS: u64 = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -21,7 +21,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         return Ruling::Fail(vec![draft]);
     }
     match at_the_end(facts) {
-        // What is over is told where nothing is left open of the present.
+        // Report past outages only if there is no current finding or open question.
         ruling @ (Ruling::Pass | Ruling::Unknown(None)) => {
             let mut past: Vec<Draft> = facts.times_without_leader().iter().map(|time| over(facts, time)).collect();
             if past.is_empty() {
@@ -65,10 +65,10 @@ fn over(facts: &Facts, time: &WithoutLeader<'_>) -> Draft {
     draft
 }
 
-/// Members that are started so close to each other were down together.
+/// Members that start within this time of each other were down together.
 const TOGETHER: SignedDuration = SignedDuration::from_secs(2);
 
-/// So many members ended without a word and were started together that there was no majority meanwhile, and a leader was elected only then.
+/// Reports a past outage in which too many members for a quorum crashed and restarted together, followed by an election.
 fn crashed_together(facts: &Facts) -> Option<Draft> {
     let voters = facts.voters()?;
     let crashes: Vec<Crash<'_>> = facts.crashes().filter(|crash| facts.expected().any(|at| at == crash.member)).collect();
@@ -85,7 +85,7 @@ fn crashed_together(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// How it is at the end of the evidence.
+/// Decides whether quorum is lost at the end of the evidence.
 fn at_the_end(facts: &Facts) -> Ruling {
     let Some(voters) = facts.voters() else { return by_log_alone(facts) };
     let answered: Vec<MemberAt> = facts.expected().filter(|at| facts.answers_of(*at).next().is_some()).collect();
@@ -113,19 +113,19 @@ fn at_the_end(facts: &Facts) -> Ruling {
         let vain = elections_in_vain(facts, FEWEST_ELECTIONS).next();
         return Ruling::Unknown(vain.map(|vain| finds_no_leader(facts, &vain)).or_else(|| leaderless_alone(facts, &leaderless)));
     }
-    // Silence alone can be the asker's own: a missing certificate makes etcdctl time out, a cut link makes all others silent.
+    // Timeouts alone can be the client's fault: a missing certificate or a broken link makes etcdctl time out.
     let is_shown = !leaderless.is_empty()
         || !unavailable.is_empty()
         || !in_vain.is_empty()
         || missing.iter().any(|at| seen_gone(facts, *at));
     if too_many && !is_shown {
-        // Whoever tells its status answers by itself, with a quorum or without one.
+        // A member returns its status with or without a quorum.
         let answered = facts.expected().filter(|at| facts.statuses.iter().any(|(of, _)| of == at)).count();
         let variant = if answered > 0 { "few" } else { "silent" };
         let values = Values::from([("answered", answered.to_string()), ("voters", voters.to_string())]);
         return Ruling::open(variant, values, vec!["etcdctl endpoint status from a member's host"]);
     }
-    // One member without a leader that hears nobody is cut off itself, or the last one left: only somebody else can tell.
+    // A leaderless member that reaches no peer is isolated or the last survivor. Only another member can show which.
     let speakers: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
     let is_told = |at: &MemberAt| seen_gone(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(&lost, *at);
     if too_many && speakers.len() == 1 && unavailable.is_empty() && in_vain.is_empty() && !missing.iter().any(is_told) {
@@ -135,17 +135,17 @@ fn at_the_end(facts: &Facts) -> Ruling {
     let open = leaderless_alone(facts, &leaderless);
     let shown = leaderless.into_iter().chain(in_vain).chain(of_missing).chain(unavailable);
     let Some(mut draft) = Draft::of("active", shown.filter(|_| too_many).take(11)) else { return Ruling::Unknown(open) };
-    // Names of several members that lead to the host which asks say nothing of more than that one.
+    // If several members' names resolve to the querying host, the responses describe only that host.
     let led_back = missing.iter().filter(|at| facts.answers_of(**at).any(|answer| answer.led_back_to().is_some())).count();
     // Members that share a host have ports of their own there.
     let ports: BTreeSet<&str> =
         missing.iter().flat_map(|at| facts.answers_of(*at)).filter_map(HealthAnswer::led_back_to).collect();
     let is_misled = led_back > 1 && led_back == missing.len() && ports.len() == 1;
-    // What the missing members' own hosts say makes it sure; what one member alone sees could be that member's own isolation.
+    // Evidence from the missing members' hosts is conclusive; one member's view could be its own isolation.
     let is_sure = !is_misled && !missing.is_empty() && missing.iter().all(|at| seen_gone(facts, *at));
     draft.harms(if is_misled { Harm::Untold } else { Harm::All }).agreed(is_sure).guess(is_misled);
     if facts.expected().all(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value))) {
-        // Somebody lists it, who is no member of that list as it was sent.
+        // The list came from a running member that it does not include.
         draft.reword("added");
     } else {
         if is_misled {
@@ -164,8 +164,7 @@ fn at_the_end(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// Who is not there for a majority. Where somebody says that there is no leader, those are gone who refuse their peers or ended their links; and if there are
-/// any, who says so reaches others' hosts: then it misses whomever it does not hear, whatever keeps that one silent.
+/// Returns the members that are missing from the quorum. If a member has no leader, that includes those that refuse or closed peer connections. If any is certainly down, the leaderless member is not isolated, so every peer it has lost counts too.
 fn missing(facts: &Facts, leaderless: &[Evidence], lost: &[LostLink]) -> Vec<MemberAt> {
     let is_over = |at: MemberAt| {
         !leaderless.is_empty() && (refuses_peers(facts, at).is_some() || has_hung_up(lost, at) && !runs(facts, at))
@@ -180,14 +179,14 @@ fn missing(facts: &Facts, leaderless: &[Evidence], lost: &[LostLink]) -> Vec<Mem
     facts.expected().filter(|at| gone.contains(at) || !speaks(*at) && is_unheard(*at)).collect()
 }
 
-/// Who answers that it is not well runs, and waits for the others, where these alone are enough to account for it.
+/// Drops members that report themselves unhealthy, if the rest explain the lost quorum. Such members are running and waiting for the others.
 fn without_waiting(facts: &Facts, missing: Vec<MemberAt>, voters: usize) -> Vec<MemberAt> {
     let says_so = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|e| e.raw().contains("got unhealthy result"));
     let gone: Vec<MemberAt> = missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
     if voters.saturating_sub(gone.len()) < quorum(voters) { gone } else { missing }
 }
 
-/// When the members that are left lost their leader, and found no other one since.
+/// Returns the line where the remaining members lost their leader for good.
 fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberAt]) -> Option<&'f Mark> {
     let is_found = |s: &Sighting| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER);
     let is_open = |log: &MemberLog, lost: &Mark| !log.log.sightings().filter(|s| is_found(s)).any(|s| lost.is_before(&s.last));
@@ -195,13 +194,12 @@ fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberAt]) -> Option<&'f Mark> {
     left.filter(|(log, s)| is_open(log, &s.last)).map(|(_, s)| &s.last).reduce(|a, b| if b.is_before(a) { b } else { a })
 }
 
-/// Whether its own host shows that it runs, and that nobody stopped it by a signal.
+/// Whether the member's host shows it running and not suspended.
 fn runs(facts: &Facts, at: MemberAt) -> bool {
     facts.member(at).is_some_and(|member| member.runs.is_some() && facts.halted(at).is_none())
 }
 
-/// Whether all that is known was asked on the host of one member, to which the others gave no answer at all. Either they are gone, or that one is cut off:
-/// then its clients find no cluster either, and only somebody else can tell.
+/// Whether all evidence comes from one member's host, and the others did not respond. Either they are down or this host is isolated; only another host can show which.
 fn is_one_view(facts: &Facts, missing: &[MemberAt], lost: &[LostLink]) -> bool {
     let askers: BTreeSet<Option<MemberAt>> =
         facts.health.iter().map(|answer| answer.asked_by).chain(facts.errors.iter().map(|error| error.host)).collect();
@@ -212,10 +210,10 @@ fn is_one_view(facts: &Facts, missing: &[MemberAt], lost: &[LostLink]) -> bool {
     !has_other_logs && is_another && !missing.iter().any(is_told)
 }
 
-/// Somebody has no leader, and nothing shows how it is for the others.
+/// Returns an open question if a member has no leader and the state of the others is unknown.
 fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<Open> {
     let keys: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
-    // Of a majority without a leader the question is no longer how the others are.
+    // If a majority has no leader, the state of the others no longer matters.
     let is_majority = facts.voters().is_some_and(|voters| keys.len() >= quorum(voters));
     let has_one =
         |m: &Measured| m.last().and_then(|sample| sample.gauge(Metric::HasLeader)).is_some_and(|(value, _)| value > 0.0);
@@ -228,7 +226,7 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<Open> {
     (!said).then(|| open().at(facts, members))
 }
 
-/// Members that say themselves that they know no leader.
+/// Returns the evidence of members that report having no leader.
 fn leaderless(facts: &Facts) -> Vec<Evidence> {
     let status = facts.statuses.iter().filter(|(_, status)| status.value.has_leader == Some(false));
     let status = status.map(|(at, status)| told_of(facts, *at, &status.quote));
@@ -241,7 +239,7 @@ fn leaderless(facts: &Facts) -> Vec<Evidence> {
     status.chain(health).chain(measured).collect()
 }
 
-/// Whether it turned down the certificate of who asked, or that one its own: then etcd runs there, and what is wrong is between the two.
+/// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in the TLS setup.
 fn speaks_tls(facts: &Facts, at: MemberAt) -> bool {
     const OF_TLS: &[Reason] = &[
         Reason::CertEcho,
@@ -257,7 +255,7 @@ fn speaks_tls(facts: &Facts, at: MemberAt) -> bool {
     failures.iter().any(|failure| failure.asked == Some(at) && failure.reason.is_some_and(|reason| OF_TLS.contains(&reason)))
 }
 
-/// Neither healthy, nor does its own host show that it runs.
+/// Whether the member is unhealthy or stopped, with no sign that it is running.
 fn is_missing(facts: &Facts, at: MemberAt) -> bool {
     let asked = facts.answers_of(at).any(|answer| answer.health != Health::Healthy);
     let runs = runs(facts, at) || facts.answers_of(at).any(|answer| answer.is_answer()) || speaks_tls(facts, at);
@@ -267,12 +265,12 @@ fn is_missing(facts: &Facts, at: MemberAt) -> bool {
     !runs && (asked || still)
 }
 
-/// A peer's log says that nobody listens there, and it answered nobody.
+/// Returns a peer's refused connection to the member, if the member responded to no client either.
 fn refuses_peers(facts: &Facts, at: MemberAt) -> Option<Evidence> {
     peer_complaints::refused(facts, at).filter(|_| !facts.answers_of(at).any(|answer| answer.is_answer()))
 }
 
-/// Its own host shows that it does not run, or answers that nobody listens; or its own log ends with the line after which etcd ends.
+/// Whether the member is certainly down: its host shows that, it refuses connections, or its log ends with an exit.
 fn seen_gone(facts: &Facts, at: MemberAt) -> bool {
     facts.member(at).is_some_and(|m| {
         m.stands_still.is_some() || facts.halted(at).is_some() || m.runs.is_none() && last_end(facts, at).is_some()
@@ -287,7 +285,7 @@ fn negative(facts: &Facts, at: MemberAt) -> Option<Evidence> {
     answer.map(|a| a.quote.clone()).or(still).map(|quote| told_of(facts, at, &quote))
 }
 
-/// Clients that found no member which serves: v2's own words for all endpoints in vain, or `no leader` from those who answered.
+/// Returns the client errors that report the whole cluster as unavailable, without a more specific reason.
 fn unavailable(facts: &Facts) -> Vec<Evidence> {
     let says = |failure: &&Failure<'_>| {
         failure.words.raw().contains("cluster is unavailable or misconfigured") && failure.reason.is_none()
@@ -295,8 +293,7 @@ fn unavailable(facts: &Facts) -> Vec<Evidence> {
     facts.answered_failures().iter().filter(says).map(|failure| client_failures::shown(facts, failure)).collect()
 }
 
-/// A member was added, and from then on requests end by their time limit: it counts as a voter at once, and of two both are needed. Who could
-/// add one has the right address and certificate, so it is not the asker.
+/// Reports requests that time out after a `member add`. The new member counts as a voter at once, and a cluster of two needs both. The addition succeeded, so the client's address and certificate are correct.
 fn by_addition(facts: &Facts) -> Option<Draft> {
     const LATE: &[&str] = &["context deadline exceeded", "etcdserver: request timed out"];
     if !facts.statuses.is_empty() || !facts.health.is_empty() {
@@ -323,7 +320,7 @@ fn by_addition(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A leader adds a member, and hears no majority right after it: the new one counts at once, and does not run yet.
+/// Reports a leader that loses its quorum right after adding a member, which counts at once but is not running yet.
 fn alone_since_added(facts: &Facts) -> Option<Draft> {
     const SOON: SignedDuration = SignedDuration::from_secs(30);
     facts.sightings(msg::RAFT_QUORUM_INACTIVE).find_map(|(log, left)| {
@@ -338,19 +335,19 @@ fn alone_since_added(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// Requests that a member took and that were not agreed on in time: its own word, and not the client's.
+/// Returns the requests that timed out on the server rather than on the client.
 fn undecided_requests(facts: &Facts) -> Vec<Evidence> {
     let says = |failure: &&Failure<'_>| failure.words.raw().contains("etcdserver: request timed out");
     facts.answered_failures().iter().filter(says).map(|failure| client_failures::shown(facts, failure)).collect()
 }
 
-/// Changes of the members that ended by their time limit. Who has their list has the right address and certificate.
+/// Returns the member removals that timed out. The client got the member list, so its address and certificate are correct.
 fn changes_in_vain(facts: &Facts) -> impl Iterator<Item = Evidence> {
     let says = |text: &str| text.contains("trying to remove member") && text.contains("context deadline exceeded");
     facts.errors.iter().filter(move |error| says(error.text.raw())).map(|error| Evidence::of(error.quote.clone()))
 }
 
-/// Who was told `etcdserver: no leader` by the members that it asked. During an election a client hears it once or twice.
+/// Reports clients that repeatedly received `etcdserver: no leader`. A normal election causes that once or twice.
 fn told_no_leader(facts: &Facts) -> Option<Draft> {
     let told = facts.answered_failures();
     let told: Vec<&Failure<'_>> = told.iter().filter(|failure| failure.words.raw().contains("etcdserver: no leader")).collect();
@@ -361,17 +358,17 @@ fn told_no_leader(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Answers `no leader` from which on it is no election: a client asks again after a pause.
+/// Minimum number of `no leader` errors to rule out an election, since clients pause before they retry.
 const FEWEST_TOLD: u64 = 2;
 
-/// Elections of a log that ended without a leader, to its end.
+/// The elections in a log that ends without a leader.
 struct Vain<'a> {
     log: &'a MemberLog,
     count: u64,
     line: Evidence,
 }
 
-/// Logs that tell of at least so many.
+/// Returns the logs that end without a leader after at least `fewest` elections.
 fn elections_in_vain(facts: &Facts, fewest: u64) -> impl Iterator<Item = Vain<'_>> {
     facts.logs.iter().filter_map(move |log| {
         let started = || log.log.sightings().filter(|s| s.message.id == msg::RAFT_ELECTION_STARTED);
@@ -383,13 +380,13 @@ fn elections_in_vain(facts: &Facts, fewest: u64) -> impl Iterator<Item = Vain<'_
     })
 }
 
-/// Whether etcdctl was to ask all members, and got no list of them: without a majority nobody gives it one (3.3 to 3.7, `--cluster`).
+/// Whether `etcdctl --cluster` failed to fetch the member list, which needs a quorum (3.3 to 3.7).
 fn is_unlisted(facts: &Facts) -> bool {
     const UNLISTED: &str = "fetch endpoints from etcd cluster member list";
     !facts.has_answers() && !facts.has_logs() && facts.errors.iter().any(|error| error.text.raw().contains(UNLISTED))
 }
 
-/// One member's log shows that it finds no leader; whether the others have one, it does not say.
+/// Decides from logs and client errors alone. One member's log does not show whether the others have a leader.
 fn by_log_alone(facts: &Facts) -> Ruling {
     if let Some(draft) = told_no_leader(facts).or_else(|| by_addition(facts)).or_else(|| alone_since_added(facts)) {
         return Ruling::Fail(vec![draft]);
@@ -403,11 +400,11 @@ fn by_log_alone(facts: &Facts) -> Ruling {
         );
     }
     let unavailable = unavailable(facts);
-    // Where clients find no cluster either, what one member says is no single member's isolation.
+    // If clients cannot reach the cluster either, this is not just one isolated member.
     let fewest = if unavailable.is_empty() { FEWEST_ELECTIONS } else { 2 };
     let Some(vain) = elections_in_vain(facts, fewest).next() else {
         let long = elections_in_vain(facts, 1).filter(|vain| vain.log.log.elections.terms_unled() >= FEWEST_ELECTIONS);
-        // A paste may end behind the first request for a vote: then it is not known how many are asked.
+        // An excerpt may end after the first vote request, which leaves the number of voters unknown.
         let is_whole = |vain: &Vain<'_>| vain.log.log.membership.voters().count() > 1;
         return match long.filter(is_whole).find_map(|vain| refused_by_most(facts, &vain)) {
             Some(draft) => Ruling::Fail(vec![draft]),
@@ -428,8 +425,7 @@ fn by_log_alone(facts: &Facts) -> Ruling {
     }
 }
 
-/// So many of those whom a log asks for votes refuse to connect that no majority is left. A refusal comes from the peer's host, so the way there is open, and
-/// etcd is gone.
+/// Reports a member whose voters refuse so many connections that no quorum is left. A refusal comes from the peer's host, so the network works and etcd is down.
 fn refused_by_most(facts: &Facts, vain: &Vain<'_>) -> Option<Draft> {
     let asked: Vec<Option<MemberAt>> = vain.log.log.membership.voters().map(|(id, _)| facts.member_of_id(id.raw())).collect();
     let gone: Vec<(MemberAt, Evidence)> =
@@ -444,7 +440,7 @@ fn refused_by_most(facts: &Facts, vain: &Vain<'_>) -> Option<Draft> {
     is_lost.then_some(draft)
 }
 
-/// A log tells of elections that nobody won, and nothing shows how it is for the others.
+/// Returns the open question for a log with failed elections, when the state of the other members is unknown.
 fn finds_no_leader(facts: &Facts, vain: &Vain<'_>) -> Open {
     let mut values = Values::from([("count", vain.count.to_string())]);
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());

@@ -8,7 +8,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// A listing alone, of a member of which nothing says that it is well; or a backup that cannot be restored.
+/// Without other findings, reports a listing with only broken snapshots on a member not known to be healthy, or a backup that cannot be restored.
 fn damaged_snapshots(facts: &Facts, drafts: &mut Vec<Draft>) {
     if !drafts.is_empty() {
         return;

@@ -1,13 +1,13 @@
-//! `tls.bad-cert`: a certificate is refused: its authority, its names, its usage, or there is none.
+//! `tls.bad-cert`: a certificate is missing, or is rejected because of its CA, names or usage.
 
 use std::collections::BTreeSet;
 
 use super::prelude::*;
 
-/// What the side hears whose certificate is refused. It can have run out; who refuses it knows.
+/// TLS alerts received by the side whose certificate is rejected. It may have expired; only the rejecting side knows.
 const ECHOES: &[Reason] = &[Reason::CertEcho, Reason::CertEchoOutsideTime];
 
-/// What a collection needs that etcd did not answer.
+/// The missing evidence when etcd rejected the collector's certificate.
 const OTHER_CERTIFICATE: &str = "a certificate that etcd accepts: collect --cert FILE --key FILE";
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -20,7 +20,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         return Ruling::Fail(vec![draft]);
     }
     complaints.extend(peer_complaints::with_reason(facts, &[Reason::CertAuthority]));
-    // With a certificate that etcd does not accept, a collection learns nothing, and shows no fault but its own.
+    // If etcd rejects the collector's certificate, the bundle shows only that error and nothing about the cluster.
     if !facts.collections.is_empty()
         && !complaints.is_empty()
         && complaints.iter().all(|complaint| complaint.is_of_commands(facts))
@@ -41,7 +41,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
             .or_else(|| by_clients(facts))
             .or_else(|| by_gateway_alone(facts, &of_gateway));
         let found = found.or_else(|| by_echoes_alone(facts));
-        // What etcd's own gateway lacks, a collection with the files of the server lacks too.
+        // The collector uses the server's certificate, so it is rejected like etcd's own gateway.
         if found.is_none() && !of_gateway.is_empty() && !facts.collections.is_empty() && !facts.has_answers() {
             let ask = "etcd-triage collect --cert <CLIENT_CERT> --key <CLIENT_KEY>".to_owned();
             return Ruling::open("for-servers", Values::from([("ask", ask)]), vec![OTHER_CERTIFICATE]);
@@ -54,7 +54,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, client_certificates::choose(Some(of_members), client_certificates::draft(facts, &of_clients)))
 }
 
-/// The members whose certificates have the wrong names or usage. With an unknown CA it is the odd one: it trusts nobody, or nobody trusts it.
+/// Returns the members whose certificates have the wrong names or usage. For an unknown CA it returns the outlier, which trusts no peer or is trusted by none.
 fn at_fault(facts: &Facts) -> BTreeSet<Party> {
     let of_members = |reason| {
         let mut complaints = peer_complaints::with_reason(facts, &[reason]);
@@ -70,10 +70,10 @@ fn at_fault(facts: &Facts) -> BTreeSet<Party> {
     }
 }
 
-/// Go's word for a connection without a certificate, where one is demanded.
+/// Go's error for a connection without a required client certificate.
 const BARE: &str = "didn't provide a certificate";
 
-/// Clients and health checks that show no certificate. Where peers speak TLS each member has one to show.
+/// Reports clients and health checks that present no certificate. Peers that use TLS always have one.
 fn by_bare_clients(facts: &Facts, complaints: &[peer_complaints::Complaint<'_>]) -> Option<Draft> {
     let lost = facts.lost_links();
     let is_bare = |a: &peer_complaints::Complaint<'_>| a.last.quote.excerpt().raw().contains(BARE) && a.is_of_client(&lost);
@@ -85,8 +85,7 @@ fn by_bare_clients(facts: &Facts, complaints: &[peer_complaints::Complaint<'_>])
     Some(draft)
 }
 
-/// Members that have no version of TLS in common, and so never get to compare certificates. A client that offers an old one is refused in the same words,
-/// and that is a scanner's trouble.
+/// Reports members that have no TLS version in common. A client with an old version, such as a scanner, causes the same error and is ignored.
 fn by_versions(facts: &Facts) -> Option<Draft> {
     let lost = facts.lost_links();
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::TlsVersions]);
@@ -96,7 +95,7 @@ fn by_versions(facts: &Facts) -> Option<Draft> {
     let cures = peer_complaints::cures(facts, &complaints, &named);
     let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
     draft.reword(if draft.is_over() { "versions-over" } else { "versions" });
-    // What each was told stands in its settings.
+    // Show each member's configured TLS versions.
     let told = facts.flags.iter().filter_map(|(at, known)| {
         let flag = |name| Some(format!("--{name}={}", known.value.value(name)?.escaped()));
         let set: Vec<String> = ["tls-min-version", "tls-max-version"].into_iter().filter_map(flag).collect();
@@ -106,7 +105,7 @@ fn by_versions(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A member that refuses all others for what is in its own settings: the key of another certificate, or names that theirs do not have.
+/// Reports a member that rejects all peers because of its own settings: a mismatched key, or required names that their certificates lack.
 fn by_own_settings(facts: &Facts) -> Option<Draft> {
     let lost = facts.lost_links();
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertUnfit]);
@@ -125,15 +124,14 @@ fn by_own_settings(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// What clients are told. Members that were asked by a name or an address that their certificate does not hold have to get a new one. Go's words since
-/// 1.0, as etcdctl of each generation repeats them.
+/// Reports certificate errors seen by clients. A member whose certificate lacks the queried name or address needs a new one. Every etcdctl repeats Go's error text, unchanged since 1.0.
 fn by_clients(facts: &Facts) -> Option<Draft> {
     const REASONS: &[Reason] = &[Reason::CertRefused, Reason::CertAuthority, Reason::CertEcho];
     let mut draft = client_failures::draft(facts, REASONS)?;
     if draft.lines().all(|line| line.contains(UNKNOWN_CA)) {
         draft.reword("distrusts").value("clients", "");
     }
-    // etcd's own gateway dials the address that stands for all addresses. Of more lines than two not all are seen, and klog is an API server's.
+    // etcd's own gateway dials the wildcard address. Only two lines are kept, so more cannot be checked; klog lines come from an API server.
     let is_seen = facts.failures().iter().map(|failure| failure.count).sum::<u64>() <= 2;
     let is_own =
         |line: &str| ["Addr: \"0.0.0.0:", "Addr: \"[::]:"].iter().any(|all| line.contains(all)) && !line.contains(" logging.go:");
@@ -149,10 +147,10 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Who does not know the authority lacks its certificate: what he refuses may be sound.
+/// The error of a side that lacks the CA certificate. The rejected certificate may be valid.
 pub(in crate::rules) const UNKNOWN_CA: &str = "certificate signed by unknown authority";
 
-/// A log of nothing but etcd's refusals of its own gateway. Whoever sends these lines alone asks about them.
+/// Reports a log that contains only etcd's rejections of its own gateway. A user who sends only these lines is asking about them.
 fn by_gateway_alone(facts: &Facts, of_gateway: &[peer_complaints::Complaint<'_>]) -> Option<Draft> {
     let is_its = |s: &Sighting| s.message.id == msg::GRPC_RECONNECT || of_gateway.iter().any(|of| of.message.id == s.message.id);
     let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_its(s));
@@ -164,18 +162,17 @@ fn by_gateway_alone(facts: &Facts, of_gateway: &[peer_complaints::Complaint<'_>]
     Some(draft)
 }
 
-/// Connections that the far side ended over this member's certificate, from which on it is no scanner's try.
+/// Minimum number of connections in which the remote side rejected this member's certificate; fewer can be a scanner.
 const FEWEST_ECHOES: u64 = 3;
 
-/// A log of nothing but connections that ended so. Whoever sends these lines alone asks about them; beside lines of a member that serves they are
-/// those clients' trouble.
+/// Reports a log that contains only TLS alerts from the remote side. A user who sends only these lines is asking about them; on a serving member they are the clients' problem.
 fn by_echoes_alone(facts: &Facts) -> Option<Draft> {
     let echoes = peer_complaints::with_reason(facts, ECHOES);
     let count = echoes.iter().map(|echo| echo.count).sum::<u64>();
     let is_echo = |id: MessageId| echoes.iter().any(|echo| echo.message.id == id);
     let is_plain = |s: &Sighting| matches!(s.message.class, Class::Harmless | Class::Start) || is_echo(s.message.id);
     let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_plain(s));
-    // One is a scanner's try, unless a client's own error stands beside it.
+    // A single alert can be a scanner, unless there is also a client error.
     if count < 2 && facts.errors.is_empty() || says_more || !facts.health.is_empty() || !facts.statuses.is_empty() {
         return None;
     }
@@ -184,8 +181,7 @@ fn by_echoes_alone(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Where a member only hears that its certificate is refused, and finds no leader meanwhile: the reason stands in the others' logs. Echoes of
-/// clients alone (an API server, a monitor) are those clients' trouble.
+/// Reports a member that receives certificate alerts and finds no leader. The reason is in its peers' logs. Alerts from clients alone (an API server, a monitor) are the clients' problem.
 fn by_echoes(facts: &Facts) -> Option<Draft> {
     let told_elsewhere = [Reason::CertExpired, Reason::CertNotYetValid, Reason::CertOutsideTime];
     if !peer_complaints::with_reason(facts, &told_elsewhere).is_empty() {

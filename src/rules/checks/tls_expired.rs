@@ -1,11 +1,11 @@
-//! `tls.expired`: a certificate has run out, and connections that rest on it fail.
+//! `tls.expired`: a certificate has expired, and connections that use it fail.
 
 use std::collections::BTreeSet;
 
 use super::prelude::*;
 use crate::rules::{Rule, exact_sentence::exact};
 
-/// What clients are told where a certificate is outside its time: the member's, or their own.
+/// Client errors for a member or client certificate outside its validity period.
 const OUTSIDE: &[Reason] = &[Reason::CertExpired, Reason::CertOutsideTime, Reason::CertEchoOutsideTime];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -13,9 +13,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     certificates::judge(facts, certificates::Side::After, told)
 }
 
-/// What members say that look at it.
+/// Builds a finding from the logs of the members that verify the certificate.
 fn by_lines(facts: &Facts) -> Option<Draft> {
-    // Without its times the text leaves open whether it ran out or is not valid yet; running out is by far the usual case.
+    // Without dates the error can mean expired or not yet valid. Expired is far more common.
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertExpired, Reason::CertOutsideTime]);
     let mut clear = peer_complaints::with_reason(facts, &[Reason::CertExpired]);
     if clear.is_empty() && !peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]).is_empty() {
@@ -34,7 +34,7 @@ fn by_lines(facts: &Facts) -> Option<Draft> {
     client_certificates::choose(of_members(facts, &complaints, &clear), of_clients)
 }
 
-/// Refusals between members. `clear` are those that name the end date.
+/// Builds a finding from rejections between members. `clear` holds those that name the expiry date.
 fn of_members(facts: &Facts, complaints: &[Complaint<'_>], clear: &[Complaint<'_>]) -> Option<Draft> {
     let first = clear.first().or(complaints.first())?;
     // Each of them has a certificate of its own that is refused.
@@ -44,7 +44,7 @@ fn of_members(facts: &Facts, complaints: &[Complaint<'_>], clear: &[Complaint<'_
     if clear.is_empty() {
         draft.reword_active("unclear").blur();
     }
-    // Of several members each has a certificate of its own.
+    // Each member has its own certificate, so a date is given only for a single member.
     let ends = end_dates(&draft);
     draft.values.extend(ends.into_iter().next().filter(|_| draft.members.len() == 1).map(|end| ("end", end)));
     Some(draft)

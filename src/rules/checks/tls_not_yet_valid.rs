@@ -1,4 +1,4 @@
-//! `tls.not-yet-valid`: a certificate is not valid yet, or the clock that looks at it is behind.
+//! `tls.not-yet-valid`: a certificate is not valid yet, or the verifier's clock is behind.
 
 use super::prelude::*;
 
@@ -7,11 +7,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     certificates::judge(facts, certificates::Side::Before, told)
 }
 
-/// What members say that look at it.
+/// Builds a finding from the logs of the members that verify the certificate.
 fn by_lines(facts: &Facts) -> Option<Draft> {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]);
     let of_clients = client_certificates::take(facts, &mut complaints);
-    // A new certificate is refused by all; a clock that is behind refuses all.
+    // All peers reject a new certificate, and a member whose clock is behind rejects all peers.
     let named = peer_complaints::odd_ones(&complaints);
     let cures = peer_complaints::cures(facts, &complaints, &named);
     let of_members = complaints.first().map(|first| peer_complaints::draft(facts, first, &complaints, &named, cures));

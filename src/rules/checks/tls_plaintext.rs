@@ -10,7 +10,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let Some(first) = complaints.first() else {
         return Ruling::of_logs(facts, by_schemes(facts).or_else(|| client_failures::draft(facts, &[Reason::Plaintext])));
     };
-    // Connections that were refused, and no peer among them: a client or a probe, which the members do not need.
+    // If no peer was rejected, only clients or probes are affected.
     let lost = facts.lost_links();
     let is_client = complaints.iter().all(|a| a.is_of_client(&lost));
     if !is_client {
@@ -30,8 +30,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::Fail(vec![draft])
 }
 
-/// A member that was asked in vain by `https://`, and answers by `http://` at the same address, or says that it serves so there: whoever asks with
-/// certificates waits for a handshake that does not come.
+/// Reports a member that failed over `https://` but responds, or logs that it serves, over `http://` at the same address. A TLS client then waits for a handshake that never comes.
 fn by_schemes(facts: &Facts) -> Option<Draft> {
     let address = |answer: &HealthAnswer, scheme: &str| {
         let (_, rest) = answer.quote.excerpt().raw().split_once(scheme)?;
@@ -44,7 +43,7 @@ fn by_schemes(facts: &Facts) -> Option<Draft> {
     })?;
     let is_served = facts.healthy_answer(asked.member).is_some();
     let mut draft = Draft::new("asked", Evidence::of(asked.quote.clone()));
-    // What the collection was told to ask by is no fault of the cluster.
+    // A wrong scheme passed to the collector is not a cluster fault.
     let severity = if facts.collections.is_empty() { Severity::Warning } else { Severity::Info };
     draft.show([Evidence::of(served.clone())]).at_most(severity);
     draft.harms(if is_served { Harm::None } else { Harm::Untold });

@@ -1,4 +1,4 @@
-//! `version.known-bug`: this release of etcd has a published defect, and what the evidence shows is what the defect does.
+//! `version.known-bug`: this etcd release has a published defect, and the evidence matches its symptoms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,16 +12,15 @@ use crate::{
     rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
 };
 
-/// Most defects that a note names: nobody reads more, and the cure is one upgrade.
+/// Maximum number of defects in a note. One upgrade fixes them all, so a longer list does not help.
 const MOST_NOTED: usize = 5;
-/// Most lines that a finding shows.
+/// Maximum number of lines in a finding.
 const MOST_LINES: usize = 8;
 
-/// How long after a start etcd refuses to add members on every release: until it has been connected to all others for 5 s (`HealthInterval`, `server.go`), and
-/// connecting takes its time.
+/// How long after a start every release refuses to add members: it must connect to all peers and stay connected for 5 s (`HealthInterval`, `server.go`).
 const SETTLING: SignedDuration = SignedDuration::from_secs(15);
 
-/// A release, whose it is, and the line that says so.
+/// A release, the member that runs it, and the evidence.
 type Running = (Release, Option<MemberAt>, Evidence);
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -38,12 +37,12 @@ struct Shown<'f> {
     /// All that it needs was seen.
     is_complete: bool,
     release: Option<Release>,
-    /// A release is named that has the defect, or that meets what an older one left behind; or no other release crashes with these words.
+    /// Whether the release is known to have the defect or to hit an older release's leftovers, or the crash message is unique to the defect.
     is_placed: bool,
     members: Vec<MemberAt>,
 }
 
-/// Defects that the evidence shows, on releases that have them. Of several that print the same line the likeliest counts.
+/// Returns findings for the defects seen on affected releases. If several match one line, the most likely one is kept.
 fn shown(facts: &Facts, running: &[Running]) -> Vec<Draft> {
     let by_line = facts.defects.lines.iter().filter_map(|line| by_line(facts, running, line));
     let by_state = facts.defects.all.iter().filter_map(|defect| by_state(facts, running, defect));
@@ -62,8 +61,7 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<Draft> {
 /// A release with its member.
 type Of = (Release, Option<MemberAt>);
 
-/// Which of these releases has a defect, and none if none has it. What an old release left behind stops the next minor one, and then the old one can be
-/// unknown.
+/// Returns the release that has the defect, or `None` if none has it. Leftovers of an old release can stop the next minor release; if the old release is unknown, returns `Some(None)`.
 fn affected(running: &[Running], defect: &Defect, near: &[Of]) -> Option<Option<Of>> {
     let has_it = |(release, _): &Of| defect.is_in(*release);
     if defect.harms != Effect::Upgrade {
@@ -78,7 +76,7 @@ fn affected(running: &[Running], defect: &Defect, near: &[Of]) -> Option<Option<
     (found.is_some() || !is_known).then_some(found)
 }
 
-/// The release that wrote a line, where its member was started with another one since. A log keeps the first and the last start.
+/// Returns the release that wrote a line, if the member has restarted since. A log keeps only the first and last start.
 fn release_before(facts: &Facts, quote: &Quote) -> Option<Of> {
     let is_it = |mark: &&Mark| mark.quote.citation() == quote.citation();
     let find = |log: &MemberLog| log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned();
@@ -90,22 +88,22 @@ fn release_before(facts: &Facts, quote: &Quote) -> Option<Of> {
     Some((release(version.split(['"', ' ']).next()?)?, log.member))
 }
 
-/// The line of an event that is needed, where it was seen.
+/// Returns the evidence for a required event, if it was seen.
 fn needed_line(facts: &Facts, need: &Need) -> Option<Evidence> {
     if let Need::Event(event) = need { line_of_event(facts, *event) } else { None }
 }
 
-/// Whether a refused change of members shows no defect: nobody is down, the member had just started, or a later try went well.
+/// Whether a rejected membership change is not a defect: all members are healthy, the member had just started, or a retry succeeded.
 fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     let is_it = |mark: &Mark| mark.quote.citation() == quote.citation();
     let mut refused = facts.sightings(msg::MEMBER_CHANGE_REFUSED);
     let Some((log, refused)) = refused.find(|(_, seen)| is_it(&seen.first) || is_it(&seen.last)) else { return false };
-    // From the last refusal to a line, where both have a date.
+    // The time from the last rejection to a line, if both have timestamps.
     let later = |mark: &Mark| mark.since(&refused.last);
     let starts =
         || log.log.sightings().filter(|seen| seen.message.class == Class::Start).flat_map(|seen| [&seen.first, &seen.last]);
     let is_young = starts().filter_map(later).any(|gap| -SETTLING <= gap && gap <= SignedDuration::ZERO);
-    // A start reads again how members were added.
+    // A restart replays the additions of members.
     let is_restarted = starts().filter_map(later).any(|gap| gap > SignedDuration::ZERO);
     let is_added =
         || facts.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| later(&seen.last)).any(|gap| gap > SignedDuration::ZERO);
@@ -128,10 +126,10 @@ fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> O
     if near.is_empty() {
         near = facts.defects.releases.iter().map(|release| (*release, None)).collect();
     }
-    // A crash that is like no other is known by its words alone.
+    // A unique crash is recognized by its message alone.
     let is_unlike_others = line.is_unlike_others && matches!(defect.harms, Effect::Start | Effect::Crash);
     let affected = if near.is_empty() && is_unlike_others { None } else { affected(running, defect, &near)? };
-    // What people tell fits other causes too, unless the release has the defect, or one is named that meets what an older one left behind.
+    // A user's description also fits other causes, unless a known release has the defect or hits an older release's leftovers.
     if line.is_told && affected.is_none() && (defect.harms != Effect::Upgrade || near.is_empty()) {
         return None;
     }
@@ -174,14 +172,14 @@ fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Optio
     if let Some(learners) = of_the_left(defect) {
         members = facts.left_by_force(learners).into_iter().map(|(at, _)| at).collect();
     }
-    // Which members have it wrong decides who is asked: the upgrade of all of them has to wait.
+    // The affected members must be identified first, so do not suggest upgrading all of them yet.
     if defect.state == Some(Shows::Demoted) {
         members.clear();
     }
     Some(Shown { defect, lines, is_complete: true, release, is_placed: true, members: members.into_iter().collect() })
 }
 
-/// Whether a defect leaves members behind: learners, or those that vote.
+/// Returns `Some(true)` if the defect leaves learners behind, and `Some(false)` if it leaves voters behind.
 fn of_the_left(defect: &Defect) -> Option<bool> {
     match defect.state? {
         Shows::VotersLeft => Some(false),
@@ -201,20 +199,20 @@ fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
         _ => Harm::None,
     });
     let is_end = matches!(defect.harms, Effect::Start | Effect::Crash);
-    // What is left behind stays until somebody removes it.
+    // Leftover members stay until they are removed.
     draft.over(is_end && of_the_left(defect).is_none() && is_over(facts, &first, &members));
-    // That a newer release was stopped by it is known from its own words; without any release it is a guess.
+    // A newer release's own error shows that it hit the defect. Without any known release this is a guess.
     draft
         .guess(release.is_none() && !is_placed)
         .at(members)
         .value("harm", &defect.harm)
         .value("cure", without_harm(&defect.cure, &facts.defects.all));
-    // Which 0.4 it is does not show.
+    // The exact 0.4 release cannot be determined.
     draft.values.extend(release.filter(|[major, ..]| *major > 0).map(|release| ("version", written(release))));
     if matches!(defect.harms, Effect::DataLoss | Effect::Inconsistency) {
         draft.value("compare", "");
     }
-    // A voter that was left cannot be removed: that needs its vote.
+    // A leftover voter cannot be removed, because that needs its vote.
     if of_the_left(defect) == Some(true) {
         draft.value("left", "");
     }
@@ -222,7 +220,7 @@ fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
     Some(draft)
 }
 
-/// What helps, with no release that harms the data itself: one in which a crash alone makes members differ is replaced by the next one without that.
+/// Rewrites the advice so that it names no release in which a crash alone makes members inconsistent. Such a release is replaced by the next safe one.
 fn without_harm(cure: &str, all: &[Defect]) -> String {
     let is_harmful = |defect: &&Defect| defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)];
     let better = |named: Release| {
@@ -273,7 +271,7 @@ fn row(defect: &Defect) -> DefectRow {
     }
 }
 
-/// What a cluster may meet on its releases: one note on the worst defects, and one on advisories.
+/// Returns notes on the running releases: one on the worst defects and one on security advisories.
 fn notes(facts: &Facts, running: &[Running]) -> Vec<Draft> {
     let (advisories, defects): (Vec<&Defect>, Vec<&Defect>) =
         noted(facts, running).into_iter().partition(|defect| defect.harms == Effect::Security);
@@ -302,7 +300,7 @@ fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<D
     let mut draft = Draft::of(variant, lines.take(MOST_LINES + 1))?;
     draft.harms(Harm::None).at_most(Severity::Info).at(affected.iter().filter_map(|(_, at, _)| *at));
     let (oldest, ..) = affected.iter().min_by_key(|(release, ..)| *release)?;
-    // One upgrade ends all that are mended in the series.
+    // One upgrade covers all defects that are fixed in this series.
     let fixed = all.iter().filter(|defect| defect.is_in(*oldest)).filter_map(|defect| defect.fixed_in(*oldest)).max();
     draft.values.extend(fixed.map(|fixed| ("fixed", written(fixed))));
     let ids: Vec<Untrusted> = all.iter().filter_map(|defect| Some(defect.source.split(',').next()?.trim().into())).collect();
@@ -311,7 +309,7 @@ fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<D
     Some(draft)
 }
 
-/// Releases that members say they run, each with its line: of its status, its newest start, its metrics.
+/// Returns the releases that members report in their status, latest start or metrics, with the evidence.
 fn running(facts: &Facts) -> Vec<Running> {
     let mut seen: BTreeMap<(Option<MemberAt>, Release), Evidence> = BTreeMap::new();
     let mut note = |version: &Untrusted, at: Option<MemberAt>, shown: Evidence| {

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::prelude::*;
 use crate::words::ITEM;
 
-/// The row's sentence for what the v2 API left behind.
+/// The page variant for leftover v2 API data.
 const V2_DATA: &str = "v2-data";
 
-/// What members say whose peers refuse them, or who refuse a peer, for its version.
+/// Messages of members that reject a peer, or are rejected, because of a version.
 const BY_PEERS: Lines = Lines { messages: &[msg::PEER_VERSION_INCOMPATIBLE], course: Course::StopsLater, ..LINES };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
@@ -24,7 +24,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         add_untold(facts, &mut drafts, by_last_start);
     }
     if drafts.is_empty() {
-        // Both sides of a refused link write such lines; whose program is the odd one they do not say.
+        // Both sides of a rejected link log these lines, and they do not show which version is wrong.
         drafts = BY_PEERS.search(facts);
         drafts.iter_mut().for_each(|draft| draft.blame_nobody("peers", "peers-over"));
     }
@@ -34,7 +34,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// The program's version and the cluster's, in `current version: 3.3.25 is lower than determined cluster version: 3.4` and in the fields of 3.4 and later.
+/// Parses the member's and the cluster's version from `current version: 3.3.25 is lower than determined cluster version: 3.4`, or from the fields of 3.4 and later.
 fn versions(line: &str) -> Option<[&str; 2]> {
     let behind = |names: [&str; 2]| {
         let (_, rest) = names.iter().find_map(|name| line.split_once(name))?;
@@ -63,8 +63,7 @@ fn by_client(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// A member that does not run, and was last started, a moment ago, by an older program than the version that the cluster has agreed on. etcd ends at such a
-/// start (`mustDetectDowngrade`, `cluster.go` of 2.1 to 3.7); its last words may be missing where something else than the journal takes them.
+/// Reports a stopped member that was just started with a version older than the cluster version. etcd exits in that case (`mustDetectDowngrade`, `cluster.go` of 2.1 to 3.7), but the error may be missing if it does not go to the journal.
 fn by_last_start(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let agreed = facts.cluster_version.as_ref()?;
     let member = facts.member(at).filter(|member| member.expected && member.runs.is_none())?;
@@ -83,7 +82,7 @@ fn by_last_start(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// The numbers of a minor release, which can be compared.
+/// Parses the major and minor version numbers.
 fn release(version: &Untrusted) -> Option<(u32, u32)> {
     let mut numbers = version.raw().split('.').map(|number| number.parse::<u32>().ok());
     Some((numbers.next()??, numbers.next()??))
@@ -108,7 +107,7 @@ fn mixed(facts: &Facts) -> Option<Draft> {
     for (at, (version, quote)) in answered {
         by_version.entry(version).or_insert((Vec::new(), quote)).0.push(at);
     }
-    // Whoever asked the others has all of their answers: each is shown as that of the member which gave it.
+    // All responses can come from one host's command, so attribute each to the member that gave it.
     let shown = by_version.values().map(|(members, quote)| told_of(facts, members.first().copied(), quote));
     let mut note = Draft::of("mixed", shown.filter(|_| by_version.len() > 1))?;
     let minors: BTreeSet<&str> = by_version.keys().map(|version| minor(version)).collect();
@@ -118,7 +117,7 @@ fn mixed(facts: &Facts) -> Option<Draft> {
         format!("{} ({})", version.escaped(), members.join(", "))
     });
     note.value("versions", told.collect::<Vec<_>>().join(&ITEM.to_string()));
-    // The upgrade has just begun with these, or was not finished on them.
+    // Name the minority: the upgrade has just begun with these members, or has not reached them.
     let few = by_version.values().map(|(members, _)| members).filter(|members| members.len() * 2 < all);
     note.at(few.flatten().copied());
     Some(note)

@@ -8,7 +8,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     Ruling::of_logs(facts, drafts)
 }
 
-/// A member that does not run, and whose data directory lacks the beginning of its log: no line tells why it ended, the listing does.
+/// Refines the findings, and reports stopped members whose directory listing lacks the first WAL file although no log line shows it.
 fn missing_wals(facts: &Facts, drafts: &mut Vec<Draft>) {
     if facts.sightings(msg::WAL_FILE_NOT_FOUND).next().is_none() {
         for draft in drafts.iter_mut() {

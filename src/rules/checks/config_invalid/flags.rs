@@ -1,4 +1,4 @@
-//! The setting that a line refuses, and what took its place.
+//! Identifies the flag that etcd rejected, and its replacement.
 
 use crate::{
     catalog::{Gone, boolean, first_with},
@@ -6,11 +6,11 @@ use crate::{
     words::ITEM,
 };
 
-/// What stands before a flag that is refused: Go's `flag` and `pflag`, and etcd's own checks.
+/// Text that precedes a rejected flag in the errors of Go's `flag`, `pflag` and etcd's own checks.
 const BEFORE_FLAG: &[&str] =
     &["flag provided but not defined: -", "flag needs an argument: -", " for flag -", "unknown flag: --", "\"--", " --", ": --"];
 
-/// The flag that is refused, and what took its place if a release removed it. A restore refuses the directory that it is given.
+/// Adds the rejected flag to each finding, with its replacement if a release removed it. Without findings, reports a restore or backup that rejected its directory.
 pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<Draft>) {
     if drafts.is_empty() {
         drafts.extend(restores::refused(facts, "taken", msg::RESTORE_DIR_TAKEN, &["data-dir \""]));
@@ -49,7 +49,7 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<Draft>) {
             let others = refused_too(facts, draft.members.first().copied(), gone, &flag);
             draft.values.extend((!others.is_empty()).then(|| ("also", others.join(&ITEM.to_string()))));
         }
-        // Another fault of its value leaves the flag known.
+        // Other errors concern the value of a flag that etcd knows.
         let is_unknown =
             |line: &str| ["provided but not defined", "unknown flag", "is not a valid flag"].iter().any(|s| line.contains(s));
         if let Some(first) = first_with(&flag).filter(|_| gone.is_none() && draft.lines().any(is_unknown)) {
@@ -65,7 +65,7 @@ fn value_at_start(facts: &Facts, at: Option<MemberAt>, flag: &str) -> Option<boo
     boolean(value.as_ref().map(Untrusted::raw))
 }
 
-/// The other flags that a member had at its last start and that are gone as well: etcd names one a start.
+/// Returns the other removed flags from the member's last start. etcd reports only one per start.
 fn refused_too(facts: &Facts, at: Option<MemberAt>, gone: &Gone, flag: &str) -> Vec<String> {
     let Some(flags) = facts.flags_of(at) else { return Vec::new() };
     let others = flags.value.all.iter().filter(|(name, _)| name.raw() != flag).filter_map(|(name, value)| {

@@ -1,4 +1,4 @@
-//! What the member's own host shows: its process, its container, its unit, and the end of its own log.
+//! Evidence from the member's own host: its process, container and unit, and the end of its log.
 
 use jiff::SignedDuration;
 
@@ -8,17 +8,17 @@ use crate::{
     rules::checks::prelude::*,
 };
 
-/// Its host shows the process as stopped by a signal, and nobody got an answer from it.
+/// Reports a process that is suspended by a signal and does not respond.
 pub(super) fn by_signal(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let mut draft = Draft::new("halted", told_of(facts, at, facts.halted(at)?));
     draft.agree(facts.answers_of(at).take(2).map(|answer| Evidence::of(answer.quote.clone()))).at([at]);
     Some(draft)
 }
 
-/// Its own log ends with a line after which the process ends, and nothing later shows that it came back.
+/// Reports a member whose log ends with an exit, with no later sign of a restart.
 pub(super) fn by_own_end(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let member = facts.member(at).filter(|m| m.runs.is_none())?;
-    // Somebody who is in no member list is not missed by the cluster.
+    // A member that is not in the member list does not matter to the cluster.
     if facts.healthy_answer(at).is_some() || (facts.membership.is_some() && !member.expected) {
         return None;
     }
@@ -28,7 +28,7 @@ pub(super) fn by_own_end(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// Another etcd runs on its host, of another cluster, and its own process does not.
+/// Reports a member whose host runs only the etcd of another cluster.
 pub(super) fn by_neighbour(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let member = facts.member(at).filter(|member| member.runs.is_none())?;
     if facts.healthy_answer(at).is_some() || facts.takes_part(at) || facts.membership.is_some() && !member.expected {
@@ -40,7 +40,7 @@ pub(super) fn by_neighbour(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// The kubelet ends its container and starts it anew, because a probe fails. Why it does, the log of the container that was ended tells.
+/// Reports containers that the kubelet restarts because a probe fails. The previous container's log shows why.
 pub(super) fn by_kubelet(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, restart) in facts.restarts() {
         let container = facts.containers().find(|(other, _)| other.host == shown.host);
@@ -66,7 +66,7 @@ pub(super) fn by_kubelet(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// The names by which the log of a pod's last container is asked for.
+/// Adds the pod name and namespace, which the command for the previous container's log needs.
 fn tell_pod(draft: &mut Draft, pod: Option<&Untrusted>, namespace: Option<&Untrusted>) {
     draft.value("of-pod", "");
     if let Some((pod, namespace)) = pod.zip(namespace) {
@@ -74,16 +74,16 @@ fn tell_pod(draft: &mut Draft, pod: Option<&Untrusted>, namespace: Option<&Untru
     }
 }
 
-/// Whether a container is one of a pod: only the kubelet says whether it is ready.
+/// Whether a container belongs to a pod. Only the kubelet reports readiness.
 fn is_of_pod(container: &Container) -> bool {
     container.ready.is_some()
 }
 
-/// Its container does not run, or waits for its next start after the last one failed.
+/// Reports containers that are stopped or waiting to restart after a failure.
 pub(super) fn by_container(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, container) in facts.containers().filter(|(_, container)| container.run == Run::Down) {
         let member = screens::member_of(facts, shown);
-        // It answered: what was shown is another container, or another time.
+        // The member responded, so the output shows another container or another time.
         if member.is_some_and(|at| facts.healthy_answer(at).is_some() || has_left(facts, at)) {
             continue;
         }
@@ -106,7 +106,7 @@ pub(super) fn by_container(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Its container ended with an error, and is well again.
+/// Reports containers that exited with an error and have recovered.
 pub(super) fn by_past_end(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, container) in facts.containers() {
         let is_well = container.run == Run::Running && container.ready == Some(true);
@@ -123,19 +123,19 @@ pub(super) fn by_past_end(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Whether the cluster knows a member no more, and misses it as little.
+/// Whether a member is no longer part of the cluster.
 fn has_left(facts: &Facts, at: MemberAt) -> bool {
     let Some((member, id)) = facts.member(at).and_then(|member| Some((member, member.id?))) else { return false };
     let is_removed = facts.logs.iter().any(|log| log.log.membership.removal_of(id).is_some());
     is_removed || facts.membership.is_some() && !member.expected
 }
 
-/// systemd, Kubernetes or docker say that it failed, where nothing else tells of that host.
+/// Reports failures shown by systemd, Kubernetes or Docker on hosts that have no other finding.
 pub(super) fn by_manager(facts: &Facts, drafts: &mut Vec<Draft>) {
     for (shown, _) in facts.services().filter(|(_, service)| service.failed) {
         let member = screens::member_of(facts, shown).and_then(|at| Some((at, facts.member(at)?)));
         let lives = member.is_some_and(|(at, member)| member.runs.is_some() || facts.healthy_answer(at).is_some());
-        // Beside the row of an earlier container there is that of the one that runs.
+        // The list may show an old container next to the running one.
         let runs = facts.services().any(|(other, service)| service.runs && other.host == shown.host);
         if !lives && !runs && screens::draft_on(facts, shown.host.as_ref(), drafts).is_none() {
             drafts.push(screens::draft(facts, "managed", shown, screens::line(facts, shown)));
@@ -143,11 +143,11 @@ pub(super) fn by_manager(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Stops in good order from which on it is nobody's maintenance, if they come within this time.
+/// This many graceful stops within `RESTARTS_WITHIN` are not maintenance.
 const RESTARTS: u64 = 3;
 const RESTARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
-/// Somebody tells etcd to stop and starts it again, over and over: a timer, a health check, a configuration manager.
+/// Reports a member that is repeatedly stopped and started, for example by a timer, health check or configuration manager.
 pub(super) fn by_restarts(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let stops: Vec<_> = facts.sightings(msg::STOP_SIGNAL).filter(|(log, _)| log.member == Some(at)).collect();
     let (log, last) = stops.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
@@ -163,7 +163,7 @@ pub(super) fn by_restarts(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// systemd saw it killed, and either it is back or nothing of its host tells of a start since. A SIGTERM would be somebody's stop; nobody stops etcd by SIGKILL.
+/// Reports a SIGKILL logged by systemd, if the member has recovered or has not started since. A deliberate stop uses SIGTERM.
 pub(super) fn by_its_kill(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let (log, sighting) = kill(facts, at)?;
     let last = &sighting.last;
@@ -177,7 +177,7 @@ pub(super) fn by_its_kill(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// Its own log goes on with a new start, and nothing before it says why it ended.
+/// Reports a restart in the member's log without a preceding reason for the exit.
 pub(super) fn by_crash(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let crash = facts.crashes().find(|crash| crash.member == at)?;
     let mut draft = Draft::new("crashed-back", line_of(facts, crash.log, crash.start));
@@ -185,14 +185,14 @@ pub(super) fn by_crash(facts: &Facts, at: MemberAt) -> Option<Draft> {
     Some(draft)
 }
 
-/// Whether a start of the member is told of after a line: how that went is another question.
+/// Whether the member started after the given line, successfully or not.
 fn starts_after(facts: &Facts, at: MemberAt, log: &MemberLog, last: &Mark) -> bool {
     let own = facts.logs.iter().filter(|other| other.member == Some(at) || std::ptr::eq(*other, log));
     let starts = own.flat_map(|own| own.log.sightings().filter(|s| s.message.class == Class::Start).map(|s| &s.last));
     starts.into_iter().any(|start| last.is_before(start))
 }
 
-/// Where systemd says that the member's process was killed.
+/// Returns systemd's message that the member's process was killed.
 pub(super) fn kill(facts: &Facts, at: MemberAt) -> Option<(&MemberLog, &Sighting)> {
     let is_etcd = |s: &Sighting| s.peer.as_ref().is_some_and(|unit| unit.raw().starts_with("etcd"));
     let is_of = |log: &MemberLog| log.writer.host.as_ref().and_then(|host| facts.member_on(host)) == Some(at);

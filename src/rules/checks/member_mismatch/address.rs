@@ -1,4 +1,4 @@
-//! Members that are not where the others look for them: a wrong row in the member list, a new address, the address or the disk of another.
+//! Members that are not at the address their peers expect: a wrong member list entry, a changed address, or swapped addresses or disks.
 
 use std::{cmp::Ordering, net::IpAddr};
 
@@ -15,8 +15,7 @@ fn place(url: &Untrusted) -> &str {
     host_of(address_of(url.raw()))
 }
 
-/// A member whose row in the member list names a host that its own settings do not have, and where nobody answers: a slip of `member update` or
-/// `member add`. It takes part by the connections that it opens itself, for as long as these last.
+/// Reports a member list entry whose host is unreachable and not in the member's own settings: a typo in `member update` or `member add`. The member takes part only through the connections that it opens itself.
 pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
     facts.listed_peers().find_map(|(id, urls, row)| {
         let at = facts.members.iter().position(|member| member.id == Some(id))?;
@@ -34,7 +33,7 @@ pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
             of_peer.filter(|s| s.last.quote.excerpt().raw().contains(place(url))).map(move |s| line_of(facts, log, &s.last))
         });
         let in_vain: Vec<Evidence> = in_vain.take(3).collect();
-        // Without the others' word, they may reach it there by a translated address.
+        // If the peers log no errors, they may reach it through NAT.
         let others = facts.logs.iter().any(|log| log.member.is_some_and(|other| other != at));
         if in_vain.is_empty() && others {
             return None;
@@ -48,8 +47,7 @@ pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
     })
 }
 
-/// A cluster of one whose peer URL is the default one, while its settings name others and an address of the network: a package or a trial started it before
-/// these were written, and etcd reads them for a new cluster alone.
+/// Reports a single-member cluster with the default peer URL whose settings name several members and a network address. etcd was started before it was configured, and reads those settings only for a new cluster.
 pub(super) fn by_first_start(facts: &Facts) -> Option<Draft> {
     let mut listed = facts.listed_peers();
     let (id, urls, row) = listed.next().filter(|_| listed.next().is_none())?;
@@ -75,7 +73,7 @@ fn hosts(urls: &str) -> impl Iterator<Item = &str> {
     urls.split(',').map(|url| host_of(address_of(url.trim())))
 }
 
-/// Members that answer at each other's address, by their ids and the member list: hosts that were given each other's address. None of them lost anything.
+/// Reports two members that respond at each other's listed address. No data is lost.
 pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
     let answers = facts.statuses.iter().filter_map(|(_, status)| {
         let asked = host_of(address_of(status.value.endpoint.raw()));
@@ -101,15 +99,14 @@ pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Whether a host that answers under this id runs with the disk of another: its settings still have its name at another address than the list has for the
-/// id on its disk. A host with another's address has its settings and its disk as they were.
+/// Whether the host runs on another member's disk: its settings give a different address than the member list has for the ID on the disk. With swapped addresses, settings and disk still match.
 fn has_other_disk(facts: &Facts, id: u64, at: MemberAt) -> Option<bool> {
     let flags = &facts.flags_of(Some(at))?.value;
     let (_, own) = flags.initial_cluster.iter().find(|(name, _)| Some(name) == flags.name.as_ref())?;
     Some(facts.listed_at(host_of(address_of(own.raw()))) != Some(id))
 }
 
-/// A member whose host has a new address, and whose name leads its peers to the old one.
+/// Reports a member whose host has a new address while its name still resolves to the old one.
 pub(super) fn by_old_name(facts: &Facts) -> Option<Draft> {
     let unreached = peer_complaints::with_reason(facts, &[Reason::DialTimeout, Reason::NoRoute, Reason::Refused]);
     let found: Vec<_> = unreached.iter().filter_map(|complaint| Some((complaint, complaint.old_address(facts)?))).collect();
@@ -126,23 +123,23 @@ pub(super) fn by_old_name(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// Refusals that are no chance.
+/// Minimum number of refused connections; fewer can be chance.
 const FEWEST_REFUSALS: u64 = 3;
 
-/// A member that serves, and at whose address for peers nobody listens: it takes part by the streams that it opens itself.
+/// Reports a healthy member whose listed peer address refuses connections. It takes part through the streams that it opens itself.
 pub(super) fn by_address(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let answer = facts.healthy_answer(at)?;
     let id = facts.member(at)?.id?;
     let own = facts.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
     let serving = own.filter(|s| s.message.class == Class::Serving).flat_map(|s| [&s.first, &s.last]);
-    // Hosts whose logs name no zone may be in different ones: only instants tell what came later.
+    // Logs without a time zone may be in different zones, so only absolute times are compared.
     let instant = |mark: &Mark| mark.when.filter(|when| when.instant().is_some());
     let serving = serving.filter_map(instant).reduce(|a, b| if a.order_within(&b) == Some(Ordering::Less) { b } else { a })?;
     let refused = facts.logs.iter().filter(|log| log.member.is_some() && log.member != Some(at)).flat_map(|log| {
         let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id) && s.message.class == Class::PeerDown);
         of_peer.filter_map(move |s| Some((log, s.reasons.get(&Reason::Refused)?)))
     });
-    // A peer that was away and is back was refused as well, and later lines about it give other reasons.
+    // A member that was down and is back also caused refusals, so only current ones count.
     let is_present = |(log, refusals): &(&MemberLog, &Reasoned)| {
         let since = |from: &When, to: &When| to.difference(from);
         let end = log.log.last.as_ref().and_then(|end| end.when);
@@ -159,7 +156,7 @@ pub(super) fn by_address(facts: &Facts, at: MemberAt) -> Option<Draft> {
     draft.counted(count).seen(moment(&refusals.first), moment(&refusals.last));
     draft.seen_by = seen.iter().filter_map(|(log, _)| log.member).collect();
     draft.value("moved-away", "yes");
-    // Where its settings name an address at which nobody looks for it, that is the new one.
+    // A configured address that no peer dials is the new one.
     let own = facts.flags_of(Some(at)).and_then(|flags| flags.value.peer_urls.first());
     let own = own.filter(|url| host_of(address_of(url.raw())).parse::<IpAddr>().is_ok());
     let is_looked_for = |host: &str| seen.iter().any(|(_, s)| s.last.quote.excerpt().raw().contains(host));

@@ -1,21 +1,20 @@
-//! Members that formed a cluster of their own each, by what they log at its first start.
+//! Detects members that each bootstrapped their own cluster, from the logs of the first start.
 
 use jiff::SignedDuration;
 
 use crate::rules::checks::prelude::*;
 
-/// What the leader of a new cluster says before it sets the cluster's version. It does so where none is set yet, which is once in a cluster's life
-/// (`monitorVersions`, `updateClusterVersion`, etcdserver/server.go, 2.1 to 3.7).
+/// The message of a leader that sets the initial cluster version, which happens once in a cluster's life (`monitorVersions`, `updateClusterVersion`, etcdserver/server.go, 2.1 to 3.7).
 const SETS: MessageId = msg::CLUSTER_VERSION_SETTING;
 
-/// How a leader shows that it was replaced: then what it set may have been lost, and the next one sets it again.
+/// Messages of a replaced leader. Its version may have been lost, and the next leader sets it again.
 const REPLACED: &[MessageId] =
     &[msg::RAFT_LEADER_LOST, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_FOLLOWER, msg::RAFT_QUORUM_INACTIVE];
 
-/// Who is started together says so within this time. Later somebody may have made the cluster anew.
+/// Members started together log the message within this time. A later one may come from a recreated cluster.
 const TOGETHER: SignedDuration = SignedDuration::from_mins(1);
 
-/// Two members of one set that gave a new cluster different versions, and that no list of members has together.
+/// Reports two sibling members that set different initial cluster versions, if there is no member list.
 pub(super) fn by_versions(facts: &Facts) -> Option<Draft> {
     if facts.listed {
         return None;
@@ -34,7 +33,7 @@ pub(super) fn by_versions(facts: &Facts) -> Option<Draft> {
     Some(draft)
 }
 
-/// `setting up the initial cluster version to 3.4`, and zap's field.
+/// Parses the version from `setting up the initial cluster version to 3.4` or from the zap field.
 fn version(mark: &Mark) -> Option<&str> {
     let line = mark.quote.excerpt().raw();
     let behind = |words: &str| line.split_once(words).map(|(_, version)| version);
@@ -47,7 +46,7 @@ fn is_replaced(log: &MemberLog, mark: &Mark) -> bool {
     log.log.sightings().any(|seen| REPLACED.contains(&seen.message.id) && mark.is_before(&seen.last))
 }
 
-/// Whether two members are called alike but for a number, as the pods of one set are, and each has one log: a host with two has members of two clusters.
+/// Whether two members' names differ only in a trailing number, like pods of a StatefulSet, and each has one log. A host with two logs runs two clusters.
 fn are_siblings(facts: &Facts, a: &MemberLog, b: &MemberLog) -> bool {
     let (Some(one), Some(other)) = (a.member, b.member) else { return false };
     let stem = |at| facts.key(at).raw().trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
