@@ -440,7 +440,7 @@ pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     command.filter(|command| !command.is_empty()).map(|command| command.replace(&hole("pod"), &hole("healthy-pod")))
 }
 
-/// Where to ask about the cluster: one that answered, else all that are not known to be down.
+/// Returns the endpoints to query: a healthy one, or else all that are not known to be down.
 pub fn answering(facts: &Facts) -> Option<Vec<String>> {
     Filling::of_cluster(facts, &Values::new(), false, &EN).asked()
 }
@@ -450,7 +450,7 @@ pub fn usual_path(facts: &Facts, name: &str) -> Option<String> {
     facts.platform.as_ref()?.value.commands(name, false).first().map(|path| (*path).to_owned())
 }
 
-/// The command whose output has a value that a command leaves open, as in `<DATA_DIR>`.
+/// Returns the command that shows the value for a placeholder such as `<DATA_DIR>`.
 pub fn shows(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
         "DATA_DIR" | "INITIAL_CLUSTER" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => "{settings}",
@@ -467,7 +467,7 @@ pub fn shows(facts: &Facts, name: &str) -> Option<String> {
     Filling::of_cluster(facts, &Values::new(), false, &EN).command(command)
 }
 
-/// What stands for a value that the evidence does not tell: `<DATA_DIR>`.
+/// Returns the placeholder for an unknown value, such as `<DATA_DIR>`.
 pub(super) fn hole(name: &str) -> String {
     format!("<{}>", escape(name).to_string().to_uppercase().replace('-', "_"))
 }
@@ -492,7 +492,7 @@ mod tests {
         }
     }
 
-    /// Three members of which the third has stopped: its own host knows the others by their addresses for peers alone.
+    /// Three members, of which the third is stopped. Its host knows only the peer URLs of the others.
     fn stopped() -> Facts {
         let member = |n: u8| Member {
             name: Some(format!("db-{n}").as_str().into()),

@@ -1,6 +1,6 @@
-//! What a rule hands over: whose fault it is, what shows it, and what is known of its end, its proof and its harm.
+//! The result of a rule: the members at fault, the evidence, and what is known about recovery, certainty and harm.
 //!
-//! Severity, state, confidence and impact are made of that in one place: [`Draft::scales`].
+//! Severity, state, confidence and impact are derived from these in one place: [`FindingBuilder::ratings`].
 
 use std::collections::BTreeMap;
 
@@ -23,24 +23,24 @@ use crate::{
     words::{ITEM, Words},
 };
 
-/// What a rule says, before it is put into words.
+/// The result of a rule, before it is put into words.
 pub(super) enum Ruling {
     Pass,
     Fail(Vec<Draft>),
-    /// The evidence that would tell is missing; with an open question where a symptom points here.
+    /// The deciding evidence is missing. Holds an open question if a symptom points to this diagnosis.
     Unknown(Option<Open>),
     NotApplicable,
 }
 
 /// A question that the evidence leaves open.
 pub(super) struct Open {
-    /// Which sentence of the page says so.
+    /// The page sentence that states the question.
     pub(super) variant: &'static str,
     pub(super) values: Values,
     pub(super) missing: Vec<&'static str>,
-    /// Those who are to be asked.
+    /// The members to query.
     members: Vec<MemberAt>,
-    /// The line that raised it, where one did.
+    /// The line that raised the question, if any.
     shown: Option<Quote>,
 }
 
@@ -49,13 +49,13 @@ impl Open {
         Self { variant, values, missing, members: Vec::new(), shown: None }
     }
 
-    /// This line raised it.
+    /// Sets the line that raised the question.
     pub(super) fn raised_by(mut self, line: &Quote) -> Self {
         self.shown = Some(line.clone());
         self
     }
 
-    /// It is about these members.
+    /// Sets the members that the question concerns.
     pub(super) fn at(mut self, facts: &Facts, members: impl IntoIterator<Item = MemberAt>) -> Self {
         self.members = members.into_iter().collect();
         let keys: Vec<Untrusted> = self.members.iter().map(|at| facts.key(*at)).collect();
@@ -63,23 +63,23 @@ impl Open {
         self
     }
 
-    /// It is about the member on a host, else about the host by its name.
+    /// Sets the member that the question concerns, or the host name if the member is unknown.
     pub(super) fn on(mut self, facts: &Facts, member: Option<MemberAt>, host: Option<&Untrusted>) -> Self {
         self.values.extend(host.map(|host| ("members", host.escaped().to_string())));
         self.at(facts, member)
     }
 }
 
-/// What those who use etcd have of a fault while it goes on.
+/// The effect of an active fault on etcd's clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Harm {
-    /// The evidence does not tell.
+    /// The evidence does not show the effect.
     Untold,
-    /// None, but for single clients.
+    /// No effect, except on individual clients.
     None,
     /// Requests are slow, or some of them fail.
     Slow,
-    /// The members of the finding do not serve; what that comes to depends on the others.
+    /// The finding's members do not serve. The impact depends on the remaining members.
     Missing,
     /// No write succeeds.
     All,
@@ -88,7 +88,7 @@ pub(super) enum Harm {
 }
 
 impl Harm {
-    /// What clients get, where that does not depend on who else there is.
+    /// Returns the impact, unless it is unknown or depends on the other members.
     pub(super) fn impact(self) -> Option<Impact> {
         match self {
             Self::Untold | Self::Missing => None,
@@ -100,7 +100,7 @@ impl Harm {
     }
 }
 
-/// A finding without words. Unless something else is said it goes on, rests on one kind of evidence, and matters as much as its rule says.
+/// Collects a finding before it is put into words. By default it is active, has medium confidence and the rule's severity.
 pub(super) struct Draft {
     variant: &'static str,
     most: Severity,
@@ -114,10 +114,10 @@ pub(super) struct Draft {
     evidence: Vec<Evidence>,
     numbers: BTreeMap<&'static str, i64>,
     pub(super) members: Vec<MemberAt>,
-    /// The member's words where it is no row: a host that a log names.
+    /// Hosts named in logs that match no known member.
     pub(super) others: Vec<Untrusted>,
     pub(super) seen_by: Vec<MemberAt>,
-    /// Clients that further lines name, beside those of the evidence.
+    /// Clients named in lines other than the quoted evidence.
     pub(super) clients: Vec<Untrusted>,
     pub(super) links: Vec<Link>,
     pub(super) values: Values,
@@ -125,7 +125,7 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    /// A finding cannot be made without a line that shows it. The page's sentence of that variant says it.
+    /// Starts a finding with a page sentence and its first evidence. Every finding needs at least one line.
     pub(super) fn new(variant: &'static str, shown_by: Evidence) -> Self {
         Self {
             variant,
@@ -149,7 +149,7 @@ impl Draft {
         }
     }
 
-    /// The same from several lines, if there are any.
+    /// Starts a finding from several lines, or returns `None` if there are none.
     pub(super) fn of(variant: &'static str, lines: impl IntoIterator<Item = Evidence>) -> Option<Self> {
         let mut lines = lines.into_iter();
         let mut draft = Self::new(variant, lines.next()?);
@@ -157,7 +157,7 @@ impl Draft {
         Some(draft)
     }
 
-    /// The same of further members, with their lines.
+    /// Merges the same finding about other members into this one.
     pub(super) fn join(&mut self, other: Self) {
         self.is_agreed &= other.is_agreed;
         self.is_guess |= other.is_guess;
@@ -170,18 +170,18 @@ impl Draft {
         self.show(other.evidence).at(members);
     }
 
-    /// Another of the page's sentences says it better.
+    /// Selects a different page sentence.
     pub(super) fn reword(&mut self, variant: &'static str) -> &mut Self {
         self.variant = variant;
         self
     }
 
-    /// Another of the page's sentences says better what goes on.
+    /// Selects a different page sentence, unless the fault is over.
     pub(super) fn reword_active(&mut self, variant: &'static str) -> &mut Self {
         if self.is_over { self } else { self.reword(variant) }
     }
 
-    /// Adds lines. The same words in a second file, as two nodes asked the same question, show nothing more.
+    /// Adds evidence, skipping lines with identical text, such as the same response collected on two nodes.
     pub(super) fn show(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         for line in lines {
             if self.evidence.iter().all(|shown| shown.quote.excerpt() != line.quote.excerpt()) {
@@ -191,7 +191,7 @@ impl Draft {
         self
     }
 
-    /// Puts lines first that are to be compared: that two members have the same words can be what is wrong.
+    /// Puts lines first for comparison. Identical lines are kept, since two members with the same value can be the fault.
     pub(super) fn begin(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         let lines: Vec<Evidence> = lines.into_iter().collect();
         self.evidence.retain(|shown| !lines.iter().any(|line| line.quote.citation() == shown.quote.citation()));
@@ -199,54 +199,54 @@ impl Draft {
         self
     }
 
-    /// Puts the line first that says most.
+    /// Moves the line at index `at` to the front.
     pub(super) fn put_first(&mut self, at: usize) -> &mut Self {
         self.evidence.get_mut(..=at).into_iter().for_each(|lines| lines.rotate_right(1));
         self
     }
 
-    /// A second, independent kind of evidence agrees, with these lines.
+    /// Adds independent evidence that confirms the finding.
     pub(super) fn agree(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         self.agreed(true).show(lines)
     }
 
-    /// Whether a second kind of evidence agrees.
+    /// Marks the finding as confirmed by independent evidence, if the argument is true.
     pub(super) fn agreed(&mut self, is_agreed: bool) -> &mut Self {
         self.is_agreed |= is_agreed;
         self
     }
 
-    /// Whether other things would fit as well.
+    /// Marks the finding as one of several possible explanations, if the argument is true.
     pub(super) fn guess(&mut self, is_guess: bool) -> &mut Self {
         self.is_guess |= is_guess;
         self
     }
 
-    /// What agrees tells that something is wrong, and not that it is this.
+    /// Lowers the confidence by one level, for evidence that shows a fault but not specifically this one.
     pub(super) fn blur(&mut self) -> &mut Self {
         (self.is_agreed, self.is_guess) = (false, !self.is_agreed);
         self
     }
 
-    /// Whether it ended: by a later good sign, or because nothing was seen of it for long.
+    /// Sets whether the fault is over, because of a later sign of health or a long time without symptoms.
     pub(super) fn over(&mut self, is_over: bool) -> &mut Self {
         self.is_over = is_over;
         self
     }
 
-    /// What clients have of it while it goes on.
+    /// Sets the effect on clients while the fault is active.
     pub(super) fn harms(&mut self, harm: Harm) -> &mut Self {
         self.harm = harm;
         self
     }
 
-    /// It matters less than its rule can.
+    /// Caps the severity below the rule's.
     pub(super) fn at_most(&mut self, severity: Severity) -> &mut Self {
         self.most = self.most.min(severity);
         self
     }
 
-    /// Its first and its last sign.
+    /// Records the times of the first and last sign.
     pub(super) fn seen(&mut self, first: Option<Moment>, last: Option<Moment>) -> &mut Self {
         if let Some(last) = &last {
             self.values.entry("when").or_insert_with(|| last.as_read.escaped().to_string());
@@ -256,14 +256,14 @@ impl Draft {
         self
     }
 
-    /// How often it was seen, beside what was counted before.
+    /// Adds to the number of occurrences.
     pub(super) fn counted(&mut self, count: u64) -> &mut Self {
         self.count = Some(self.count.unwrap_or_default() + count);
         self.values.entry("count").or_insert_with(|| count.to_string());
         self
     }
 
-    /// The members where to act.
+    /// Sets the members to act on.
     pub(super) fn at(&mut self, members: impl IntoIterator<Item = MemberAt>) -> &mut Self {
         self.members = members.into_iter().collect();
         self.members.sort_unstable();
@@ -271,54 +271,54 @@ impl Draft {
         self
     }
 
-    /// The member on a host, else the host by its name.
+    /// Sets the member to act on, or the host name if the member is unknown.
     pub(super) fn on(&mut self, member: Option<MemberAt>, host: Option<&Untrusted>) -> &mut Self {
         self.others = host.filter(|_| member.is_none()).cloned().into_iter().collect();
         self.at(member)
     }
 
-    /// Members say it of each other, and not whose fault it is.
+    /// Turns the members into observers, for errors that do not show which side is at fault.
     pub(super) fn blame_nobody(&mut self, active: &'static str, over: &'static str) {
         self.seen_by.append(&mut self.members);
         self.others.clear();
         self.reword(if self.is_over { over } else { active }).harms(Harm::Untold);
     }
 
-    /// A value for the page's words.
+    /// Sets a value for the page's placeholders.
     pub(super) fn value(&mut self, name: &'static str, value: impl ToString) -> &mut Self {
         self.values.insert(name, value.to_string());
         self
     }
 
-    /// A number for programs, in base units.
+    /// Sets a machine-readable number, in base units.
     pub(super) fn number(&mut self, name: &'static str, number: impl TryInto<i64>) -> &mut Self {
         self.numbers.insert(name, number.try_into().unwrap_or(i64::MAX));
         self
     }
 
-    /// Whether this one of the page's sentences says it.
+    /// Whether the finding uses this page sentence.
     pub(super) fn is_worded(&self, variant: &str) -> bool {
         self.variant == variant
     }
 
-    /// Whether it ended.
+    /// Whether the fault is over.
     pub(super) fn is_over(&self) -> bool {
         self.is_over
     }
 
-    /// Its lines, as they stand in the evidence.
+    /// Returns the raw text of the quoted lines.
     pub(super) fn lines(&self) -> impl Iterator<Item = &str> {
         self.evidence.iter().map(|shown| shown.quote.excerpt().raw())
     }
 
-    /// How grave it is, whether it goes on, how sure it is, and what clients get. No rule sets any of these.
+    /// Derives severity, state, confidence and impact. No rule sets these directly.
     fn scales(&self, rule: Severity, facts: &Facts) -> (Severity, State, Confidence, Impact) {
         let impact = match self.harm {
             _ if self.is_over => Impact::None,
             Harm::Missing => impact_without(facts, &self.members),
             harm => harm.impact().unwrap_or(Impact::Unknown),
         };
-        // Who is missing so that no majority is left is no mere warning.
+        // Missing members that cost the quorum get the rule's full severity.
         let is_grave = self.harm == Harm::Missing && impact == Impact::Outage;
         let severity = if is_grave { rule } else { rule.min(self.most) };
         let state = if self.is_over { State::Recovered } else { State::Active };
@@ -333,12 +333,12 @@ impl Draft {
         (severity, state, confidence, impact)
     }
 
-    /// Whether nothing shows it but what somebody quotes in a sentence.
+    /// Whether all evidence is quoted in prose rather than taken from a log.
     fn is_quoted(&self, facts: &Facts) -> bool {
         self.evidence.iter().all(|shown| facts.is_quotation(&shown.quote))
     }
 
-    /// What clients were told may say it exactly. Steps depend on who complains, and that stays.
+    /// Uses a more specific sentence if a client error matches one. The steps for clients still apply.
     fn be_exact(&mut self, rule: &Rule) {
         let told = exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
         if let Some(Exact { variant, mut values, .. }) = told {
@@ -417,7 +417,7 @@ impl Draft {
 }
 
 impl Ruling {
-    /// The findings; without any, whether the evidence is there that would show one.
+    /// Returns `Fail` if there are findings. Otherwise returns `Pass` if `is_known`, and `Unknown` if the needed evidence is missing.
     pub(super) fn of(drafts: impl IntoIterator<Item = Draft>, is_known: bool) -> Self {
         let drafts: Vec<Draft> = drafts.into_iter().collect();
         match (drafts.is_empty(), is_known) {
@@ -427,12 +427,12 @@ impl Ruling {
         }
     }
 
-    /// The same of a fault of which etcd's log tells.
+    /// Returns the result for a fault that etcd logs: without findings, the rule passes if there are logs.
     pub(super) fn of_logs(facts: &Facts, drafts: impl IntoIterator<Item = Draft>) -> Self {
         Self::of(drafts, facts.has_logs())
     }
 
-    /// A question that is left open.
+    /// Returns an open question.
     pub(super) fn open(variant: &'static str, values: Values, missing: Vec<&'static str>) -> Self {
         Self::Unknown(Some(Open::new(variant, values, missing)))
     }
@@ -460,13 +460,13 @@ impl Ruling {
     }
 }
 
-/// Adds a draft of each member of which none tells yet.
+/// Adds the result of `of` for each member that has no finding yet.
 pub(super) fn add_untold(facts: &Facts, drafts: &mut Vec<Draft>, of: impl Fn(&Facts, MemberAt) -> Option<Draft>) {
     let told: Vec<MemberAt> = drafts.iter().flat_map(|draft| draft.members.clone()).collect();
     drafts.extend((0..facts.members.len()).filter(|at| !told.contains(at)).filter_map(|at| of(facts, at)));
 }
 
-/// Whether several kinds of evidence are there.
+/// Whether more than one kind of evidence is present.
 pub(super) fn are_several(kinds: impl IntoIterator<Item = bool>) -> bool {
     kinds.into_iter().filter(|is_there| *is_there).count() > 1
 }
@@ -477,12 +477,12 @@ pub(super) fn line_of(facts: &Facts, log: &MemberLog, mark: &Mark) -> Evidence {
     Evidence::of(mark.quote.clone()).at(moment(mark)).member(member)
 }
 
-/// What was measured of a member, or what it answered, as evidence.
+/// Returns a member's metric or response as evidence.
 pub(super) fn told_of(facts: &Facts, member: impl Into<Option<MemberAt>>, quote: &Quote) -> Evidence {
     Evidence::of(quote.clone()).member(member.into().map(|at| facts.key(at)))
 }
 
-/// The good sign that cured a fault, as evidence.
+/// Returns the sign of recovery as evidence.
 pub(super) fn cure_lines(cure: &Cure) -> Vec<Evidence> {
     match cure {
         Cure::Healthy(quote) => vec![Evidence::of(quote.clone())],
@@ -491,13 +491,13 @@ pub(super) fn cure_lines(cure: &Cure) -> Vec<Evidence> {
     }
 }
 
-/// When a line was written.
+/// Returns the time at which a line was written.
 pub(super) fn moment(mark: &Mark) -> Option<Moment> {
     let as_read = mark.as_read.clone()?;
     Some(Moment { at: mark.when.and_then(|when| when.instant()), as_read })
 }
 
-/// Keys as one value: a sentence lists them as its language does.
+/// Joins keys into one value, which a sentence formats as a list in its language.
 pub(super) fn list(keys: &[Untrusted]) -> String {
     let keys: Vec<String> = keys.iter().map(|key| key.escaped().to_string()).collect();
     keys.join(&ITEM.to_string())

@@ -1,5 +1,4 @@
-//! A page for reading, with the steps and commands of the platform that the evidence shows. Without evidence it is for etcd as a service of systemd,
-//! and `<NAME>` stands for each unknown value.
+//! Renders a page for reading, with the steps and commands of the detected platform. Without evidence it assumes a systemd service, and uses `<NAME>` for each unknown value.
 
 use super::{
     fill::{Filling, hole},
@@ -12,28 +11,28 @@ use crate::{
     words::{Words, sentence_by},
 };
 
-/// Conditions that usually hold. A page for reading has the steps with these.
+/// Conditions that usually hold. A rendered page includes the steps that depend on them.
 const USUAL: &[&str] = &["new-leader", "io-limit", "throttled", "others", "older-version"];
 
-/// Those of them whose value the step has: with evidence it is known, or there is no such step.
+/// The usual conditions whose value appears in the step. With evidence, such a step is left out if the value is unknown.
 const WITH_VALUE: &[&str] = &["new-leader", "others", "older-version"];
 
-/// Conditions that the evidence decides, whoever asks.
+/// Conditions that are always decided by the evidence.
 const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "only-member"];
 
 /// The evidence with which a page is read.
 #[derive(Clone, Copy, Debug)]
 pub struct Read<'e> {
-    /// What is known.
+    /// The facts from the evidence.
     pub facts: &'e Facts,
-    /// The members where to act.
+    /// The members to act on.
     pub members: &'e [MemberAt],
     /// Whether clients cannot write.
     pub is_outage: bool,
 }
 
 impl super::Rule {
-    /// The steps of its page, for evidence that has no finding of this rule.
+    /// Returns the steps of the rule's page, for evidence that has no finding of this rule.
     pub fn steps_for(&self, read: Read<'_>, words: &Words) -> Vec<Step> {
         let (page, values) = (self.page_in(words), Values::new());
         let filling = read.filling(&values, words);
@@ -41,7 +40,7 @@ impl super::Rule {
         filling.steps_if(&page.steps, &holds)
     }
 
-    /// Its page for reading, with what the evidence tells of the members where to act, and these steps.
+    /// Renders the rule's page with values from the evidence and the given steps.
     pub fn manual_of(&self, read: Read<'_>, steps: &[Step], words: &Words) -> String {
         let values = Values::new();
         let page = steps_first(self.words_in(words));
@@ -55,12 +54,12 @@ impl Read<'_> {
     }
 }
 
-/// A page for reading without evidence.
+/// Renders a page without evidence.
 pub(super) fn manual(page: &str, words: &Words) -> String {
     written(page, &Filling::of_cluster(&Facts::default(), &Values::new(), false, words), None)
 }
 
-/// A page for whoever has the fault: it begins with what to do, and leaves out what reports say of other cases.
+/// Reorders a page for a user who has the fault: the steps come first, and the report sentences are dropped.
 fn steps_first(page: &str) -> String {
     let mut parts = page.split("\n## ");
     let (title, mut parts) =
@@ -90,11 +89,11 @@ fn title<'t>(english: &'t str, words: &Words) -> &'t str {
     words.headings.iter().find(|(known, _)| *known == english).map_or(english, |(_, title)| *title)
 }
 
-/// A page as it is printed. Steps that are given stand in place of its own.
+/// Renders a page. Given steps replace the page's own.
 fn written(page: &str, filling: &Filling<'_>, given: Option<&[Step]>) -> String {
     let words = filling.words;
     let (mut out, mut number, mut is_left_out, mut is_skipped) = (String::new(), 0, false, false);
-    // The line that names the page's procedure has an empty one behind it.
+    // The line that names the page's procedure is followed by an empty line.
     let procedure = page.lines().find(|line| line.starts_with("Procedure: "));
     let page = procedure.map_or_else(|| page.to_owned(), |line| page.replacen(&format!("{line}\n\n"), "", 1));
     for line in page.lines() {
@@ -166,7 +165,7 @@ fn with_commands(line: &str, filling: &Filling<'_>) -> Option<String> {
     Some(if line.ends_with(' ') { out } else { out.trim_end().to_owned() })
 }
 
-/// `etcdctl --endpoints=A defrag` is `ETCDCTL_ENDPOINTS=A etcdctl defrag`: where the variable is set already, etcdctl refuses the flag.
+/// Rewrites `etcdctl --endpoints=A defrag` as `ETCDCTL_ENDPOINTS=A etcdctl defrag`. etcdctl rejects the flag if the variable is already set.
 pub fn by_variable(text: &str) -> String {
     let mut parts = text.split("etcdctl --endpoints=");
     let mut out = parts.next().unwrap_or_default().to_owned();
@@ -177,7 +176,7 @@ pub fn by_variable(text: &str) -> String {
     out
 }
 
-/// A sentence about several things, where no number is known: `{count#request|requests}` is `requests`. It tells of one member.
+/// Chooses plural forms when no count is known: `{count#request|requests}` becomes `requests`. Members stay singular.
 fn in_plural(line: &str) -> String {
     let mut parts = line.split('{');
     let mut out = parts.next().unwrap_or_default().to_owned();

@@ -1,6 +1,6 @@
-//! The diagnoses that can be made: a row of `rows.toml` for each, and a page in `pages/` with its words and the cases that prove it.
+//! The diagnoses. Each has a row in `rows.toml`, and a page in `pages/` with its text and test cases.
 //!
-//! What lines of a log prove, a row says. Where something has to be measured or compared, a file in `checks/` does so.
+//! A row lists the log lines that prove the diagnosis. Measurements and comparisons are in `checks/`.
 
 mod checks;
 mod exact_sentence;
@@ -31,7 +31,7 @@ pub use manual::{Read, by_variable, numbered};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};
 
-/// Whether the row of a code says so.
+/// Whether the rule of a code has a trait.
 pub fn is(code: Code, what: Trait) -> bool {
     Rule::of(code).is_some_and(|rule| rule.is(what))
 }
@@ -43,7 +43,7 @@ pub fn is_proof(sign: SignAt) -> bool {
 
 /// The rule of a code, or of an alert of the etcd mixin.
 pub fn find(name: &str) -> Option<&'static Rule> {
-    // The rules of 2.3 to 3.2 have the same alerts without etcd's name in front, or with it as a word.
+    // The alert rules of 2.3 to 3.2 use the same names with no `etcd` prefix, or a differently capitalized one.
     let plain = |alert: &str| {
         let own = alert.get(..4).filter(|start| start.eq_ignore_ascii_case("etcd")).and_then(|_| alert.get(4..));
         own.unwrap_or(alert).to_owned()
@@ -52,54 +52,54 @@ pub fn find(name: &str) -> Option<&'static Rule> {
     RULES.iter().find(|rule| rule.code.as_str().eq_ignore_ascii_case(name)).or_else(|| RULES.iter().find(is_alert))
 }
 
-/// A finding of an earlier collection that a later one does not have any more.
+/// Marks a finding from an earlier collection, which a later one no longer shows, as recovered.
 pub fn told_before(mut finding: Finding, at: Timestamp, words: &Words) -> Finding {
     finding.state = State::Recovered;
     finding.impact = Impact::None;
     let values = Values::from([("time", format!("{at:.0}")), ("says", finding.says.clone())]);
     finding.says = fill(words.told_before, &values);
     let page = Rule::of(finding.code).map(|rule| rule.page_in(words));
-    // What its commands were filled with is not known any more.
+    // The values for its commands are no longer known.
     let steps = page.into_iter().flat_map(|page| &page.steps_afterwards).filter(|planned| planned.conditions.is_empty());
     let step = |step: &Step| Step { step: fill(&step.step, &Values::new()), command: None, risk: step.risk, is_setup: false };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding
 }
 
-/// Whether a rule reads a message, so that a finding says what it means for the cluster.
+/// Whether any rule handles a message, so that a finding explains it.
 fn is_read(message: MessageId) -> bool {
     RULES.iter().any(|rule| rule.messages.contains(&message))
 }
 
-/// Where the messages were seen that a row names.
+/// Returns the sightings of the messages that a code's row lists.
 fn named_lines<'f>(facts: &'f Facts, code: Code) -> impl Iterator<Item = (&'f MemberLog, &'f Sighting)> {
     Rule::of(code).into_iter().flat_map(|rule| rule.messages).flat_map(move |id| facts.sightings(*id))
 }
 
-/// A line of each message by which the rule of a code goes: that of the longest delay, else the last one.
+/// Returns one line for each message that a code's rule reads: the one with the longest delay, or else the last.
 pub fn lines_of(code: Code, facts: &Facts) -> impl Iterator<Item = Evidence> {
     let worst = |seen: &'_ Sighting| seen.longest.as_ref().map_or(&seen.last, |(_, mark)| mark).clone();
     named_lines(facts, code).map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
 }
 
-/// Whether the rule of a code had lines to judge by. One that also goes by the reasons in lines may always have had some.
+/// Whether a code's rule had lines to decide by. A rule that also reads error reasons is assumed to have had some.
 pub fn has_read(code: Code, facts: &Facts) -> bool {
     Rule::of(code).is_none_or(|rule| rule.messages.is_empty() && !rule.is_of_lines())
         || code == Code::NET_CORRUPTION
         || has_seen(code, facts)
 }
 
-/// Whether one of the messages is there by which the rule of a code goes.
+/// Whether the logs contain any message that a code's rule reads.
 pub fn has_seen(code: Code, facts: &Facts) -> bool {
     Rule::of(code).is_some_and(|rule| rule.messages.iter().any(|id| facts.sightings(*id).next().is_some()))
 }
 
-/// Whether lines tell of trouble with certificates that hurts nobody: etcd's own gateway is refused.
+/// Whether the certificate errors are harmless, because only etcd's own gateway is rejected.
 pub fn is_of_gateway(facts: &Facts) -> bool {
     queries::peer_complaints::are_of_gateway(facts) || is_refused_itself(facts)
 }
 
-/// Whether a cause that hurts no client needs nobody to act now.
+/// Whether a cause that affects no client can wait.
 pub fn can_wait(code: Code, facts: &Facts) -> bool {
     match code {
         Code::DB_FRAGMENTED => checks::db_fragmented::can_wait(facts),
@@ -108,19 +108,18 @@ pub fn can_wait(code: Code, facts: &Facts) -> bool {
     }
 }
 
-/// Whether no client is refused for its certificate but etcd's own gateway.
+/// Whether etcd's own gateway is the only client that reports a rejected certificate.
 pub fn is_refused_itself(facts: &Facts) -> bool {
     queries::client_failures::are_of_gateway(facts)
 }
 
-/// The line by which a member shows that it refuses good tokens, since it is slow to apply the logins that gave them, and whether another line tells of
-/// such a token.
+/// Returns the line that shows a member rejecting valid tokens because it applies logins late, and a test for other lines about such tokens.
 pub fn late_login(facts: &Facts) -> Option<(&Quote, impl Fn(&Quote) -> bool)> {
     let is_its = |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
     Some((queries::client_refusals::late_login(facts)?, is_its))
 }
 
-/// What the ranking needs to know of the rules.
+/// Gives the ranking access to the relations between rules.
 pub struct Kin;
 
 impl Kinship for Kin {

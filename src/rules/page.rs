@@ -1,4 +1,4 @@
-//! A rule's page: all words of a diagnosis in one language, and the cases that prove it.
+//! A rule's page: the text of a diagnosis in one language, and its test cases.
 //!
 //! The same text is printed by `explain`, fills the words of findings, and is run by the tests; so it cannot drift from what the rule
 //! does. Placeholders are those of [`crate::words::fill`]; those of commands are filled for the platform and the evidence.
@@ -12,32 +12,32 @@ use crate::{
 
 pub use crate::words::Values;
 
-/// The words of a page, taken apart.
+/// A parsed page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
     /// The title: the code.
     pub title: String,
-    /// Names of Prometheus alerts that ask for this page.
+    /// The names of Prometheus alerts that lead to this page.
     pub alerts: Vec<String>,
     /// The procedure that `explain` prints below the page.
     pub procedure: Option<String>,
     /// Sentences by variant: `active`, `recovered`, `unknown`, and others that the rule names.
     pub says: BTreeMap<String, String>,
-    /// What it means.
+    /// The explanation of the diagnosis.
     pub means: String,
-    /// Commands that confirm it, each with what to see.
+    /// Commands that confirm the diagnosis, each with the expected output.
     pub confirm: Vec<String>,
-    /// What to do while it goes on, in order.
+    /// The steps while the fault is active, in order.
     pub steps: Vec<Planned>,
-    /// What to do once it is over, in order.
+    /// The steps after the fault is over, in order.
     pub steps_afterwards: Vec<Planned>,
-    /// The one command that settles it.
+    /// The one command that decides an open question.
     pub ask: String,
     /// When the diagnosis is wrong.
     pub misleads: String,
 }
 
-/// A step, and when it is one.
+/// A step with the conditions under which it applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Planned {
     /// Names of values that have to be known, or must not be: `[if leader]`, `[if no leader]`.
@@ -57,7 +57,7 @@ pub enum Mark {
     EachMember,
     /// `[each other]`: the step is done for every member but the chosen one.
     EachOther,
-    /// `[part NAME]`: the steps of that part stand here.
+    /// `[part NAME]`: the steps of that part are inserted here.
     Part(String),
     /// `[inline]`: a report has the steps of the procedure in place of the command that prints them.
     Inline,
@@ -70,16 +70,16 @@ pub enum Mark {
 pub struct Case {
     /// `fires`, `quiet` or `unknown`.
     pub kind: String,
-    /// In a few words.
+    /// A short description of the case.
     pub title: String,
     /// Paths and content of the evidence.
     pub files: Vec<(String, String)>,
-    /// What is expected, as `key: value`.
+    /// The expected results, as `key: value`.
     pub expect: BTreeMap<String, String>,
 }
 
 impl Page {
-    /// Takes a page apart. What is missing stays empty; a test holds all pages to completeness.
+    /// Parses a page. Missing parts stay empty; a test checks that all pages are complete.
     pub fn read(text: &str) -> Self {
         let mut page = Self::default();
         for (heading, body) in sections(text) {
@@ -136,7 +136,7 @@ fn variant(line: &str) -> Option<(String, String)> {
 }
 
 pub(super) fn paragraph(body: &str) -> String {
-    // Chinese sentences stand without a blank between them.
+    // Chinese has no space between sentences.
     body.split_whitespace().collect::<Vec<_>>().join(" ").replace("。 ", "。")
 }
 

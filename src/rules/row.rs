@@ -1,4 +1,4 @@
-//! A diagnosis as the build makes it of its row in `rows.toml`, whose head explains each part.
+//! A diagnosis as generated from its row in `rows.toml`, whose header explains each key.
 
 use std::{
     collections::BTreeMap,
@@ -41,30 +41,29 @@ pub(super) mod lines {
 /// All diagnoses, by name.
 pub static RULES: &[Rule] = &BY_NAME;
 
-/// The same in the order of the rows, which decides between equals.
+/// All diagnoses in row order, which breaks ties.
 pub static CAUSES: &[&Rule] = &COMMONER_FIRST;
 
 /// A diagnosis that can be made.
 #[derive(Debug)]
 pub struct Rule {
-    /// Its name.
+    /// The diagnosis code.
     pub code: Code,
-    /// How much its findings matter, at most.
+    /// The highest severity of its findings.
     pub severity: Severity,
-    /// What it is in the order of causes.
+    /// Whether it is a cause, a symptom or a note.
     pub nature: Nature,
     /// The kinds of evidence that it reads, in words an operator knows.
     pub reads: &'static [&'static str],
-    /// Messages of the catalogue that it reads, by id. One that goes by the reason that a line carries names none: with other reasons the same messages stay
-    /// trouble that no rule has read.
+    /// The IDs of the catalog messages that it handles. A rule that matches by error reason lists none, so the same messages with other reasons remain unexplained.
     pub messages: &'static [MessageId],
     /// Codes that a finding of this rule accounts for.
     pub explains: &'static [Code],
-    /// Causes that a log cannot tell from it.
+    /// Causes that a log cannot distinguish from this one.
     pub rivals: &'static [Code],
-    /// The value in which its members differ: what the table of members shows.
+    /// The value in which the members differ, shown in the member table.
     pub compare: Option<&'static str>,
-    /// What speaks for it where no rule finds anything.
+    /// The signs that indicate it when no rule finds anything.
     pub signs: Signs,
     traits: &'static [Trait],
     harm: Harm,
@@ -85,59 +84,59 @@ enum By {
     Code(fn(&Facts) -> Ruling),
 }
 
-/// What a code is in the order of causes.
+/// The role of a diagnosis when causes are ranked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Nature {
-    /// Says why something is wrong.
+    /// A cause.
     Why,
-    /// Says that something is wrong, on single members.
+    /// A symptom of individual members.
     That,
-    /// Says that something is wrong with the cluster as a whole.
+    /// A symptom of the whole cluster.
     ThatOfAll,
     /// A note.
     Note,
 }
 
-/// What several diagnoses have in common.
+/// A property that several diagnoses share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trait {
-    /// It says that, not why: a cause that is as well shown goes first.
+    /// Describes a state rather than a cause, so an equally well supported cause ranks first.
     State,
-    /// It makes things merely slow, so figures know more of it than single lines.
+    /// Only causes slowness, so metrics are better evidence than single lines.
     Slowness,
-    /// Its findings name the clients.
+    /// Findings name the clients.
     OfClients,
-    /// It is a fault of the host whose log tells of it.
+    /// A fault of the host whose log reports it.
     OfAMachine,
-    /// Its member needs a copy of the data from the others.
+    /// The affected member needs a copy of the data from the others.
     OfFiles,
-    /// An etcd that runs does not have it.
+    /// A startup fault, which a running etcd cannot have.
     OfTheStart,
-    /// Its code wants more than a line: a log of the other side, or an answer. Where a single text was sent and nothing else is named, the line alone names it.
+    /// The check needs more than one line, such as the other side's log or a response. If a single text was provided and nothing else is found, one line is enough.
     NamedByALine,
 }
 
 /// The signs of a diagnosis, each list in the order of their table.
 #[derive(Debug)]
 pub struct Signs {
-    /// Those that prove it, as far as their lines do.
+    /// Signs that prove the diagnosis, to the extent that their lines do.
     pub proved_by: &'static [SignAt],
-    /// Those that at most suggest it.
+    /// Signs that at most suggest the diagnosis.
     pub suggested_by: &'static [SignAt],
-    /// Those with which it does not go together.
+    /// Signs that contradict the diagnosis.
     pub against: &'static [SignAt],
-    /// Circumstances with which a mere symptom suggests it.
+    /// Circumstances in which a mere symptom suggests the diagnosis.
     pub given: &'static [SignAt],
-    /// Its own, and those that follow from it, also by way of other diagnoses.
+    /// The diagnosis's own signs and its consequences, including those through other diagnoses.
     pub accounts_for: &'static [SignAt],
-    /// Those that follow at once.
+    /// Signs that are direct consequences.
     pub directly: &'static [SignAt],
-    /// Whether all that follows from slowness follows from it: every trouble brings that along.
+    /// Whether it also explains all consequences of slowness, which any trouble brings along.
     pub slows: bool,
 }
 
 impl Signs {
-    /// Those that show it: what proves it comes first.
+    /// Returns the signs that indicate the diagnosis, proofs first.
     pub fn own(&self) -> impl Iterator<Item = &SignAt> + Clone {
         self.proved_by.iter().chain(self.suggested_by)
     }
@@ -148,13 +147,13 @@ impl Signs {
 pub(super) struct Sentence {
     pub(super) variant: &'static str,
     pub(super) shown_by: ShownBy,
-    /// The values that its steps want.
+    /// The values that its steps need.
     pub(super) values: &'static [(&'static str, &'static str)],
 }
 
 #[derive(Debug)]
 pub(super) enum ShownBy {
-    /// Words of a line; `{name}` is one word of it, which the sentence repeats.
+    /// A pattern for a line. `{name}` captures one word for the sentence.
     Text(&'static str),
     /// A sign of the row.
     Sign(SignAt),
@@ -172,22 +171,22 @@ impl Rule {
         RULES.iter().find(|rule| rule.code == code)
     }
 
-    /// Whether its row says so.
+    /// Whether the rule has a trait.
     pub fn is(&self, what: Trait) -> bool {
         self.traits.contains(&what)
     }
 
-    /// Whether its row says all of it: then no other line than those that it names can show it.
+    /// Whether the row defines the rule completely, so that only the lines it lists can show it.
     pub(super) fn is_of_lines(&self) -> bool {
         matches!(self.by, By::Lines(_))
     }
 
-    /// What its row says that clients have of it, whatever else is known.
+    /// Returns the impact that the row specifies, if it does not depend on the evidence.
     pub fn impact(&self) -> Option<Impact> {
         self.harm.impact()
     }
 
-    /// Its page as it stands in the file.
+    /// Returns the English source of the page.
     pub fn source(&self) -> &'static str {
         self.text_in(&EN).unwrap_or_default()
     }
@@ -196,12 +195,12 @@ impl Rule {
         self.pages.iter().find(|(language, _)| *language == words.name).map(|(_, text)| *text)
     }
 
-    /// The same without the cases.
+    /// Returns the English page without its test cases.
     pub fn words(&self) -> &'static str {
         self.words_in(&EN)
     }
 
-    /// The same in another language; the English one where it is not there.
+    /// Returns the page without its test cases in a language, or in English if there is no translation.
     pub fn words_in(&self, words: &Words) -> &'static str {
         page::without_cases(self.text_in(words).unwrap_or_else(|| self.source()))
     }
@@ -221,18 +220,18 @@ impl Rule {
         page::cases(self.source())
     }
 
-    /// Its page, taken apart.
+    /// Returns the parsed English page.
     pub fn page(&self) -> &'static Page {
         self.page_in(&EN)
     }
 
-    /// The same in another language.
+    /// Returns the parsed page in a language.
     pub fn page_in(&self, words: &Words) -> &'static Page {
         static EMPTY: LazyLock<Page> = LazyLock::new(Page::default);
         PAGES.get(&(words.name, self.code)).map_or(&EMPTY, |page| page.get_or_init(|| Page::read(self.words_in(words))))
     }
 
-    /// What the rule says of the facts, in its page's words.
+    /// Applies the rule to the facts, and words the outcome with its page.
     pub fn apply(&self, facts: &Facts, words: &Words) -> Outcome {
         let ruling = match &self.by {
             By::Lines(lines) => Ruling::of_logs(facts, lines.search(facts)),

@@ -1,4 +1,4 @@
-//! A diagnosis that rests on single lines and no figures, in its page's words: what the judge names, and the questions that it leaves open.
+//! Words the findings and open questions of the heuristics, which rest on single lines rather than measurements.
 
 use super::{
     Rule, Trait,
@@ -20,7 +20,7 @@ use crate::{
 /// The variant of a page's sentences that needs no figure.
 const LIKELY: &str = "likely";
 
-/// The only host in whose logs these lines stand.
+/// Returns the host whose logs contain these lines, if there is exactly one.
 fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted> {
     let is_among = |mark: &Mark| evidence.iter().any(|shown| shown.quote.citation().path() == mark.quote.citation().path());
     let logs = facts.logs.iter().filter(|log| log.log.last.as_ref().is_some_and(is_among));
@@ -29,16 +29,16 @@ fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted>
     hosts.all(|host| host == Some(first)).then_some(first)
 }
 
-/// How people call the name of a host.
+/// Words that users write for "host name".
 const HOST_NAMES: &[&str] = &["hostname", "host name", "Hostname", "主机名", "ホスト名"];
 
-/// What the lines say, or the platform, asks for other steps than the usual ones.
+/// Adapts a finding when its lines or the platform call for different steps.
 fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &mut Draft) {
     let is_on = |id: &str| facts.platform.as_ref().is_some_and(|known| known.value.id == id);
     let says = |draft: &Draft, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
     let says_any = |draft: &Draft, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
     match code {
-        // What one client does not trust, others may.
+        // Other clients may trust a certificate that one client does not.
         Code::TLS_BAD_CERT if draft.is_worded("distrusts") => draft.harms(Harm::Untold),
         Code::CONFIG_INVALID if draft.is_worded("of-client") || draft.is_worded("flannel") => draft.harms(Harm::Untold),
         Code::MEMBER_MISMATCH if draft.is_worded("no-id") => draft.value("other-way", ""),
@@ -49,7 +49,7 @@ fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &m
         Code::MEMBER_MISMATCH if sign == Some(sign::ADDRESS_CHANGED) && is_on("talos") && says_any(draft, HOST_NAMES) => {
             draft.reword("renamed").value("other-way", "")
         }
-        // Who joins asks all members that are listed, also those of hosts that were reset.
+        // A joining node queries all listed members, including those on hosts that were reset.
         Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.is_worded("refused") => draft.value("joining", ""),
         Code::VERSION_SKEW if says(draft, &["network config"]) && draft.is_worded("api") => draft.value("flannel", ""),
         Code::CLIENT_LEASE if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
@@ -58,7 +58,7 @@ fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &m
 }
 
 impl Rule {
-    /// A finding from these lines; none without any. The sign that shows it most may have a sentence of its own.
+    /// Builds a finding from these lines, or `None` if there are none. The strongest sign may select its own sentence.
     pub fn likely(
         &self,
         evidence: Vec<Evidence>,
@@ -97,9 +97,9 @@ impl Rule {
         }
         let called = draft.lines().find_map(clients::called_host).map(str::to_owned);
         draft.values.extend(called.map(|host| ("peer", host)));
-        // What a client says of a certificate is about the one that etcd shows to clients.
+        // A client's certificate error concerns the certificate that etcd presents to clients.
         let says = |words: &str| draft.lines().any(|line| line.contains(words));
-        // etcdctl 2 numbers what each address answered; its lines come torn.
+        // etcdctl 2 numbers the error of each endpoint, and its lines are often split.
         let torn = (says("error #0: x509:") && says(UNKNOWN_CA)).then(|| format!("x509: {UNKNOWN_CA}"));
         let refused = draft.lines().find_map(clients::refused_certificate).map(str::to_owned).or(torn);
         if let Some(error) = refused.filter(|_| code.as_str().starts_with("tls.")) {
@@ -110,7 +110,7 @@ impl Rule {
             }
             draft.value("error", escape(&error));
         }
-        // Whoever looks for a crash looks for its words.
+        // Include the panic message, which users search for.
         let panic = draft.lines().find_map(|line| Some(line.split_once("panic: ")?.1.trim().to_owned()));
         if let Some(panic) = panic.filter(|words| !words.is_empty() && code == Code::VERSION_KNOWN_BUG) {
             draft.reword("crashed").value("panic", escape(&panic));
@@ -129,7 +129,7 @@ impl Rule {
         });
         tell_circumstances(code, sign, facts, &mut draft);
         match Ruling::Fail(vec![draft]).in_words(self, facts, words) {
-            // It is asked for where nothing else is named, so even what is a note elsewhere is worth a look.
+            // This runs only if nothing else was found, so even a note deserves a warning.
             Outcome::Fail(findings) => {
                 findings.into_iter().next().map(|f| Finding { severity: f.severity.max(Severity::Warning), ..f })
             }
@@ -137,21 +137,21 @@ impl Rule {
         }
     }
 
-    /// The question whether it is this, with the command that decides; `lines` raise it.
+    /// Returns the question whether this diagnosis applies, with the command that decides it. `lines` are the lines that raise it.
     pub fn question(&self, lines: &[Evidence], facts: &Facts, words: &Words) -> Option<Gap> {
         let asked = lines.iter().find_map(|line| clients::told_address(line.quote.excerpt().raw()));
         let values = asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
         self.doubt(words.may_be, values.into_iter().flatten().collect(), facts, words)
     }
 
-    /// The same, where nothing shows it but the words of similar reports.
+    /// Returns the question for a diagnosis that only the wording of similar reports suggests.
     pub fn resemblance(&self, facts: &Facts, words: &Words) -> Option<Gap> {
         self.doubt(words.alike, Values::new(), facts, words)
     }
 
     fn doubt(&self, sentence: &str, values: Values, facts: &Facts, words: &Words) -> Option<Gap> {
         match Ruling::open(LIKELY, values, Vec::new()).in_words(self, facts, words) {
-            // The page says it as a fact, which nobody knows yet.
+            // The page states the diagnosis as a fact, so wrap it in a tentative sentence.
             Outcome::Unknown(gap) => {
                 gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), is_possible_cause: true, ..gap })
             }

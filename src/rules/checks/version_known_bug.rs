@@ -34,7 +34,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
 struct Shown<'f> {
     defect: &'f Defect,
     lines: Vec<Evidence>,
-    /// All that it needs was seen.
+    /// Whether all preconditions of the defect were seen.
     is_complete: bool,
     release: Option<Release>,
     /// Whether the release is known to have the defect or to hit an older release's leftovers, or the crash message is unique to the defect.

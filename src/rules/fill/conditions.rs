@@ -7,7 +7,7 @@ impl Filling<'_> {
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
         match name {
-            // Of several the second takes the quorum with it.
+            // With several members, stopping the second one loses the quorum.
             "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
             "stopped" => self.is_outage,
             "none-healthy" => {
@@ -26,21 +26,21 @@ impl Filling<'_> {
                 own.any(|member| self.facts.is_removed(member))
             }
             "kubernetes" => self.facts.holds_kubernetes(),
-            // Somebody has just locked out Kubernetes, which has no password.
+            // Authentication was just enabled, which locks out Kubernetes: it has no password.
             "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
             // `_etcd-server._tcp.example.org` has no address.
             "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
-            // The API server compacts every five minutes; where nobody does, old revisions fill the database.
+            // The API server compacts every five minutes. Without compaction, old revisions fill the database.
             "history" => !self.facts.holds_kubernetes() || self.facts.was_never_compacted(),
             "own-root" => self.facts.data_root.is_some(),
             "uncompacted" => self.facts.was_never_compacted(),
-            // Where history is left, a compaction frees space first.
+            // If there is history, compaction frees space first.
             "full" => !self.holds("history") && self.is_full(),
-            // What the API server has to save it cannot save while the alarm is on: there the quota is raised last.
+            // If the quota is raised through the API server, that must come last: it cannot write during the alarm.
             "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
             "match-quota" => {
                 let theirs = self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
-                // A low quota that all members share is no value to copy.
+                // A low quota is not worth copying from the other members.
                 !self.holds("leftover") && theirs.is_some_and(|bytes| bytes > quotas::LOW)
             }
             "frees-space" => {

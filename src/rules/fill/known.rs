@@ -1,4 +1,4 @@
-//! What the evidence tells of the members where to act, and of whom to ask: paths, addresses, who leads, who answers.
+//! Looks up values for steps in the evidence: paths, addresses, the leader, and the members that respond.
 
 use super::Filling;
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
 };
 
 impl Filling<'_> {
-    /// A single value of the evidence: of the first member where to act; without one, what all members have in common.
+    /// Returns a named value for the first member to act on or, failing that, the value that all members share.
     pub(super) fn evidence(&self, name: &str) -> Option<Untrusted> {
         let facts = self.facts;
         let flag = |flag: &'static str| self.common(&|at| facts.flag_of(at, flag).cloned());
@@ -22,20 +22,20 @@ impl Filling<'_> {
             // A container has folders of its own.
             "data-dir" if matches!(self.platform().kind, Kind::Container(_)) => None,
             "data-dir" | "inner-data-dir" => {
-                // A directory that is named after its member is not that of another one.
+                // A directory named after one member does not apply to another.
                 let fits = |at: MemberAt, path: &Untrusted| {
                     self.members.first().is_none_or(|own| *own == at)
                         || facts.member(at).is_none_or(|member| !is_called_after(path, member))
                 };
                 self.common(&|at| facts.data_dir_of(at).filter(|path| fits(at, path))).filter(|path| path.raw().starts_with('/'))
             }
-            // One beside the data directory's own folder stays there when that is renamed.
+            // A WAL directory outside `member/` stays behind when `member/` is renamed.
             "wal-dir" => {
                 let path = flag("wal-dir").or_else(|| self.stray_wal())?;
                 let data = self.common(&|at| facts.data_dir_of(at))?;
                 Some(path).filter(|path| !path.raw().starts_with(&format!("{}/member/", data.raw().trim_end_matches('/'))))
             }
-            // Where k3s and RKE2 keep more than etcd's own folder.
+            // k3s and RKE2 keep more than etcd's own directory here.
             "db-dir" => {
                 let path = self.common(&|at| facts.data_dir_of(at))?;
                 path.raw().strip_suffix("/db/etcd").map(|server| format!("{server}/db").into())
@@ -52,7 +52,7 @@ impl Filling<'_> {
                     let files = || facts.collections.iter().flat_map(|collection| &collection.log_files);
                     paths.find_map(|path| files().find(|(file, _)| path.ends_with(file.as_str()))).map(|(_, read)| read.clone())
                 };
-                // A file that is called after its member is no other one's.
+                // A file named after one member does not apply to another.
                 let is_shared = |at: &MemberAt, file: &Untrusted| {
                     self.members.first().is_none_or(|own| own == at)
                         || facts.member(*at).is_none_or(|member| !is_called_after(file, member))
@@ -83,17 +83,17 @@ impl Filling<'_> {
                 let first = all.next()?;
                 all.all(|other| other == first).then_some(first)
             }
-            // Docker Compose writes the container's name before its lines, where a journal has the host.
+            // Docker Compose prefixes lines with the container name, where a journal has the host.
             "service" => self.member()?.host.clone().filter(|host| host.raw().contains("etcd")),
             "endpoint" => endpoint(self.subject()?),
             "leader-endpoint" => endpoint(self.leader()?),
-            // A snapshot is refused by several at once.
+            // `snapshot save` accepts only one endpoint.
             "healthy-endpoint" => self.asked()?.into_iter().next().map(Untrusted::from),
             "ip" => self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into()),
             "peer-ip" => self.peer_url().map(|url| host_of(address_of(url.raw())).into()),
             "healthy-ip" => self.endpoint(self.healthy().next()?).map(|url| host_of(address_of(&url)).into()),
             "peer" => {
-                // Where all of them have the fault, the way from the first one to another is measured.
+                // If all members are affected, measure from the first one to another.
                 let is_all = facts.expected().all(|at| self.members.contains(&at));
                 let own = if is_all { self.members.get(..1).unwrap_or_default() } else { self.members };
                 let others = facts.expected().filter(|at| !own.contains(at));
@@ -111,7 +111,7 @@ impl Filling<'_> {
         }
     }
 
-    /// A folder of the WAL that etcd finds in its data directory, and takes for a stranger's.
+    /// Returns a WAL directory that etcd reports as an invalid entry in its data directory.
     fn stray_wal(&self) -> Option<Untrusted> {
         let mut seen = self.facts.sightings(msg::DATA_DIR_STRAY_FILE).flat_map(|(_, seen)| [&seen.first, &seen.last]);
         seen.find_map(|mark| {
@@ -120,7 +120,7 @@ impl Filling<'_> {
         })
     }
 
-    /// Pods and namespaces in addresses of a service: of the member where to act first.
+    /// Returns the pods and namespaces in Kubernetes service addresses, starting with the member to act on.
     fn service_names(&self) -> impl Iterator<Item = (Option<Untrusted>, Untrusted)> {
         let others = (0..self.facts.members.len()).filter(|at| Some(*at) != self.subject());
         let members = self.subject().into_iter().chain(others).filter_map(|at| self.facts.member(at));
@@ -140,13 +140,13 @@ impl Filling<'_> {
         told.or_else(|| Some(self.common(&port)?.raw().to_owned())).unwrap_or_else(|| "2379".to_owned())
     }
 
-    /// The first member where to act; without one, the only member that is known, unless it is merely one of whom others speak: no step may be for that one.
+    /// Returns the first member to act on, or else the only known member. A member known only from its peers' logs is never the target of a step.
     pub(super) fn subject(&self) -> Option<MemberAt> {
         let only = || (self.facts.members.len() == 1 && self.is_told_of(0)).then_some(0);
         self.members.first().copied().or_else(only)
     }
 
-    /// Whether a list, its host, its log or an answer tells of a member, and not only a peer of its.
+    /// Whether there is evidence of a member beyond mentions by its peers.
     fn is_told_of(&self, at: MemberAt) -> bool {
         let facts = self.facts;
         facts.member(at).is_some_and(|member| member.expected || member.host.is_some())
@@ -165,7 +165,7 @@ impl Filling<'_> {
         self.facts.member(at).and_then(|member| member.host.clone()).unwrap_or_else(|| self.facts.key(at))
     }
 
-    /// What the first member where to act has; without one, what all have that are known to have it.
+    /// Returns the value of the first member to act on, or else the value on which all members that have one agree.
     pub(super) fn common(&self, of: &dyn Fn(MemberAt) -> Option<Untrusted>) -> Option<Untrusted> {
         if let Some(own) = self.members.first().and_then(|at| of(*at)) {
             return Some(own);
@@ -192,7 +192,7 @@ impl Filling<'_> {
         })
     }
 
-    /// The same by its address for peers: members of one cluster are mostly set up alike. A member that stopped knows no more of the others.
+    /// Guesses a member's client address from its peer address, assuming that members are configured alike. A stopped member knows only its peers' peer addresses.
     pub(super) fn likely_endpoint(&self, member: &Member) -> Option<String> {
         let known: Vec<&str> = self.facts.members.iter().flat_map(|member| named(&member.endpoints)).collect();
         let port = |url: &str| address_of(url).rsplit_once(':').map(|(_, port)| port.to_owned());
@@ -202,7 +202,7 @@ impl Filling<'_> {
         known.iter().all(|url| port(url).as_ref() == Some(&usual)).then(|| format!("{scheme}{host}:{usual}"))
     }
 
-    /// Whom to ask about the cluster while a member is repaired: one that answered, else all that are not known to be down.
+    /// Returns the endpoints to query during a repair: a healthy one, or else all that are not known to be down.
     pub(super) fn asked(&self) -> Option<Vec<String>> {
         if let Some(well) = self.healthy().find_map(|at| self.endpoint(at)) {
             return Some(vec![well]);
@@ -218,13 +218,13 @@ impl Filling<'_> {
         (1..=5).contains(&all.len()).then_some(all)
     }
 
-    /// Whether its own host shows that it does not run, or nobody could be reached there.
+    /// Whether the member's host shows it stopped, or it was unreachable.
     pub(super) fn is_down(&self, at: MemberAt) -> bool {
         let stands_still = self.facts.member(at).is_some_and(|member| member.stands_still.is_some());
         stands_still || self.facts.answers_of(at).any(|answer| answer.health == Health::Unreachable)
     }
 
-    /// The addresses of all members but some, the leader's last; none where one is not known.
+    /// Returns the endpoints of all members except `but`, the leader's last. Returns `None` if one is unknown.
     pub(super) fn all_endpoints(&self, but: &[MemberAt]) -> Option<Vec<String>> {
         let mut members: Vec<MemberAt> = self.facts.expected().filter(|at| !but.contains(at)).collect();
         members.sort_by_key(|at| self.leads(*at));
@@ -232,7 +232,7 @@ impl Filling<'_> {
         all.filter(|all| !all.is_empty() && all.len() <= 5)
     }
 
-    /// The addresses of the members elsewhere. Where nobody knows which address the member has where to act, it is one that did not answer well.
+    /// Returns the endpoints of the other members. If the address of the member to act on is unknown, unhealthy members are left out.
     pub(super) fn others(&self) -> Option<Vec<String>> {
         if self.members.is_empty() {
             return None;
@@ -243,7 +243,7 @@ impl Filling<'_> {
         self.all_endpoints(&but)
     }
 
-    /// The URL of the member where to act, or of any.
+    /// Returns the peer URL of the member to act on.
     fn peer_url(&self) -> Option<Untrusted> {
         let member = self.member()?;
         // A log can be older than the address that the cluster knows.
@@ -253,7 +253,7 @@ impl Filling<'_> {
         if let Some(url) = own.iter().find(|url| has_tls(url)) {
             return Some(url.clone());
         }
-        // Whose log names a peer by its address alone does not tell how that one is spoken to; all members speak alike.
+        // A peer logged only by address has no known scheme, so assume that all members use the same.
         let url = own.first()?;
         let speak_tls =
             self.facts.expected().filter_map(|at| self.facts.member(at)).flat_map(|member| &member.peers).any(has_tls);
@@ -281,7 +281,7 @@ impl Filling<'_> {
         first.or_else(|| self.url())
     }
 
-    /// The file system under the data directory of the member where to act.
+    /// Returns the file system that holds the data directory of the member to act on.
     pub(super) fn file_system(&self) -> Option<&crate::parse::host::df::FileSystem> {
         let at = *self.members.first()?;
         let (path, host) = (self.facts.data_dir_of(at)?, self.facts.member(at)?.host.clone());
@@ -294,18 +294,18 @@ impl Filling<'_> {
         self.facts.member(at).and_then(|member| member.leader.as_ref()).is_some_and(|leader| leader.value)
     }
 
-    /// Members elsewhere that answered healthy.
+    /// Returns the other members that responded as healthy.
     pub(super) fn healthy(&self) -> impl Iterator<Item = MemberAt> {
         self.facts.expected().filter(|at| !self.members.contains(at) && self.facts.healthy_answer(*at).is_some())
     }
 
-    /// The member where to act, if it is the only one and leads.
+    /// Returns the member to act on, if there is only one and it is the leader.
     pub(super) fn leader(&self) -> Option<MemberAt> {
         let [at] = self.members else { return None };
         Some(*at).filter(|at| self.leads(*at))
     }
 
-    /// Who can lead instead: a healthy voter whose disk is known to be faster, or not known.
+    /// Returns a candidate for leadership: a healthy voter whose disk is faster or was not measured.
     pub(super) fn new_leader(&self) -> Option<MemberAt> {
         let leader = self.leader()?;
         let is_voter = |at: &MemberAt| {
@@ -326,7 +326,7 @@ impl Filling<'_> {
         Some(histogram.sum()? / histogram.count() as f64).filter(|mean| mean.is_finite())
     }
 
-    /// The minor release before the cluster's: the only one to which it can go back, and from 3.6 on etcd itself says whether it can.
+    /// Returns the minor release before the cluster's, the only downgrade target. Requires 3.6 or later, where etcd validates downgrades itself.
     pub(super) fn older_version(&self) -> Option<String> {
         let minor = |version: &Untrusted| {
             let mut parts = version.raw().strip_prefix("3.")?.split('.');
@@ -336,7 +336,7 @@ impl Filling<'_> {
         (newest >= 6).then(|| format!("3.{}", newest - 1))
     }
 
-    /// Whether a majority answers without the members where to act.
+    /// Whether a quorum is healthy without the members to act on.
     pub(super) fn keeps_quorum(&self) -> bool {
         self.facts.voters().is_some_and(|voters| self.healthy().count() >= quorum(voters))
     }
@@ -364,7 +364,7 @@ fn is_called_after(path: &Untrusted, member: &Member) -> bool {
     names.into_iter().any(|name| parts().any(|part| part == name.raw() || part.ends_with(&format!("-{}", name.raw()))))
 }
 
-/// URLs that say which machine it is.
+/// Returns the URLs that identify a host, leaving out local addresses.
 fn named(urls: &[Untrusted]) -> impl Iterator<Item = &str> {
     urls.iter().map(Untrusted::raw).filter(|url| !is_local(address_of(url)))
 }

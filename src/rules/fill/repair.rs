@@ -67,7 +67,7 @@ impl Filling<'_> {
         (!entries.is_empty()).then(|| entries.join(","))
     }
 
-    /// All members, if the evidence says who they are. Learners are left out: a restore makes every member a voter.
+    /// Returns all voters, or nothing if the membership is uncertain. Learners are left out: a restore makes every member a voter.
     pub(in crate::rules) fn all_members(&self) -> Vec<MemberAt> {
         let facts = self.facts;
         // The flags of a cluster's first member name that member alone, also after others have joined.
@@ -92,7 +92,7 @@ impl Filling<'_> {
         self.facts.member(at).is_some_and(|member| !member.learner.as_ref().is_some_and(|learner| learner.value))
     }
 
-    /// Whether this row is one of the members where to act. A member that was made anew can have a second row with the same key.
+    /// Whether this is one of the members to act on. A recreated member can have a second entry with the same key.
     pub(in crate::rules) fn is_chosen(&self, at: MemberAt) -> bool {
         self.members.iter().any(|chosen| self.facts.key(*chosen) == self.facts.key(at))
     }

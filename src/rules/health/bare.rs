@@ -1,4 +1,4 @@
-//! Answers to an etcdctl that was run without certificates: they tell nothing of the members.
+//! Responses to an etcdctl that was run without certificates, which show nothing about the members.
 
 use crate::{
     diagnosis::{Code, Gap},
@@ -7,10 +7,10 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// What etcdctl needs where etcd serves nobody without TLS.
+/// The health check for an etcd that requires TLS.
 const ASK: &str = "etcdctl --cacert={ca} --cert={cert} --key={key} endpoint health --cluster";
 
-/// The question that is open where there are no others.
+/// Returns the request to repeat the health check with certificates, if it was run without them.
 pub(super) fn asked(facts: &Facts, words: &Words) -> Option<Gap> {
     let shown = facts.asked_bare.clone()?;
     let why = fill(words.trouble.asked_bare, &Values::from([("place", shown.place())]));

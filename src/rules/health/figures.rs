@@ -1,4 +1,4 @@
-//! Trouble that measurements tell of, beyond the thresholds of the etcd mixin.
+//! Problems shown by metrics that exceed the thresholds of the etcd mixin.
 
 use super::unexplained::{Trouble, say};
 use crate::{
@@ -19,7 +19,7 @@ use crate::{
 /// Most peers whose round trips are looked at; a cluster has at most seven members.
 const MOST_PEERS: usize = 16;
 
-/// The present where it was measured, else the time since the start.
+/// Reports slow commits or round trips, from recent samples if available and otherwise since the start.
 pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().find_map(|measured| {
         let values = measured.member.map(|at| ("member", facts.key(at).escaped().to_string())).into_iter().collect();
@@ -42,7 +42,7 @@ fn slow_commit(measured: &Measured, values: &Values, words: &Words) -> Option<Tr
 fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
     let sample = measured.last()?;
     sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MOST_PEERS).find_map(|peer| {
-        // A probe each 30 s: few samples, so a median is asked for, not a tail.
+        // One probe every 30 s gives few samples, so use the median rather than the p99.
         let trip = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())])?.quantile_bounds(0.5)?;
         let mut values = values.clone();
         values.insert("p50", format!("{:.0} ms", trip.gt * 1e3));
@@ -52,12 +52,12 @@ fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &
     })
 }
 
-/// A leader that was late with heartbeats again and again, and is so still, as far as its metrics tell.
+/// Reports a leader whose metrics show many late heartbeats.
 pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().find_map(|measured| {
         let all = &|_: &Sample| true;
         let total = measured.since_start(Metric::HeartbeatSendFailures, all)?;
-        // To rewrite the database takes the disk and a processor, and other requests wait for it.
+        // Defragmentation occupies the disk and a CPU, and blocks other requests.
         let is_rewritten = measured.difference(Metric::Defragmentation).is_some_and(|done| done.count() > 0)
             || measured.gauge(Metric::DefragInflight).is_some_and(|runs| runs > 0.0);
         if is_rewritten {
@@ -72,8 +72,7 @@ pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// Changes of the leader in the short life of a process, the first election apart, as many as make the mixin warn. Where its log is there,
-/// `leader.flapping` judges by that.
+/// Reports a young process with enough leader changes, after the first election, to trigger the mixin's alert. If its log is present, `leader.flapping` decides instead.
 pub(super) fn elected(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().filter(|measured| !are_logged(facts, measured.member)).find_map(|measured| {
         let last = measured.last()?;
@@ -86,8 +85,7 @@ pub(super) fn elected(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// A peer that a member does not reach by its metrics: no stream to it is open, or messages to it fail from one sample to the next. Series of
-/// a member that was removed stay until the process ends; and who answers well has met it since.
+/// Reports a peer that metrics show as unreachable: no stream is open, or sends keep failing. Ignores removed members, whose series remain until the process exits, and peers that are healthy now.
 pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
@@ -103,7 +101,7 @@ pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
         let failing = failing.filter_map(|row| Some((row.label("To")?, row)));
         for (peer, row) in idle.chain(failing).take(MOST_PEERS) {
             let at = u64::from_str_radix(peer.raw(), 16).ok().and_then(|id| facts.members.iter().position(|m| m.id == Some(id)));
-            // It has no vote, and the list of members tells that it never started.
+            // A learner that never started has no vote.
             let is_to_come = at
                 .and_then(|at| facts.member(at))
                 .is_some_and(|m| m.learner.as_ref().is_some_and(|l| l.value) && m.started.as_ref().is_some_and(|s| !s.value));

@@ -1,4 +1,4 @@
-//! The line after which etcd ended, where no rule knows it: whoever reads the report can mostly tell what to do.
+//! Reports the last line before etcd exited when no rule recognizes it. The reader can usually act on it.
 
 use super::unexplained::{Trouble, say};
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
 /// Longest line that is repeated, in characters: what etcd ends over stands in front.
 const MOST_WORDS: usize = 200;
 
-/// The line after which etcd ended, where no rule knows it: mostly it says why.
+/// Returns the last line of a log that ends with an unexplained exit. It usually gives the reason.
 pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
     const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
     let is_last = |log: &MemberLog, last: &Mark| {
@@ -24,7 +24,7 @@ pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
             || FATAL.iter().any(|level| last.quote.excerpt().raw().contains(level))
     };
     let is_etcd = |log: &MemberLog| log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"));
-    // One that serves again has ended once, and that is past: mostly it stands in the log of the run before.
+    // If the member serves again, the exit is over. It is usually in the log of the previous run.
     let is_open = |log: &MemberLog, last: &Mark| is_etcd(log) && is_last(log, last) && facts.cure_of_start(log, last).is_none();
     let of = |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_open(log, last)).cloned();
     let (log, last) = facts.logs.iter().find_map(|log| Some((log, of(log)?)))?;
@@ -35,7 +35,7 @@ fn repeated(line: &str) -> String {
     escape(&line.chars().take(MOST_WORDS).collect::<String>()).to_string()
 }
 
-/// What a line says for which no message is known: of zap's record the message.
+/// Returns the text of an unrecognized line; for a zap record, only its message.
 pub(super) fn words_of(quote: &Quote) -> String {
     let line = quote.excerpt().raw();
     let message = line.split_once("\"msg\":\"").and_then(|(_, rest)| Some(rest.split_once('"')?.0));

@@ -1,4 +1,4 @@
-//! Trouble with who the members are, and whether they run: lists that contradict each other, logs that end with a stop.
+//! Problems with membership and running state: contradictory member lists, and logs that end with a stop.
 
 use super::unexplained::{Trouble, answered_since, say};
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Lists of members that cannot both be true, or one that cannot.
+/// Reports member lists that contradict each other, or a list with a duplicate member.
 pub(super) fn listed(facts: &Facts, words: &Words) -> Option<Trouble> {
     if let Some((shared, quote)) = facts.doubled_member() {
         return Some(say(facts, words.trouble.doubled, quote, None, [("shared", shared.escaped().to_string())]));
@@ -18,7 +18,7 @@ pub(super) fn listed(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(Trouble { why, shown: Some(a.quote.clone()) })
 }
 
-/// A member that was told to stop, and of which nothing later tells.
+/// Reports a member that was stopped and shows no later activity.
 pub(super) fn stopped(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark) = facts.logs.iter().filter(|log| !log.is_prose).find_map(|log| Some((log, stop(facts, log)?)))?;
     Some(match &mark.as_read {
@@ -27,7 +27,7 @@ pub(super) fn stopped(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// The line with which a member's logs end, where that is a stop. Logs of one host are of one member, whoever wrote them.
+/// Returns the stop with which a member's logs end. All logs of one host belong to one member.
 fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
     let stop = Mark::latest(log.log.sightings().filter(|s| s.message.class == Class::Stop).map(|s| &s.last))?;
     if answered_since(facts, log, stop.when) || log.member.is_some_and(|at| is_seen(facts, at)) {
@@ -40,7 +40,7 @@ fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
     (!is_again).then_some(stop)
 }
 
-/// Whether it was seen to run when the evidence was gathered.
+/// Whether the member was running when the evidence was collected.
 fn is_seen(facts: &Facts, at: usize) -> bool {
     facts.healthy_answer(at).is_some() || facts.member(at).is_some_and(|member| member.runs.is_some())
 }

@@ -1,4 +1,4 @@
-//! What speaks for the health of a cluster, and how much: the ground of `healthy` and `healthy.transient`.
+//! Weighs the evidence that a cluster is healthy, for the verdicts `healthy` and `healthy.transient`.
 
 mod bare;
 mod figures;
@@ -32,8 +32,7 @@ use unexplained::Trouble;
 pub(super) use unexplained::is_gust;
 pub use unexplained::{are_gusts, complaints};
 
-/// How the cluster is, apart from findings. `open` are the questions that rules leave open: a symptom that points to a fault forbids
-/// a healthy verdict.
+/// Assesses the cluster's health apart from findings. Any question in `open`, which the rules left undecided, prevents a healthy verdict.
 pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     let (all, proof) = (facts.all_healthy(), proof(facts));
     let expected = facts.expected().count();
@@ -46,7 +45,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
         || !facts.unread_metrics.is_empty();
     let is_told = trouble.is_some();
     let mut well = Wellbeing { is_troubled, is_contradicted, is_told, grounds: grounds(facts, words), ..Wellbeing::default() };
-    // While anything speaks against it, "not hurt" is not known either.
+    // While there is any problem, the absence of impact is not known either.
     well.all_known = expected > 0
         && !is_troubled
         && facts.expected().all(|at| {
@@ -65,7 +64,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     } else if is_alone {
         Some(Confidence::Medium)
     } else if all.is_some() {
-        // Two endpoints that were asked can be two of five: well, and no majority.
+        // Two healthy endpoints can be two of five members, which is not a quorum.
         let is_few = facts.membership_by_asking && expected < 3;
         Some(if is_few {
             Confidence::Low
@@ -74,11 +73,11 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
         } else if facts.has_logs() || !silences(facts, words).is_empty() {
             Confidence::Medium
         } else {
-            // A cluster that loses its leader each minute, or is slow, answers well in between: only a log tells of that.
+            // A slow cluster, or one that loses its leader every minute, still passes health checks. Only a log shows that.
             Confidence::Low
         })
     } else {
-        // Only lines known to be harmless, or a fault and its end; a text of which most was not understood says nothing.
+        // Require harmless lines or a recovered fault. A mostly unrecognized text proves nothing.
         let is_plain = facts.understood * 2 >= facts.lines
             && facts.errors.is_empty()
             && has_evidence(facts)
@@ -88,7 +87,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
             && !are_syncs_late(facts);
         is_plain.then_some(Confidence::Low)
     };
-    // That etcd runs says nothing of what its clients get, where nobody saw an answer.
+    // A running process proves nothing about clients unless a response was seen.
     well.all_known &= well.healthy.is_some();
     let doubt = unsettled::first(facts, words).filter(|_| well.healthy > Some(Confidence::Low));
     well.is_shaken = doubt.is_some();
@@ -96,7 +95,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     well
 }
 
-/// Whether the only member committed something again and again, up to the end of its log: a compaction is decided like any write, and nobody else has a vote.
+/// Whether the only voter kept compacting until the end of its log. A compaction is committed like any write, so it proves that writes work.
 fn serves_alone(facts: &Facts) -> bool {
     const LONG: SignedDuration = SignedDuration::from_mins(30);
     const LATE: SignedDuration = SignedDuration::from_mins(10);
@@ -108,12 +107,12 @@ fn serves_alone(facts: &Facts) -> bool {
     is_listed && facts.voters() == Some(1) && facts.sightings(msg::DB_COMPACTION_FINISHED).any(goes_on)
 }
 
-/// A learner has no vote, and serves nobody: the cluster is the same without it.
+/// Whether the member is a learner, which neither votes nor serves clients.
 fn is_learner(member: &Member) -> bool {
     member.learner.as_ref().is_some_and(|learner| learner.value)
 }
 
-/// Whether a copy of `cluster-health` ends within a line: how the members are that stood below it, nobody knows.
+/// Whether health output is cut off in the middle of a line, so that the state of later members is unknown.
 fn is_torn(facts: &Facts) -> bool {
     let url = |answer: &HealthAnswer| {
         answer.quote.excerpt().raw().split_once(" got healthy result from ").map(|(_, url)| !url.contains("://"))
@@ -121,7 +120,7 @@ fn is_torn(facts: &Facts) -> bool {
     facts.health.iter().any(|answer| url(answer) == Some(true)) || facts.sightings(msg::CLIENT_RETRY_FAILED).any(is_cut(facts))
 }
 
-/// Whether a copy ends within a warning of the client that asked for the health, behind its last answer: what it was told then, nobody knows.
+/// Returns a test for a client warning that is cut off after the last health response, so that its error is unknown.
 fn is_cut(facts: &Facts) -> impl Fn((&MemberLog, &Sighting)) -> bool {
     |(_, seen)| {
         let warning = &seen.last.quote;
@@ -132,13 +131,13 @@ fn is_cut(facts: &Facts) -> impl Fn((&MemberLog, &Sighting)) -> bool {
     }
 }
 
-/// Whether some members answered well, and these are no majority of those that are listed: how the cluster is, the others decide.
+/// Whether some members responded as healthy, but fewer than a quorum.
 fn is_answered_in_part(facts: &Facts) -> bool {
     let healthy = facts.expected().filter(|at| facts.healthy_answer(*at).is_some()).count();
     healthy > 0 && facts.voters().is_some_and(|voters| healthy < quorum(voters))
 }
 
-/// Whether metrics were sent of which the telling part was cut off, or is in a form that tells too little.
+/// Whether metrics were truncated or are in an unreadable format.
 fn is_measured_in_part(facts: &Facts) -> bool {
     let is_cut = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|h| h.is_cut());
     !facts.unread_metrics.is_empty() || facts.measured.iter().any(is_cut)
@@ -146,16 +145,16 @@ fn is_measured_in_part(facts: &Facts) -> bool {
 
 fn are_syncs_late(facts: &Facts) -> bool {
     let median = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
-    // Of a histogram of which hardly a bucket was sent nobody knows more than that it is below the next one.
+    // With few buckets, only the upper bound of the median is known.
     facts.measured.iter().filter_map(median).any(|median| {
         median.gt >= MAX_HEALTHY_FSYNC_MEDIAN_SECS || median.le.is_finite() && median.le > MAX_HEALTHY_FSYNC_MEDIAN_SECS
     })
 }
 
-/// What etcd says of itself before it has read its data.
+/// Messages that etcd logs before it reads its data.
 const BEGINS: &[MessageId] = &[msg::IDENTITY_NAME, msg::IDENTITY_DATA_DIR, msg::START_INITIALIZED];
 
-/// Whether a member's log ends while etcd starts: how that went, it does not tell. A single line is no log that ends; somebody shows a version.
+/// Whether a member's log ends during startup, so that the outcome is unknown. A single line, such as a version, does not count.
 fn only_begins(facts: &Facts) -> bool {
     let latest = |log: &MemberLog, is_it: &dyn Fn(&Sighting) -> bool| {
         Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last)).cloned()
@@ -174,14 +173,14 @@ fn only_begins(facts: &Facts) -> bool {
     })
 }
 
-/// Something that only etcd says. Many programs write Go's log, zap's JSON and `process_…` metrics.
+/// Whether any evidence is specific to etcd. Many programs write Go logs, zap JSON and `process_…` metrics.
 fn has_evidence(facts: &Facts) -> bool {
     let is_known = facts.logs.iter().any(|log| log.log.first.is_some() && log.log.sightings().next().is_some());
     let is_measured = facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::is_of_etcd));
     is_known || is_measured || !facts.health.is_empty() || !facts.statuses.is_empty() || has_recovered_container(facts)
 }
 
-/// Whether etcd's container ended, and has been ready since without a failing probe: a fault and its end. That one is ready shows nothing else.
+/// Whether etcd's container exited and has been ready since, without a failing probe. Readiness alone proves nothing.
 fn has_recovered_container(facts: &Facts) -> bool {
     let is_well =
         |container: &Container| container.run == Run::Running && container.ready == Some(true) && container.probe.is_none();
@@ -189,14 +188,14 @@ fn has_recovered_container(facts: &Facts) -> bool {
         && facts.containers().all(|(_, container)| is_well(container))
 }
 
-/// What there is beside good answers of all members.
+/// The evidence of health beyond the members' healthy responses.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Proof {
-    /// Logs of the window, metrics of the present in bounds, no alarm, one leader.
+    /// Logs of all members, normal recent metrics, no alarm and one leader.
     Whole,
-    /// The same, but a few syncs of the WAL took long.
+    /// Like `Whole`, but some WAL fsyncs were slow.
     Slow,
-    /// Some of it is missing.
+    /// Some of that evidence is missing.
     Part,
 }
 
@@ -205,7 +204,7 @@ fn proof(facts: &Facts) -> Proof {
     let in_bounds = |at: MemberAt| {
         let own = facts.measured.iter().find(|m| m.member == Some(at))?;
         let recent = own.difference(Metric::WalFsync)?;
-        // Where little was written in between, nothing is missing: then all that was written since the start counts too.
+        // With few writes between the samples, the fsyncs since the start count too.
         let is_enough = || own.histogram(Metric::WalFsync, Window::BetweenSamples).is_some();
         let is_fast_since_start = || own.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|all| is_fast(&all));
         Some((recent.count() == 0 || is_fast(&recent)) && (is_enough() || is_fast_since_start()))
@@ -255,7 +254,7 @@ fn grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
 /// Most kinds of harmless lines that are told, the most frequent first.
 const MOST_HARMLESS: usize = 6;
 
-/// Lines that look bad and are not: people send them because they look bad.
+/// Lists alarming lines that are harmless. Users often send logs because of them.
 fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
     let mut kinds: BTreeMap<MessageId, (u64, &'static str, Evidence)> = BTreeMap::new();
     for log in facts.logs.iter().filter(|log| !log.is_prose) {
@@ -277,7 +276,7 @@ fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
     told.collect()
 }
 
-/// Syncs within the wish, in the newest window that says anything; only where they are good enough to speak for health.
+/// Lists the share of fsyncs within etcd's recommendation, for each window that is fast enough to indicate health.
 fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
     let mut out = Vec::new();
     for measured in &facts.measured {
@@ -288,7 +287,7 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
                 continue;
             };
             let quote = measured.last().and_then(|sample| sample.bucket_quote(Metric::WalFsync, RECOMMENDED_FSYNC_SECS));
-            // What is slow at every other sync speaks against health, even where it is no finding.
+            // A slow median is no sign of health, even if it is not a finding.
             let is_fast = histogram.quantile_bounds(0.5).is_some_and(|median| median.le <= RECOMMENDED_FSYNC_SECS);
             let (Some(quote), true) = (quote, p99.le <= 0.5 && is_fast && of > 0) else { continue };
             let member = measured.member.map(|at| facts.key(at));
@@ -306,7 +305,7 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
     out
 }
 
-/// Commands that look for bad news and printed nothing: that filter, on that host, at that time, and no more.
+/// Lists journal searches that printed nothing. Each supports health only for its filter, host and time.
 fn silences(facts: &Facts, words: &Words) -> Vec<Ground> {
     let looks = |command: &str| command.contains("journalctl") && command.contains("grep") && !command.contains("grep -v");
     let silent = facts.echoes.iter().filter(|echo| echo.output_lines == 0 && looks(echo.command.raw()));
@@ -331,7 +330,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
     };
     let health = || vec![words.kinds.health];
     if let Some(Trouble { why, shown }) = trouble {
-        // Who has shown that all answer healthy need not show it again.
+        // If all members are already shown healthy, do not ask for that again.
         let (missing, ask) = match facts.all_healthy() {
             Some(_) => (vec![words.kinds.log, words.kinds.metrics_twice], question(facts, None, ASK_MEASURED, words)),
             None => match ask_silent(facts, words) {
@@ -380,12 +379,11 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
     }
 }
 
-/// To be pasted as it is: etcdctl 3.3 takes the commands of v3 by its environment alone, and a shell passes over the hint for etcd 2. Both
-/// generations in one line would do harm: on a cluster of v3 the old command says "may be unhealthy" where nothing is wrong.
+/// A health check that can be pasted as is: etcdctl 3.3 needs the variable for v3 commands, and the shell ignores the hint for etcd 2. Running both would mislead, because the v2 command reports "may be unhealthy" on a healthy v3 cluster.
 const ASK_HEALTH: &str = "ETCDCTL_API=3 etcdctl endpoint health --cluster; ETCDCTL_API=3 etcdctl endpoint status --cluster -w json \
     # etcd 2: etcdctl cluster-health";
 
-/// Where the release is known, as its etcdctl takes it.
+/// Returns the health check command, adapted to the release if it is known.
 fn ask_health(facts: &Facts, words: &Words) -> String {
     if facts.members.iter().any(|member| member.version.is_some()) {
         return question(facts, None, "{endpoint-health}; {endpoint-status-json}", words);
@@ -393,10 +391,10 @@ fn ask_health(facts: &Facts, words: &Words) -> String {
     ASK_HEALTH.into()
 }
 
-/// What members measure, and say meanwhile.
+/// The commands for two metrics samples and the log of that period.
 const ASK_MEASURED: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
 
-/// Where all members were asked, to ask again would tell the same: what is missing is the log of the one that did not answer well.
+/// Asks for the log of an unhealthy member if all members were already queried, since another query would add nothing.
 fn ask_silent(facts: &Facts, words: &Words) -> Option<String> {
     let is_asked = |at| facts.answers_of(at).next().is_some();
     let silent = facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
@@ -404,7 +402,7 @@ fn ask_silent(facts: &Facts, words: &Words) -> Option<String> {
     facts.expected().all(is_asked).then(ask)
 }
 
-/// The log around the last fault that is over, else the end of the one that is missing.
+/// Asks for the log around the last fault, or else for the end of the missing log.
 fn ask_log(facts: &Facts, without_log: Option<MemberAt>, words: &Words) -> String {
     let fault = |h: &Happening| h.message.class == Class::Fault;
     let when = facts.happenings().iter().rev().find(|h| fault(h)).and_then(|h| h.mark.as_read.clone());

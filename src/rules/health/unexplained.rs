@@ -1,4 +1,4 @@
-//! Trouble that no rule of this release explains: while there is any, nobody is told that the cluster is healthy.
+//! Problems that no rule explains. Any of them prevents a healthy verdict.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -47,17 +47,17 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Trouble in a sentence.
+/// An unexplained problem, described in a sentence.
 pub(super) struct Trouble {
     pub(super) why: String,
-    /// The line whose place the sentence tells.
+    /// The line that the sentence cites.
     pub(super) shown: Option<Quote>,
 }
 
 /// Looks for one kind of trouble.
 type Look = fn(&Facts, &Words) -> Option<Trouble>;
 
-/// What is looked for, the weightiest first, and whether it is more than a single line of a log: that no known line excuses.
+/// The checks, most serious first. The flag marks those that rest on more than a single log line, which no known harmless line can excuse.
 const LOOKS: &[(Look, bool)] = &[
     (dropped, true),
     (differing, true),
@@ -84,24 +84,23 @@ const LOOKS: &[(Look, bool)] = &[
     (quoted, false),
 ];
 
-/// The first trouble, if there is any: answers that contradict each other, data that differ, measurements beyond the
-/// mixin's thresholds, lines of logs that no later good sign ends.
+/// Returns the first problem, such as contradictory responses, differing data, metrics beyond the mixin's thresholds, or logged errors without a later recovery.
 pub(super) fn of(facts: &Facts, words: &Words) -> Option<Trouble> {
     LOOKS.iter().find_map(|(look, _)| look(facts, words))
 }
 
-/// Whether there is trouble that no single line of a log tells.
+/// Whether there is a problem that rests on more than a single log line.
 pub(super) fn is_beyond_logs(facts: &Facts, words: &Words) -> bool {
     LOOKS.iter().any(|(look, is_beyond)| *is_beyond && look(facts, words).is_some())
 }
 
-/// What was not kept could say anything.
+/// Reports dropped evidence, which could contain anything.
 fn dropped(facts: &Facts, words: &Words) -> Option<Trouble> {
     let why = || fill(words.trouble.dropped, &Values::from([("n", facts.dropped.to_string())]));
     (facts.dropped > 0).then(|| Trouble { why: why(), shown: None })
 }
 
-/// Alarms that no rule reads.
+/// Reports alarms other than NOSPACE.
 fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
     let alarm = facts.alarms.iter().find(|alarm| alarm.kind != AlarmKind::NoSpace)?;
     let kind = match &alarm.kind {
@@ -114,7 +113,7 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
 
 /// Answers of one `endpoint status` that cannot all be true of one healthy cluster.
 fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
-    // Of a member that was asked twice the later answer counts.
+    // If a member was queried twice, the later response counts.
     let mut texts: BTreeMap<&str, BTreeMap<MemberAt, &Known<Status>>> = BTreeMap::new();
     for (at, status) in &facts.statuses {
         texts.entry(status.quote.citation().path()).or_default().insert(*at, status);
@@ -147,7 +146,7 @@ fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
 }
 
-/// A member that was without a leader for a while more than once, the last time a moment ago: what comes back after a good sign is not over.
+/// Returns a member that was leaderless more than once, most recently just before the collection. A recurring fault is not over.
 fn left_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     let times = facts.times_without_leader();
     let last = times.iter().rfind(|time| is_collected_soon(facts, time.until))?;
@@ -155,7 +154,7 @@ fn left_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     (count > 1).then_some((last.log, last.until, count))
 }
 
-/// Whether a client found no member, and all answered well to the next command below it: it was given another address then, or its certificate.
+/// Whether a client found no member, but all were healthy in a later command in the same file. The user then corrected the address or certificate.
 fn is_asked_anew(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
     const FOUND_NONE: &[&str] = &["cluster is unavailable or misconfigured", "failed to list members"];
     let at = quote.citation();
@@ -175,7 +174,7 @@ fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
     const OF_CHANGE: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
     let says = |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
     let errors = facts.errors.iter().map(|error| (&error.text, &error.quote));
-    // kubeadm asks again until a new member has caught up, and each time its client warns.
+    // kubeadm retries until a new member has caught up, and its client warns each time.
     let is_patient = |text: &Untrusted| says(text, &["learner member which is in sync with leader"]);
     let warnings = facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_patient(text));
     let is_well = facts.all_healthy().is_some();
@@ -189,13 +188,13 @@ fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
 }
 
-/// A fault that somebody reports in a sentence, though all that was asked answered well.
+/// Reports a fault that the user describes in prose although all queries succeeded.
 fn quoted(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (means, quote) = facts.unheard.as_ref()?;
     Some(say(facts, words.trouble.quoted, quote, None, [("means", words.elsewhere(means))]))
 }
 
-/// A sentence with the place of the line that shows it, whose that is, and further values.
+/// Builds a problem from a sentence, filling in the line's location, its member and further values.
 pub(super) fn say<const N: usize>(
     facts: &Facts,
     sentence: &str,
@@ -218,14 +217,14 @@ fn differing(facts: &Facts, words: &Words) -> Option<Trouble> {
 
 fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_learner = |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
-    // A host that can be nobody but a learner that has not started yet.
+    // A host that can only be a learner that has not started yet.
     let is_its_host =
         |at| facts.member(at).is_some_and(|m| !m.maybe.is_empty() && m.maybe.iter().all(|other| is_learner(*other)));
     let is_voter = |at| !is_learner(at) && !is_its_host(at);
-    // A collection that asked without the right certificates, and got an answer where it had them, tells of itself.
+    // Ignore the collector's attempts with wrong certificates if another attempt succeeded.
     let is_own = |answer: &HealthAnswer| {
         let reason = answer.reason();
-        // A port with TLS ends a request by plain HTTP without a word.
+        // A TLS port closes a plain HTTP request without a response.
         let is_cut = answer.error.as_ref().is_some_and(|error| error.raw().contains("Empty reply from server"));
         let is_of_asker = is_cut
             || matches!(
@@ -239,15 +238,14 @@ fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
 }
 
-/// Members that answered that they are well, and took long for it one and all.
+/// Reports a slow healthy response, if at least half of all responses were slow.
 fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
     let took = || facts.health.iter().filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took);
     let slow = took().filter(|took| *took >= SLOW_HEALTH_CHECK_MEDIAN).count();
     (slow > 1 && slow * 2 >= took().count()).then(|| slow_answer(facts, words)).flatten()
 }
 
-/// A member that answered that it is well, and took seconds for it. Where it was asked often, half of its answers have to be in time: the others came at one
-/// bad moment.
+/// Reports a healthy response that took a second or more. For a member queried often, it is only a spike if at least half of its responses were fast.
 fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
     let is_slow = |answer: &&HealthAnswer| answer.took >= Some(VERY_SLOW_HEALTH_CHECK);
@@ -261,7 +259,7 @@ fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
 }
 
-/// A member that is far behind in applying; or a little, and answers late.
+/// Reports a member that is far behind in applying, or slightly behind and slow to respond.
 fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.statuses.iter().find_map(|(at, status)| {
         let behind = status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
@@ -275,7 +273,7 @@ fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// A member whose log ends in an election that nobody won, and of which nothing later tells.
+/// Reports a member whose log ends in a failed election, with no later sign of health.
 fn in_vain(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_well =
         |log: &MemberLog| log.member.is_some_and(|at| facts.healthy_answer(at).is_some()) || facts.all_healthy().is_some();
@@ -293,7 +291,7 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// etcd that keeps several processors busy, where nobody saw that all members answer.
+/// Reports an etcd that keeps several CPUs busy, unless all members responded as healthy.
 fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY_ETCD_CPU_PERCENT);
     let (shown, usage) = facts.usages().find(|(_, usage)| is_busy(usage)).filter(|_| facts.all_healthy().is_none())?;
@@ -302,7 +300,7 @@ fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(Trouble { why: fill(words.trouble.busy, &values), shown: Some(shown.quote.clone()) })
 }
 
-/// What `etcdctl check perf` found too slow.
+/// Reports a failure of `etcdctl check perf`.
 fn checked(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (shown, check) = facts.perf_failures().next()?;
     Some(say(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
@@ -317,12 +315,12 @@ fn logged(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(say(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
 }
 
-/// Lines of a log that tell of trouble.
+/// Returns the sightings in a log that indicate a problem.
 fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'f Sighting> {
     log.log.sightings().filter(|seen| is_trouble(facts, log, seen))
 }
 
-/// What logs complain of: the last line of each message, and the first that is not known.
+/// Returns the problem lines of all logs: the last line of each message, and the first unrecognized line.
 fn complained(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
     let are_read = facts.all_healthy().is_none();
     facts.logs.iter().flat_map(move |log| {
@@ -331,16 +329,15 @@ fn complained(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<
     })
 }
 
-/// The same as evidence.
+/// Returns the problem lines of all logs as evidence.
 pub fn complaints(facts: &Facts) -> impl Iterator<Item = Evidence> {
     complained(facts).map(|(log, mark, _)| line_of(facts, log, mark))
 }
 
-/// Whether a line tells of trouble that is not over. A healthy answer cures what keeps a member from starting, being reached or
-/// serving, if it was not given before the line was written; other faults let a member serve, and it cures none of them.
+/// Whether a sighting indicates a problem that is not over. A later healthy response resolves faults that stop a member from starting, being reached or serving. It does not resolve faults with which a member can serve.
 fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let last = &sighting.last;
-    // A rule that reads a message may pass over it for what its error says: how a process ended is trouble all the same.
+    // A rule may skip a message because of its error text, but an exit is still a problem.
     let is_told = is_read(sighting.message.id) && !(sighting.message.fatal && facts.cure_of_start(log, last).is_none());
     if is_told
         || is_over(facts, log, sighting)
@@ -361,23 +358,23 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     }
 }
 
-/// Whether etcd refused its own gateway, or that one says so.
+/// Whether the sighting is etcd rejecting its own gateway, as logged by either side.
 fn is_of_gateway(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
-    // Whose certificate is for servers alone cannot show it as a client.
+    // A server-only certificate cannot be used as a client certificate.
     let says_so = || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
     let is_clients = sighting.message.id == msg::GRPC_RECONNECT;
     (is_refused || is_clients) && are_of_gateway(facts) || is_clients && says_so()
 }
 
-/// Whether a few commands ended their connections because they do not trust etcd's certificate. With TLS 1.3 etcd takes that word for altered bytes.
+/// Whether a few commands closed their connections because they distrust etcd's certificate. With TLS 1.3, etcd logs that alert as corrupted data.
 fn is_of_distrust(sighting: &Sighting) -> bool {
     let told = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
     let count = told.map(|told| told.count).sum::<u64>();
     sighting.message.id == msg::CLIENT_TLS_REJECTED && count == sighting.count && is_brief(sighting)
 }
 
-/// Whether all members answered healthy, not before this time; of a stranger's log, who is none of them, that says nothing.
+/// Whether all members responded as healthy at or after `when`. Always false for the log of a non-member.
 pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
     let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.maybe.is_empty()));
     let is_late = |answered: Option<When>| match (answered, when) {
@@ -387,17 +384,16 @@ pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>)
     is_member && facts.all_healthy().is_some_and(|answers| answers.iter().all(|answer| is_late(answer.when)))
 }
 
-/// What etcd prints of a request that took long: a line as it applies it, and from 3.4 on another one that says what it was.
+/// Messages of a slow request: one when it is applied and, from 3.4 on, one with its details.
 const SLOW_REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 
-/// Whether all slow requests that logs tell of are such gusts.
+/// Whether all logged slow requests are brief spikes.
 pub fn are_gusts(facts: &Facts) -> bool {
     let mut logs = facts.logs.iter();
     logs.all(|log| log.log.sightings().filter(|s| SLOW_REQUESTS.contains(&s.message.id)).all(|s| is_gust(log, s)))
 }
 
-/// A few requests that took some tenths of a second, in all that was sent or lately: a busy host's weather. Batches of writes that were slow to apply are
-/// none.
+/// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as is normal on a busy host. Slow batches of writes never count as such.
 pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_weather = |count: u64, longest: Option<Duration>| {
         let is_below = |most: u64, limit: u128| count <= most && longest.is_none_or(|took| took.as_micros() < limit);
@@ -408,7 +404,7 @@ pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
     else {
         return false;
     };
-    // Days of a log have more of them, and say the more about the present.
+    // A log of several days has more of them, so look at the recent ones.
     let is_late = |beat: &&Beat| {
         log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= STAYS) && !is_of_boot(log, beat)
     };
@@ -420,7 +416,7 @@ pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
         || is_mild && is_weather(lately().count() as u64, lately().filter_map(|beat| beat.long).max())
 }
 
-/// Whether something was slow soon after the start of etcd, and a while ago.
+/// Whether an event occurred soon after etcd started, and some time ago.
 fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
     let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
     let since = start.and_then(|start| beat.when.difference(&start.when?));
@@ -430,12 +426,11 @@ fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
 
 fn is_weather(log: &MemberLog, sighting: &Sighting) -> bool {
     let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US) || is_gust(log, sighting);
-    // The advice that etcd prints under each slow apply, and under each late heartbeat, says nothing by itself.
+    // The advice that etcd prints after each slow apply or late heartbeat means nothing by itself.
     small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
 }
 
-/// A later good sign of the same member's logs that the trouble would have prevented: the peer came up, the member serves again, a leader was
-/// elected. What systemd says of a unit is over when etcd's own log on that host says that it serves again.
+/// Whether the member's logs show a later recovery: the peer connected, the member serves again, or a leader was elected. A systemd failure is over once etcd on that host serves again.
 fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let serves_again = || {
         let of_host = |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;

@@ -1,4 +1,4 @@
-//! What leaves a healthy verdict less sure, though nothing speaks against it: a moment ago something happened, and the evidence does not tell why.
+//! Recent unexplained events that lower the confidence of a healthy verdict without contradicting it.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use crate::{
     words::{Kinds, Values, Words, fill},
 };
 
-/// The evidence that would tell, and the command for it.
+/// The evidence that would resolve a doubt, and the command that collects it.
 struct Doubt {
     missing: fn(&Kinds) -> &'static str,
     ask: &'static str,
@@ -30,7 +30,7 @@ type Look = fn(&Facts) -> Option<Doubt>;
 
 const LOOKS: &[Look] = &[unheard, slower, away, uncompared];
 
-/// The first doubt, with what would settle it.
+/// Returns the first doubt, with the evidence that would resolve it.
 pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
     let doubt = LOOKS.iter().find_map(|look| look(facts))?;
     let missing = (doubt.missing)(&words.kinds);
@@ -39,11 +39,10 @@ pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
     Some(Gap { code: Code::HEALTHY, why, missing: vec![missing], ask, of: Vec::new(), shown: None, is_possible_cause: false })
 }
 
-/// What a member tells another one that it does not know, in etcd 3.1 to 3.7: it began without the cluster's members (`rafthttp`, stream.go).
+/// The error of a member that started without the cluster's members and does not know its peer (`rafthttp`, stream.go, 3.1 to 3.7).
 const STRANGER: &str = "failed to find local node";
 
-/// A member answers and another one has not heard of it since it lost it, and its own log, which would tell why, was not sent. Who came back was restarted
-/// as a rule, and that is no doubt, unless it came back as one that knows nobody.
+/// Returns a doubt if a peer recently lost a member that has no log in the evidence. A member that reconnected was usually just restarted, which is no doubt unless it no longer knows its peers.
 fn unheard(facts: &Facts) -> Option<Doubt> {
     let has_log = |at: MemberAt| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
     let is_back = |log: &MemberLog, lost: &Sighting| {
@@ -60,7 +59,7 @@ fn unheard(facts: &Facts) -> Option<Doubt> {
     Some(Doubt { missing: |kinds| kinds.log, ask: "{last-logs}", at: Some(at) })
 }
 
-/// One member needs many times longer than each of the others whenever it is asked, and its own measurements were not sent.
+/// Returns a doubt if a member without metrics always responds several times slower than the others.
 fn slower(facts: &Facts) -> Option<Doubt> {
     let took = |at: MemberAt| -> Vec<Duration> {
         facts.answers_of(at).filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took).collect()
@@ -78,7 +77,7 @@ fn slower(facts: &Facts) -> Option<Doubt> {
     Some(Doubt { missing: |kinds| kinds.metrics_twice, ask: "{metrics}; sleep 15; {metrics}", at: Some(at) })
 }
 
-/// A leader did not run for so long that it was replaced, and is too well now for any cause to show.
+/// Returns a doubt if a leader recently stalled long enough to be replaced, but shows no cause now.
 fn away(facts: &Facts) -> Option<Doubt> {
     let is_long = |late: &Late<'_>| {
         let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
@@ -94,8 +93,7 @@ fn away(facts: &Facts) -> Option<Doubt> {
 /// Releases whose `etcdctl` cannot compare data (`endpoint hashkv`, from 3.3 on).
 const WITHOUT_HASHES: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
 
-/// A member was started again a moment ago, and nobody asked the members for more than `/health` since, neither for their alarms nor for their data: a member
-/// answers healthy with whatever data it found.
+/// Returns a doubt if a member just restarted and only `/health` was checked since. A member reports healthy with whatever data it found.
 fn uncompared(facts: &Facts) -> Option<Doubt> {
     let is_asked =
         !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() || !facts.statuses.is_empty() || facts.no_alarms.is_some();

@@ -73,7 +73,7 @@ impl Procedure {
                 chosen.to_vec()
             }
         };
-        // Without a chosen member, nobody knows which ones the others are.
+        // Without a chosen member, the other members are unknown.
         let others = if chosen.is_empty() { Vec::new() } else { others };
         let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
         planner.add(&variant.steps, Filling { values: &values, cluster: &cluster, ..*filling }, false);

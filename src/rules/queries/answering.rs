@@ -1,4 +1,4 @@
-//! Which members answer and which do not, for a step that goes from one member to the next.
+//! Determines which members respond, for a step that visits each member in turn.
 
 use crate::{
     facts::{Facts, MemberAt, address_of, is_local},
@@ -7,8 +7,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// Tells the steps who does not answer (`silent`), and the addresses of the others, the leader's last (`answering`): a member that hangs would end
-/// the round before the leader's turn. Nothing is told where all answer, where somebody's state is not known, and where the platform has a way of its own.
+/// Adds the unresponsive members (`silent`) and the endpoints of the rest, the leader's last (`answering`). A hung member would otherwise end the loop before the leader's turn. Adds nothing if all respond, a member's state is unknown, or the platform has its own command.
 pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
     let platform = facts.platform.as_ref().map_or(&PLAIN, |known| known.value);
     let goes_round = platform.commands("defrag", false).first().is_some_and(|command| command.contains("{each}"));

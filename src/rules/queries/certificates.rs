@@ -1,4 +1,4 @@
-//! Certificates outside their time: what members and clients say of them, and what their own dates say.
+//! Certificates outside their validity period, from errors of members and clients and from the certificates' own dates.
 
 use jiff::SignedDuration;
 
@@ -14,17 +14,16 @@ use crate::{
     text::Untrusted,
 };
 
-/// On which side of its time a certificate is.
+/// The side of its validity period on which a certificate is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::rules) enum Side {
-    /// Its time is over.
+    /// The certificate has expired.
     After,
-    /// Its time has not come.
+    /// The certificate is not valid yet.
     Before,
 }
 
-/// Adds certificates that are outside their time to what lines tell: to the finding of the same member, or as one of their own, with the
-/// page's variant `shown`. What time it is says the evidence, never a clock.
+/// Combines the finding from errors with the certificates that are outside their validity period. Each joins the finding of its member, or gets its own with the variant `shown`. The current time comes from the evidence, never from the system clock.
 pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) -> Ruling {
     let mut drafts = Vec::from_iter(told);
     let is_well = facts.all_healthy().is_some();
@@ -32,7 +31,7 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
     let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
     let is_clients = |draft: &Draft| draft.values.contains_key(CLIENT);
     if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || bearer(facts, shown, certificate).is_some()) {
-        // The certificates of etcd itself need renewing, and its probes and its gateway show them as clients. One renewal covers all.
+        // etcd's own certificates need renewal, and its probes and gateway also use them as clients. One renewal covers all.
         drafts.retain(|draft| !is_clients(draft));
         others.extend(of_api_server);
     } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
@@ -50,7 +49,7 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
     }
     for (shown, certificate) in others {
         let member = bearer(facts, shown, certificate);
-        // Of members that refuse each other each one's log accuses the others alone.
+        // When members reject each other, each log blames only the peers.
         let own = member.filter(|_| is_of_etcd(shown, certificate));
         if let (Some(at), Some(draft)) = (own, drafts.first_mut().filter(|draft| draft.is_worded("active")))
             && !draft.members.contains(&at)
@@ -62,7 +61,7 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
             None => shown.host.is_none() || draft.members.is_empty(),
         });
         if let Some(draft) = found {
-            // What the program says that looks at it, and its own dates: two kinds.
+            // The verifier's error and the certificate's dates are independent evidence.
             draft.agree([screens::line(facts, shown)]).reword_active("active");
             continue;
         }
@@ -87,7 +86,7 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
     Ruling::of_logs(facts, drafts)
 }
 
-/// How long a certificate must still be good so that nobody has to look at it now.
+/// A certificate that is valid for longer than this needs no attention now.
 const LONG: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 /// Whether the evidence has the certificates of all other members, and none of them ends soon.
@@ -112,13 +111,13 @@ fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {
     }
 }
 
-/// Whether words around it say that it is one of etcd's.
+/// Whether the command, subject, issuer or names mention etcd.
 fn is_of_etcd(shown: &Shown, certificate: &Certificate) -> bool {
     let words = shown.command.iter().chain(&certificate.subject).chain(&certificate.issuer).chain(&certificate.names);
     words.map(Untrusted::raw).any(|words| words.to_ascii_lowercase().contains("etcd"))
 }
 
-/// Whether it is the certificate that the API server shows to etcd: kubeadm has this name in its file, its subject and its list.
+/// Whether this is the API server's client certificate for etcd. kubeadm uses this name for the file, the subject and its listing.
 fn is_of_api_server(shown: &Shown, certificate: &Certificate) -> bool {
     certificate.subject.as_ref().or(shown.command.as_ref()).is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
 }
@@ -128,7 +127,7 @@ fn is_of_another(shown: &Shown) -> bool {
     shown.command.as_ref().is_some_and(|command| command.raw().contains("-connect"))
 }
 
-/// Whose certificate it is: of the only member that its names fit, else of the host on which it was looked at.
+/// Returns the certificate's owner: the only member that matches its names, or else the member on whose host it was inspected.
 fn bearer(facts: &Facts, shown: &Shown, certificate: &Certificate) -> Option<MemberAt> {
     let is_named = |words: &str| certificate.names.iter().any(|name| name.raw().eq_ignore_ascii_case(words));
     let fits = |at: &MemberAt| {
@@ -138,7 +137,7 @@ fn bearer(facts: &Facts, shown: &Shown, certificate: &Certificate) -> Option<Mem
         })
     };
     let mut fitting = (0..facts.members.len()).filter(fits);
-    // One certificate for all members names them all.
+    // A certificate shared by all members matches several.
     match (fitting.next(), fitting.next()) {
         (Some(at), None) => Some(at),
         _ => member_of(facts, shown).filter(|_| !is_of_another(shown)),

@@ -35,7 +35,7 @@ fn is_of_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
     if complaint.message.id == CLIENT_REJECTED {
         return true;
     }
-    // Before 3.5 the line does not name the port. A proxy can make a peer look like any address, so the links between the members must be up.
+    // Before 3.5 the line does not name the port. A peer behind a proxy can have any address, so require that all peer links are up.
     let is_peer_port = complaint.last.quote.excerpt().raw().contains("on peer endpoint");
     if is_peer_port || facts.lost_links().iter().any(|link| link.up_again.is_none()) {
         return false;
@@ -57,7 +57,7 @@ fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
     reasons.flat_map(|reasoned| &reasoned.remotes).map(|remote| host_of(remote.raw())).collect()
 }
 
-/// Log lines in which a gRPC client says that its certificate was refused, with their number.
+/// Returns the log lines in which a gRPC client reports that its certificate was rejected, with their count.
 fn told_refusals(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)> {
     facts.sightings(msg::GRPC_RECONNECT).flat_map(|(log, seen)| {
         let echoes = [Reason::CertEcho, Reason::CertEchoOutsideTime].into_iter().filter_map(|reason| seen.reasons.get(&reason));
@@ -65,7 +65,7 @@ fn told_refusals(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)
     })
 }
 
-/// A recent line in which a client's own log says that it was refused. Such a client is a running program, not a typed command.
+/// Returns a recent rejection from a client's own log. Such a client is a running program, not a typed command.
 pub(in crate::rules) fn told_by_client(facts: &Facts) -> Option<Evidence> {
     let is_servers = |log: &MemberLog| log.log.sightings().any(|seen| REFUSALS.contains(&seen.message.id));
     let mut told = told_refusals(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));

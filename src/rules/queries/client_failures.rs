@@ -1,4 +1,4 @@
-//! What rules share whose fault clients tell of: what etcdctl, curl, health checks and applications were told.
+//! Shared code for faults that clients report: the errors of etcdctl, curl, health checks and applications.
 
 use crate::{
     bundle::Quote,
@@ -21,22 +21,21 @@ pub(in crate::rules) fn shown(facts: &Facts, failure: &Failure<'_>) -> Evidence 
     }
 }
 
-/// Whether who tells of it may still have it: a client tries again within minutes, and one that writes on without it reached etcd since.
+/// Whether the client may still have the failure. Clients retry within minutes, so a log that continues without it means that etcd was reached.
 pub(in crate::rules) fn is_present(failure: &Failure<'_>) -> bool {
     failure.count < 2 || !failure.log.is_some_and(|(log, last)| is_long_over(log, last))
 }
 
-/// Whether it is a request of the collection, which others of it show to be wrong: where a member answers one of them, it is not the member that refuses.
+/// Whether this is a failed attempt of the collector although all members responded as healthy to its other requests.
 fn is_of_collection(facts: &Facts, failure: &Failure<'_>) -> bool {
     !facts.collections.is_empty() && failure.log.is_none() && facts.all_healthy().is_some()
 }
 
-/// Whether etcd asked itself: its gateway for JSON is a client with the certificate of the server, which need not be one for clients (`embed/serve.go`, 3.0
-/// to 3.7). Other clients have nothing of it.
+/// Whether the line comes from etcd's JSON gateway. It connects with the server certificate, which may lack client usage (`embed/serve.go`, 3.0 to 3.7). Other clients are not affected.
 pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quote) -> bool {
-    // A unit that starts etcd by a shell gives its first lines the name of that.
+    // If a unit starts etcd through a shell, the first lines carry the shell's name.
     const STARTERS: &[&str] = &["bash", "sh"];
-    // An API server beside it would have a trouble of its own.
+    // The same error from an API server on that host would be a real problem.
     let is_etcds = |process: &Untrusted| process.raw().starts_with("etcd") || STARTERS.contains(&process.raw());
     if !log.writer.process.as_ref().is_none_or(is_etcds) {
         return false;
@@ -47,20 +46,20 @@ pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quo
         return true;
     }
     let is_named = |url: &str| line.contains(address_of(url));
-    // Without a list of members its own word tells where it serves.
+    // Without a member list, the published client URLs show where it serves.
     let is_published = |published: &Sighting| {
         let urls = published.last.quote.excerpt().raw().split_once("ClientURLs:[").and_then(|(_, urls)| urls.split(']').next());
         urls.is_some_and(|urls| urls.split_whitespace().any(is_named))
     };
     let own = log.member.and_then(|at| facts.member(at));
-    // It dials what the server listens at.
+    // The gateway dials the server's listen address.
     let here = ["->127.0.0.1:", "{127.0.0.1:", "Addr: \"127.0.0.1:", "Addr: \"[::]:", "Addr: \"[::1]:", "Addr: \"0.0.0.0:"];
     let is_here = here.iter().any(|dialled| line.contains(dialled));
     own.is_some_and(|member| is_here || member.endpoints.iter().any(|url| is_named(url.raw())))
         || facts.sightings(msg::SERVING_PUBLISHED).any(|(other, seen)| other.writer.host == log.writer.host && is_published(seen))
 }
 
-/// Whether nobody was refused for a certificate but that gateway.
+/// Whether the gateway is the only client with certificate errors.
 pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
     const REASONS: &[Reason] = &[Reason::CertRefused, Reason::CertAuthority, Reason::CertEcho];
     let mut failures = facts.failures();
@@ -69,10 +68,10 @@ pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
     !failures.is_empty() && failures.iter().all(is_it)
 }
 
-/// Longest error that a sentence repeats, in characters; the quoted line has all of it.
+/// Maximum length of an error in a sentence, in characters. The quoted line has the full text.
 const MOST_WORDS: usize = 120;
 
-/// The end of a long error: programs in Go write the cause last.
+/// Returns the end of a long error, since Go programs put the cause last.
 fn end(error: &str) -> String {
     let skipped = error.chars().count().saturating_sub(MOST_WORDS);
     let end: String = error.chars().skip(skipped).collect();
@@ -82,10 +81,9 @@ fn end(error: &str) -> String {
     }
 }
 
-/// The finding of a rule whose fault only clients tell of. The page's variant is `clients`, with `{count}` and `{error}`.
+/// Builds the finding for a fault that only clients report. The page variant is `clients`, with `{count}` and `{error}`.
 ///
-/// What one client was told can be that client's own fault: so it is a warning, and says nothing of what the others get; where a member that
-/// it asked answers others healthy, they are not hurt.
+/// The error can be the client's own fault, so this is a warning with unknown impact. If the queried members are healthy for other clients, there is no impact.
 pub(in crate::rules) fn draft(facts: &Facts, reasons: &[Reason]) -> Option<Draft> {
     let mut failures = facts.failures();
     failures.retain(|failure| {

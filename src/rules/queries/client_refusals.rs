@@ -1,4 +1,4 @@
-//! Refusals that clients get for what they ask: lines that say so, and counts of gRPC's answers.
+//! Client requests that etcd rejects, from log lines and from gRPC response counters.
 
 use super::{
     client_failures,
@@ -23,30 +23,30 @@ use crate::{
 /// One kind of refusal.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Refusal {
-    /// Messages that tell it by themselves.
+    /// Messages that show the refusal by themselves.
     pub(in crate::rules) messages: &'static [MessageId],
-    /// A reason with which `request-failed`, and who was refused, tells it.
+    /// The reason that shows the refusal in `request-failed` and in client errors.
     pub(in crate::rules) reason: Reason,
-    /// Lines from which on it is more than one client's slip.
+    /// Minimum number of lines; fewer are a one-off client error.
     pub(in crate::rules) fewest: u64,
-    /// gRPC's code for it.
+    /// The gRPC status code of the refusal.
     pub(in crate::rules) code: &'static str,
-    /// The methods that get the code for this (`grpc_server_handled_total`); none: all.
+    /// The methods for which the code means this refusal (`grpc_server_handled_total`). Empty means all.
     pub(in crate::rules) methods: &'static [&'static str],
-    /// A method whose use gives the code other reasons: then counts alone say nothing.
+    /// A method that returns the code for other reasons. If it is in use, the counters alone prove nothing.
     pub(in crate::rules) unless: &'static str,
-    /// Says better what goes on, where more is known of it.
+    /// Refines the finding when more is known.
     pub(in crate::rules) more: Option<fn(&Facts, &mut Draft)>,
 }
 
-/// Answers from which on it is more than one client's slip.
+/// Minimum number of counted responses; fewer are a one-off client error.
 const FEWEST_ANSWERS: u64 = 3;
 
 impl Refusal {
     /// One finding for the whole cluster: it concerns clients, and no member. The page's variants are `active`, `counted` and `over`.
     pub(in crate::rules) fn judge(&self, facts: &Facts) -> Ruling {
         let Lines { count: lines, is_leaders, is_active, seen } = self.lines(facts);
-        // Who was refused tells it as plainly as who refused.
+        // A client's error is as good as etcd's own log line.
         let told = facts.failures();
         let told: Vec<_> = told
             .iter()
@@ -55,17 +55,17 @@ impl Refusal {
         let (answers, counted) = answers(facts, self.code, self.methods);
         let is_counted = answers >= FEWEST_ANSWERS && !is_used(facts, self.unless) && !are_of_etcdctl(facts, self.code);
         let is_logged = (lines >= self.fewest || is_leaders) && !seen.is_empty() || !told.is_empty();
-        // etcd's log has what its clients were told: that is counted once.
+        // etcd's log and the clients report the same errors, so count them once.
         let lines = if lines >= self.fewest { lines } else { lines.max(told.iter().map(|failure| failure.count).sum()) };
         let is_over = is_logged && !is_active && told.is_empty();
         let last = seen.last().map(|(_, mark)| mark.clone()).filter(|_| is_logged);
-        // Both sides have their say: one knows the client's address, the other the keys.
+        // Quote both sides: one shows the client's address, the other the keys.
         let most = if seen.is_empty() { usize::MAX } else { 3 };
         let told = told.into_iter().take(most).map(|failure| client_failures::shown(facts, failure));
         let shown = told.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
         let variant = if is_logged { "active" } else { "counted" };
         let Some(mut draft) = Draft::of(variant, shown.chain(counted.into_iter().filter(|_| is_counted)).take(6)) else {
-            // The collection was refused, for it was given no user name.
+            // The collector was rejected because it was given no user name.
             let is_open = self.reason == Reason::AuthRefused && facts.all_healthy().is_none();
             let own = facts.answered_failures();
             let own = || own.iter().filter(|failure| failure.reason != Some(Reason::Compacted) && is_own(facts, failure));
@@ -91,7 +91,7 @@ impl Refusal {
         Ruling::Fail(vec![draft])
     }
 
-    /// What logs of members say.
+    /// Collects the refusals in the members' logs.
     fn lines(&self, facts: &Facts) -> Lines {
         let mut out = Lines::default();
         let mut most = 0;
@@ -110,7 +110,7 @@ impl Refusal {
             out.is_active |= !is_long_over(log, last);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
-        // Of a login that is refused etcd prints two lines, and who asks all members has one refused by each. Nobody mistypes a token that has run out.
+        // etcd logs two lines per failed login, and querying all members fails once on each. An expired token is never a typo.
         if self.reason == Reason::AuthRefused && most == 1 && !is_run_out(facts) {
             out.count = 1;
         }
@@ -118,23 +118,23 @@ impl Refusal {
     }
 }
 
-/// Lines that tell of a refusal.
+/// The log lines that show a refusal.
 #[derive(Default)]
 struct Lines {
     count: u64,
-    /// Whether one is of the leader's own request: once is no slip of a client.
+    /// Whether one concerns the leader's own request, which cannot be a client error.
     is_leaders: bool,
     is_active: bool,
     seen: Vec<(Evidence, Mark)>,
 }
 
-/// What an API server writes when one of its watches fell behind a compaction. It lists anew and goes on by itself.
+/// An API server's error when a watch falls behind a compaction. It lists again and recovers by itself.
 const WATCH: &str = "watch chan error";
 
-/// Most lines that somebody chooses to send.
+/// Evidence up to this many lines counts as an excerpt that the user selected.
 const MOST_CHOSEN: u64 = 100;
 
-/// Whether nobody but watches of API servers was refused.
+/// Whether only API server watches were refused.
 pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     let failures = facts.failures();
     let told = failures.iter().filter(|failure| failure.reason == Some(Reason::Compacted)).map(|failure| failure.quote);
@@ -143,36 +143,35 @@ pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     lines.peek().is_some() && lines.all(|is_watch| is_watch)
 }
 
-/// Says that it is no more than that.
+/// Rewords the finding as normal behavior if only watches were refused.
 pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut Draft) {
     if are_watches(facts) {
         draft.reword_active("watches").value("normal", "");
-        // Who sends that line alone asks about it; in a whole log it stands as a matter of course.
+        // A user who sends only this line is asking about it. In a full log it is routine.
         if facts.all_healthy().is_some() || facts.lines > MOST_CHOSEN {
             draft.at_most(Severity::Info);
         }
     }
 }
 
-/// Whether a client uses its signed token beyond its time, and does not get over it: whoever does asks for a new one at once (`clientv3`), and a log that
-/// goes on has a few such lines as a matter of course.
+/// Whether a client keeps using an expired JWT. `clientv3` requests a new one at once, so a few such lines in a full log are routine.
 pub(in crate::rules) fn is_run_out(facts: &Facts) -> bool {
     let says_so = |line: &str| EXPIRED.iter().any(|words| line.contains(words));
     let is_chosen = facts.lines <= MOST_CHOSEN && !facts.is_served();
     is_chosen && facts.sightings(msg::AUTH_TOKEN_UNREADABLE).any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
 }
 
-/// What the library for signed tokens says of one whose time is over (`jwt-go` in 3.2 to 3.5, `golang-jwt` since).
+/// The JWT library's errors for an expired token (`jwt-go` in 3.2 to 3.5, `golang-jwt` since).
 const EXPIRED: &[&str] = &["Token is expired", "token is expired"];
 
-/// Says that it is the token's time, and no password.
+/// Rewords the finding if the cause is an expired token rather than a password.
 pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut Draft) {
     if is_run_out(facts) {
         draft.reword_active("expired");
     }
 }
 
-/// Whether it is the number of operations that is too large, however small they are.
+/// Rewords the finding if a transaction has too many operations rather than too many bytes.
 pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut Draft) {
     let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
     let is_told = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
@@ -181,35 +180,32 @@ pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut Draft) {
     }
 }
 
-/// What etcd says to who has no user name, or to a client whose certificate is no user's.
+/// etcd's errors for a client without a user name, or whose certificate matches no user.
 const UNNAMED: &[&str] = &["user name is empty", "user name not found", "auth: user not found"];
 
-/// What etcd says to a token that it does not know. A member learns of each with raft's log: who logs in at one and asks the next at once, as
-/// `etcdctl --cluster` does, can be faster than that (`applierV3backend.Authenticate`, 3.1 to 3.6), and so can a client that changes its member.
+/// etcd's error for an unknown token. Members learn of tokens through raft (`applierV3backend.Authenticate`, 3.1 to 3.6). A client that logs in on one member and immediately queries another, like `etcdctl --cluster`, can be faster than that.
 const UNKNOWN_TOKEN: &str = "invalid auth token";
 
-/// The same in a member's log.
+/// The message for an unknown token in a member's log.
 const INVALID_TOKEN: MessageId = msg::CLIENT_INVALID_TOKEN;
 
-/// Lines of that in one log from which on a client does not get over it.
+/// Minimum number of invalid-token lines in one log for a client that does not recover.
 const FEWEST_TOKENS: u64 = 5;
 
-/// The line by which a member shows that it refuses good tokens, since it is slow to apply the logins that gave them (`isValidSimpleToken`,
-/// etcdserver/v3_server.go, 3.0).
+/// Returns the line that shows a member rejecting valid tokens because it applies logins late (`isValidSimpleToken`, etcdserver/v3_server.go, 3.0).
 pub(in crate::rules) fn late_login(facts: &Facts) -> Option<&Quote> {
     facts.sightings(msg::AUTH_LOGIN_LATE).next().map(|(_, seen)| &seen.last.quote)
 }
 
-/// Whether a line tells of such a token.
+/// Whether a line reports a token that was rejected because its login was applied late.
 pub(in crate::rules) fn is_late(facts: &Facts, line: &Untrusted) -> bool {
     line.raw().contains(UNKNOWN_TOKEN) && late_login(facts).is_some()
 }
 
-/// What etcd says to a user who is not root and asks for the state of members.
+/// etcd's error when a user other than root queries the state of members.
 const NO_RIGHTS: &str = "permission denied";
 
-/// Whether it is the collection itself that was refused, for it was given no user name or one without rights, for its token was too young, or for the data
-/// that it wanted to compare were compacted a moment before: that is a gap of the bundle, and no client's trouble.
+/// Whether the collector itself was refused: it had no user name or no permission, its token was too new, or the revision to compare was just compacted. That is a gap in the bundle, not a client problem.
 fn is_own(facts: &Facts, failure: &Failure<'_>) -> bool {
     let says = |words: &str| failure.words.raw().contains(words);
     let is_early = || facts.is_served() && says(UNKNOWN_TOKEN);
@@ -221,8 +217,7 @@ fn is_own(facts: &Facts, failure: &Failure<'_>) -> bool {
 /// Requests for the state of members, which applications do not send.
 const OF_STATE: &[&str] = &["Status", "HashKV", "Hash", "Alarm", "MemberList"];
 
-/// Whether who was refused asked for the state of members: that was `etcdctl` for a user who is not root. Beside each such request it reads one key, to see
-/// whether the member is healthy. It writes nothing and watches nothing.
+/// Whether the refusals come from `etcdctl` querying member state as a user other than root. With each such request it reads one key as a health check, and it never writes or watches.
 fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
     let (mut of_state, mut reads) = (0.0, 0.0);
     for row in facts.measured.iter().filter_map(|m| m.last()).flat_map(|sample| sample.labelled(Metric::GrpcHandled)) {
@@ -238,10 +233,10 @@ fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
     of_state > 0.0 && reads <= 2.0 * of_state
 }
 
-/// Messages that tell of a failed request, with the reason in their error.
+/// Messages of a failed request, with the reason in their error.
 const FAILED: &[MessageId] = &[msg::REQUEST_FAILED, REVOKED];
 
-/// The leader could not end a lease that ran out.
+/// The message of a leader that could not revoke an expired lease.
 const REVOKED: MessageId = msg::LEASE_REVOKE_FAILED;
 
 fn is_used(facts: &Facts, method: &str) -> bool {
@@ -249,8 +244,7 @@ fn is_used(facts: &Facts, method: &str) -> bool {
     rows.into_iter().any(|row| row.value() >= 1.0 && row.label("grpc_method").is_some_and(|found| found.raw() == method))
 }
 
-/// Whether what a process counted since its start is of the present: it started minutes ago, or the count rose between two samples. An
-/// API server asks for a compacted revision now and then; after a month that is a large number and no news.
+/// Whether a counter is current: the process started minutes ago, or the counter rose between two samples. An API server occasionally requests a compacted revision, which adds up harmlessly over a month.
 fn is_of_now(facts: &Facts, measured: &Measured, row: &Sample) -> bool {
     let same = |other: &&Sample| other.labels().eq(row.labels());
     let before = measured.samples.first().filter(|_| measured.samples.len() > 1);
@@ -260,7 +254,7 @@ fn is_of_now(facts: &Facts, measured: &Measured, row: &Sample) -> bool {
     age.is_some_and(|age| age < STAYS.as_secs_f64()) || earlier.is_some_and(|earlier| row.value() > earlier)
 }
 
-/// gRPC's answers of one code that tell of the present.
+/// Returns the count of current gRPC responses with this code, and the evidence.
 fn answers(facts: &Facts, code: &str, methods: &[&str]) -> (u64, Vec<Evidence>) {
     let (mut count, mut lines) = (0, Vec::new());
     for measured in &facts.measured {

@@ -1,4 +1,4 @@
-//! Who is behind a request: addresses, user agents and names, the keys that were asked for, and the busiest kind of request.
+//! Identifies the client behind a request: its address, user agent or name, the requested keys, and the most frequent method.
 
 use crate::{
     catalog::msg,
@@ -12,15 +12,15 @@ use crate::{
     text::{Untrusted, is_number},
 };
 
-/// Most clients that a sentence names.
+/// Maximum number of clients that a sentence names.
 const MOST: usize = 3;
 
-/// What stands before a client's name in lines of etcd and of the API server, and what ends it; backslashes before quotation marks are left out.
+/// The prefix and terminators of a client's name in lines of etcd and the API server, with backslashes removed.
 const NAMES: &[(&str, &[char])] = &[
     ("user-agent:", &[' ', ',']),
     ("\"userAgent\":\"", &['"', ' ']),
     ("username:\"", &['"']),
-    // Who logged in with a wrong password.
+    // The user of a failed login.
     ("\"user-name\":\"", &['"']),
     ("\"user\":\"", &['"']),
     ("auth: authorized ", &[',']),
@@ -29,24 +29,24 @@ const NAMES: &[(&str, &[char])] = &[
 /// Sentences that only one program writes.
 const PROGRAMS: &[(&str, &str)] = &[("apiserver received an error that is not an metav1.Status", "kube-apiserver")];
 
-/// What stands before the module that wrote a line, in logs of programs in Rust: `WARN app::store: …`.
+/// Log levels that precede the module name in logs of Rust programs: `WARN app::store: …`.
 const LEVELS: &[&str] = &[" ERROR ", " WARN ", " INFO "];
 
-/// What stands before a client's address.
+/// The prefix and terminators of a client's address.
 const ADDRESSES: &[(&str, &[char])] = &[
     ("\"remote\":\"", &['"']),
     ("\"remote-addr\":\"", &['"']),
     ("rejected connection from \"", &['"']),
     ("\"sourceIPs\":[\"", &['"']),
     (",client:", &[',']),
-    // What etcd's client tells of its own connection.
+    // The local address that etcd's client logs for its own connection.
     ("LocalAddr: '", &['\'']),
 ];
 
-/// What stands before a key, and what ends it; backslashes before quotation marks are left out.
+/// The prefix and terminators of a key, with backslashes removed.
 const KEYS: &[(&str, &[char])] = &[("key:\"", &['"']), ("error while range on ", &[' '])];
 
-/// Keys that are asked for to see whether etcd answers.
+/// Keys that health checks read.
 const PROBES: &[&str] = &["health", "/registry/health"];
 
 fn behind<'t>(text: &'t str, marks: &[(&str, &[char])]) -> Vec<&'t str> {
@@ -57,7 +57,7 @@ fn behind<'t>(text: &'t str, marks: &[(&str, &[char])]) -> Vec<&'t str> {
     found.filter(|word| !word.is_empty()).collect()
 }
 
-/// The program that wrote a line, where its words tell.
+/// Returns the program that wrote a line, if its text shows that.
 fn writer(text: &str) -> Option<&str> {
     let of_module = || {
         let (_, rest) = LEVELS.iter().find_map(|level| text.split_once(level))?;
@@ -68,17 +68,17 @@ fn writer(text: &str) -> Option<&str> {
     PROGRAMS.iter().find(|(words, _)| text.contains(words)).map(|(_, program)| *program).or_else(of_module)
 }
 
-/// How much a client counts: by what etcd sent it, or by its connections.
+/// A client's weight: the bytes that etcd sent it, or its number of connections.
 type Weight = fn(&Connected) -> u64;
 
-/// Diagnoses whose culprit is who is connected, and what counts there.
+/// Diagnoses that can be attributed to connected clients, with the weight to use.
 const BY_CONNECTIONS: &[(Code, Weight)] = &[
     (Code::FD_EXHAUSTED, |client| client.connections),
     (Code::LOAD_EXPENSIVE_REQUESTS, |client| client.bytes),
     (Code::LOAD_TOO_MANY_REQUESTS, |client| client.bytes),
 ];
 
-/// Who is behind a finding of clients: the lines tell it, else a command that was typed, else who was connected.
+/// Returns the clients behind a finding: from its lines, or else from a typed command, or else from the open connections.
 pub(in crate::rules) fn behind_load(facts: &Facts, code: Code, evidence: &[Evidence]) -> Vec<Untrusted> {
     let mut clients = named(evidence, &[]);
     if clients.is_empty() {
@@ -90,7 +90,7 @@ pub(in crate::rules) fn behind_load(facts: &Facts, code: Code, evidence: &[Evide
     clients
 }
 
-/// The clients with a quarter of all or more, the busiest first. What etcd sent is not in every list of connections; then these count.
+/// Returns the clients with at least a quarter of the total weight, busiest first. If the list has no byte counts, connections are counted.
 fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
     let total = |weight: Weight| facts.connected().map(|(_, client)| weight(client)).sum::<u64>();
     let weight = if total(weight) > 0 { weight } else { |client: &Connected| client.connections };
@@ -108,12 +108,12 @@ fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
     names
 }
 
-/// The clients that quoted lines name: by what they call themselves, else by their addresses, else by who wrote the line; and those of further lines.
+/// Returns the clients in the quoted lines by name, or else by address, or else by the program that wrote the line, followed by `further`.
 pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> Vec<Untrusted> {
     let mut clients: Vec<Untrusted> = Vec::new();
     for text in evidence.iter().map(|shown| shown.quote.excerpt().raw().replace('\\', "")) {
         let names = behind(&text, NAMES);
-        // An address on the member itself tells nobody.
+        // A local address identifies no client.
         let addresses = behind(&text, ADDRESSES).into_iter().map(host_of).filter(|address| !is_local(address));
         let mut of_line: Vec<&str> = if names.is_empty() { addresses.collect() } else { names };
         if of_line.is_empty() {
@@ -133,15 +133,15 @@ pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> V
     clients
 }
 
-/// Flags of a typed command that say what was asked; others name servers and passwords.
+/// Flags that describe the request. Other flags can name servers and passwords.
 const TELLING: &[&str] = &["-f", "--filename", "--rev", "--prefix"];
 
-/// What a command does: no flag's value.
+/// Subcommands, which are never a flag's value.
 const VERBS: &[&str] = &[
     "get", "put", "del", "watch", "txn", "lease", "apply", "create", "replace", "patch", "edit", "delete", "install", "upgrade",
 ];
 
-/// The command whose output the first quoted line is, where its words were typed above it in the same text.
+/// Returns the typed client command that produced the first quoted line, if it is in the same file.
 fn typed(facts: &Facts, evidence: &[Evidence]) -> Option<Untrusted> {
     let at = evidence.first()?.quote.citation();
     let above = facts.echoes.iter().filter(|echo| {
@@ -163,7 +163,7 @@ fn without_flags(command: &str) -> String {
         match word {
             "|" | "<" | ">" | "&&" | ";" | "2>&1" => break,
             _ if is_flag && !is_telling => {
-                // Its value stands behind it, unless another flag or the command's own words do.
+                // Skip the flag's value, unless the next word is another flag or a subcommand.
                 if !word.contains('=') && !shown.is_empty() {
                     words.next_if(|next| !next.starts_with('-') && !VERBS.contains(next));
                 }
@@ -184,13 +184,13 @@ pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
         key.filter(|key| !key.starts_with("000") && !PROBES.contains(&key.as_str()))
     };
     let key = evidence.iter().find_map(|shown| key(shown.quote.excerpt().raw()))?;
-    // The objects of an extension stand below its group: `/registry/kyverno.io/reports`.
+    // Custom resources are stored under their group: `/registry/kyverno.io/reports`.
     let has_group = key.split('/').nth(2).is_some_and(|part| part.contains('.'));
     let end = key.match_indices('/').nth(if has_group { 3 } else { 2 }).map_or(key.len(), |(at, _)| at);
     key.get(..end).map(|kind| crate::text::escape(kind).to_string())
 }
 
-/// A slow request of a member's log that tells for which keys it was.
+/// Returns a slow request from a member's log that names its keys.
 pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberAt>) -> Option<Evidence> {
     let of_member = [msg::APPLY_TOO_LONG, msg::REQUEST_STATS].into_iter().flat_map(|id| facts.sightings(id));
     let of_member = of_member.filter(|(log, _)| log.member == member);
@@ -203,12 +203,12 @@ pub(in crate::rules) fn reads_all(text: &str) -> bool {
     text.replace('\\', "").contains(r#"key:"000" range_end:"000""#)
 }
 
-/// Whether one of the lines does.
+/// Whether any of the lines requests every key.
 pub(in crate::rules) fn asks_for_all(evidence: &[Evidence]) -> bool {
     evidence.iter().any(|shown| reads_all(shown.quote.excerpt().raw()))
 }
 
-/// What stands before a name that does not resolve, in Go's words and in those of etcd's starts.
+/// Text that precedes an unresolved name in Go's errors and in etcd's startup errors.
 const UNRESOLVED: &[&str] =
     &["lookup ", "could not resolve host ", "failed resolving host ", "failed to resolve http://", "failed to resolve https://"];
 
@@ -218,7 +218,7 @@ pub(in crate::rules) fn looked_up(error: &str) -> Option<&str> {
     let behind = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
     let of_zap = || error.split_once("failed to resolve URL Host")?.1.split_once("\"host\":\"").map(|(_, rest)| rest);
     let rest = UNRESOLVED.iter().find_map(behind).or_else(of_zap)?;
-    // What ends with the text may have been cut.
+    // A name at the end of the text may be truncated.
     let (name, behind) = rest.split_at(rest.find(|c| !is_of_name(c))?);
     let name = name.trim_end_matches('.');
     (!name.is_empty() && behind.starts_with([' ', ':', '"', ','])).then_some(name)
@@ -235,14 +235,14 @@ pub(in crate::rules) fn in_cluster(text: &str) -> Option<(Option<&str>, &str)> {
     }
 }
 
-/// The same of a pod of a set: its name is there while the pod is ready.
+/// Returns the pod and namespace if the name belongs to a StatefulSet pod. Such a name exists only while the pod is ready.
 pub(in crate::rules) fn pod_of(name: &str) -> Option<(&str, &str)> {
     let (pod, namespace) = in_cluster(name)?;
     let pod = pod.filter(|pod| pod.rsplit_once('-').is_some_and(|(_, number)| is_number(number)))?;
     Some((pod, namespace))
 }
 
-/// The host that somebody called in vain: `dial tcp 10.0.0.1:2380: connect: no route to host`.
+/// Parses the host from a failed dial: `dial tcp 10.0.0.1:2380: connect: no route to host`.
 pub(in crate::rules) fn called_host(error: &str) -> Option<&str> {
     let (_, behind) = error.split_once("dial tcp ")?;
     let (address, _) = behind.split_once(": ")?;
@@ -251,7 +251,7 @@ pub(in crate::rules) fn called_host(error: &str) -> Option<&str> {
     (!host.is_empty() && is_plain && !is_local(address)).then_some(host)
 }
 
-/// The host and the port that a client was told, by the first URL of its line: `"endpoints":["http://10.0.0.1:2379"]`.
+/// Parses the host and port of a client's first configured endpoint: `"endpoints":["http://10.0.0.1:2379"]`.
 pub(in crate::rules) fn told_address(line: &str) -> Option<(&str, u16)> {
     let (_, behind) = line.split_once("endpoint")?;
     let url = behind.split(['"', ' ', '\\', '[', ']', ',', '=']).find(|word| word.contains("://"))?;
@@ -260,7 +260,7 @@ pub(in crate::rules) fn told_address(line: &str) -> Option<(&str, u16)> {
     (is_plain && !is_local(host)).then_some((host, port.parse().ok()?))
 }
 
-/// What a client says of a certificate, in its own words; nothing where members speak of each other.
+/// Extracts a client's certificate error from a line. Returns `None` for errors between peers.
 pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
     const BEGINS: &[&str] =
         &["x509: ", "certificate host mismatch", "certificate verify failed", "unable to get local issuer certificate"];
@@ -292,7 +292,7 @@ fn what_a_client_says_of_a_certificate_is_told_in_its_words() {
     assert_eq!(refused_certificate(r#"rejected connection from "10.0.0.2:4" (error "x509: certificate has expired")"#), None);
 }
 
-/// The address on which a process was not let listen: `listen tcp 10.0.0.1:2380: bind: address already in use`.
+/// Returns the address that a process failed to bind: `listen tcp 10.0.0.1:2380: bind: address already in use`.
 pub(in crate::rules) fn refused_address(evidence: &[Evidence]) -> Option<String> {
     let mut texts = evidence.iter().map(|shown| shown.quote.excerpt().raw());
     let address = texts.find_map(|text| text.split_once("listen tcp ")?.1.split_once(": bind")).map(|(address, _)| address)?;
@@ -300,7 +300,7 @@ pub(in crate::rules) fn refused_address(evidence: &[Evidence]) -> Option<String>
     is_plain.then(|| address.to_owned())
 }
 
-/// The request that most clients sent: between two samples, else since the start.
+/// Returns the most frequent gRPC method, between two samples or else since the start.
 pub(in crate::rules) fn busiest(facts: &Facts) -> Option<String> {
     let mut all: Vec<(u64, String)> = Vec::new();
     for measured in &facts.measured {

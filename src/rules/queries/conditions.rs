@@ -1,4 +1,4 @@
-//! What rows name in `only`, `listing` and `unless`.
+//! The functions that rows name in `only`, `listing` and `unless`.
 
 use super::{disk_errors::by_kernel, log_lines::is_etcds};
 use crate::{
@@ -9,10 +9,10 @@ use crate::{
     text::Untrusted,
 };
 
-/// Clients that people type on the hosts of a cluster, and that end in the same words as etcd.
+/// Command-line clients that run on cluster hosts and can fail with the same errors as etcd.
 const CLIENTS: &[&str] = &["kubectl", "oc", "helm", "etcdctl"];
 
-/// Whether a line that any program in Go could print is etcd's: no other process of a journal wrote it, and no client that was typed above it.
+/// Whether a generic Go error comes from etcd, and not from another process in the journal or a client command typed above it.
 pub(in crate::rules) fn is_etcds_own(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let at = sighting.last.quote.citation();
     let above = facts.echoes.iter().filter(|echo| {
@@ -27,7 +27,7 @@ pub(in crate::rules) fn is_etcds_own(facts: &Facts, log: &MemberLog, sighting: &
     is_etcds(log) && !command.is_some_and(is_client)
 }
 
-/// Whether the kernel of the same host tells of a disk that fails.
+/// Whether the kernel on the same host reports disk errors.
 pub(in crate::rules) fn has_disk_errors(facts: &Facts, log: &MemberLog, _: &Sighting) -> bool {
     log.writer.host.is_some() && by_kernel(facts).any(|(other, _)| other.writer.host == log.writer.host)
 }
@@ -52,7 +52,7 @@ pub(in crate::rules) fn hole_in_wal<'f>(facts: &'f Facts, host: Option<&Untruste
     Some((facts.lacks_wal(host?)?, "the file before it is missing"))
 }
 
-/// A hole, or an emptied folder. That is told apart from a new one by the others, who know the member.
+/// Finds a gap in the WAL files, or an emptied WAL directory. The latter differs from a new one only in that the cluster already knows the member.
 pub(in crate::rules) fn wal_lacking<'f>(facts: &'f Facts, host: Option<&Untrusted>) -> Listed<'f> {
     let is_known = facts.sightings(msg::START_ALREADY_BOOTSTRAPPED).next().is_some();
     let emptied = || Some((facts.has_emptied_wal(host?).filter(|_| is_known)?, "no WAL file in this folder"));

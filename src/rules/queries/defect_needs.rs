@@ -1,4 +1,4 @@
-//! What published defects need, in the evidence: what a cluster uses, and what happened to it.
+//! Checks the preconditions of published defects: the features that a cluster uses and the events that it had.
 
 use crate::{
     catalog::{Event, MessageId, Need, State, msg},

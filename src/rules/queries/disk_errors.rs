@@ -1,4 +1,4 @@
-//! What the kernel says of disks that fail.
+//! Kernel messages about failing disks.
 
 use crate::{
     catalog::{MessageId, msg},
@@ -12,14 +12,14 @@ pub(in crate::rules) fn by_kernel(facts: &Facts) -> impl Iterator<Item = (&Membe
     KERNEL.iter().flat_map(move |id| facts.sightings(*id)).filter(|(log, sighting)| !is_of_detached(log, sighting))
 }
 
-/// The device of which a line of the kernel speaks.
+/// Parses the device name from a kernel line.
 pub(in crate::rules) fn device_in(words: &str) -> Option<String> {
     let (_, behind) = ["dev ", "device ", " for ", "EXT4-fs (", "on "].iter().find_map(|before| words.split_once(before))?;
     let name: String = behind.chars().take_while(char::is_ascii_alphanumeric).collect();
     (!name.is_empty()).then_some(name)
 }
 
-/// Whether the kernel speaks of a disk that WSL2 took away before it was unmounted, as at each of its stops.
+/// Whether the errors concern a disk that WSL2 detached before unmounting it, as it does at every shutdown.
 fn is_of_detached(log: &MemberLog, sighting: &Sighting) -> bool {
     let device = |mark: &Mark| device_in(mark.quote.excerpt().raw());
     let detached =

@@ -1,4 +1,4 @@
-//! How the process of a member that does not run ended, where no error says it: on request, or without a word, as one that is killed.
+//! Determines how a stopped member exited when no error shows it: on request, or abruptly like a killed process.
 
 use super::presence::last_end;
 use crate::{
@@ -11,13 +11,13 @@ use crate::{
 /// How a process ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Ending {
-    /// It was told to.
+    /// The process received a stop signal.
     Asked,
-    /// Its log breaks off.
+    /// The log ends abruptly.
     Silent,
 }
 
-/// Says how the members of a finding ended, with the lines that show it: `asked` or `cut`, where all ended in the same way.
+/// Adds the value `asked` or `cut` and the evidence, if all members of a finding exited in the same way.
 pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
     let endings: Vec<_> = draft.members.iter().filter_map(|at| ending_of(facts, *at)).collect();
     let Some((ending, ..)) = endings.first().filter(|_| endings.len() == draft.members.len()) else { return };
@@ -45,7 +45,7 @@ fn ending_of(facts: &Facts, at: MemberAt) -> Option<(Ending, &MemberLog, &Mark)>
         return Some((Ending::Asked, log, stop));
     }
     let lived = lived?;
-    // Only a log that was collected on the host is known to be there to its end.
+    // Only a log collected on the host is known to be complete.
     let is_whole = facts.collections.iter().any(|of| member.host.as_ref() == Some(&of.host) && of.finished);
     let ends = latest(&|s| s.message.class == Class::Stop).is_some_and(|end| lived.is_before(end));
     let has_trouble = log.log.unknown.iter().any(|mark| lived.is_before(mark));

@@ -1,4 +1,4 @@
-//! Late heartbeats: how many moments a leader was away, for how long, and how near that came to an election.
+//! Late heartbeats: how often and how long a leader stalled, and how close that came to an election.
 
 use std::time::Duration;
 
@@ -14,40 +14,37 @@ use crate::{
 /// Late heartbeats of one log.
 pub(in crate::rules) struct Late<'a> {
     pub(in crate::rules) log: &'a MemberLog,
-    /// Moments in which the leader was late, whatever for how long.
+    /// The number of times that the leader was late, by any amount.
     pub(in crate::rules) moments: u64,
-    /// Lines, one for each follower and moment.
+    /// The number of lines: one per follower each time.
     pub(in crate::rules) lines: u64,
-    /// Moments in which it was away nearly as long as followers wait.
+    /// The number of stalls that lasted nearly an election timeout or longer.
     pub(in crate::rules) grave: u64,
-    /// Whether it was away so often within few minutes that it hardly ran, if never for long enough to be replaced.
+    /// Whether the leader stalled so often within minutes that it hardly ran, even if never long enough to be replaced.
     pub(in crate::rules) is_dense: bool,
-    /// The longest time between two heartbeats, and the line that tells it.
+    /// The longest time between two heartbeats, and its line.
     pub(in crate::rules) longest: Option<(Duration, &'a Mark)>,
-    /// How late that line calls it: what a reader finds there.
+    /// The delay as printed in that line.
     pub(in crate::rules) late_by: Option<Duration>,
     pub(in crate::rules) first: &'a Mark,
     pub(in crate::rules) last: &'a Mark,
-    /// Whether the log goes on for more than ten minutes behind the last one.
+    /// Whether the log continues for more than ten minutes after the last one.
     pub(in crate::rules) is_over: bool,
 }
 
-/// The share of the election timeout from which on an absence is grave. Followers wait for one to two timeouts. Clusters that share a busy
-/// machine are away for up to seven tenths of a second now and then, and well.
+/// The share of the election timeout at which a stall is severe. Followers wait one to two timeouts. Healthy clusters on a busy shared machine occasionally stall for up to 0.7 s.
 const GRAVE: f64 = 0.75;
 
-/// So many absences of so long a share of the election timeout, within so many minutes, are no weather either: at most a dozen were met in
-/// clusters on a machine with twelve times more work than processors.
+/// This many stalls of this share of the election timeout within this time are not noise either. At most a dozen were seen on a machine with twelve times more load than CPUs.
 const DENSE: usize = 20;
 const DENSE_SHARE: f64 = 0.4;
 const DENSE_WITHIN: SignedDuration = SignedDuration::from_mins(5);
 
-/// etcd says that a heartbeat is late when two intervals have passed, and how much later than that it is (`NewTimeoutDetector(2*heartbeat)`,
-/// etcdserver/raft.go, 2.3 to 3.7).
+/// etcd logs a late heartbeat after two intervals, and prints only the delay beyond them (`NewTimeoutDetector(2*heartbeat)`, etcdserver/raft.go, 2.3 to 3.7).
 const INTERVALS_BEFORE: u32 = 2;
 
 impl<'a> Late<'a> {
-    /// Of each log that has any.
+    /// Returns the late heartbeats of each log that has any.
     pub(in crate::rules) fn all(facts: &'a Facts) -> Vec<Self> {
         facts.logs.iter().filter_map(|log| Self::of(facts, log)).collect()
     }
@@ -56,10 +53,10 @@ impl<'a> Late<'a> {
         let seen: Vec<&Sighting> = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
         let timing = facts.timing_of(log.member);
         let heartbeat = timing.and_then(|timing| timing.heartbeat.as_ref()).map_or(DEFAULT_HEARTBEAT, |known| known.value);
-        // A member whose own timeout is shorter than the default is judged by the default: what that would bear is the setting's fault.
+        // Use at least the default timeout: a stall that the default would tolerate is the fault of a shorter setting.
         let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).mul_f64(GRAVE);
         let away = |late: Duration| heartbeat.saturating_mul(INTERVALS_BEFORE).saturating_add(late);
-        // Each follower has its own lines; the one with most tells how often the leader was late.
+        // Each follower gets its own lines. The one with the most shows how often the leader was late.
         let worst = seen.iter().max_by_key(|s| s.pace.moments)?;
         let grave = worst.pace.recent().filter(|beat| beat.long.is_some_and(|late| away(late) >= limit)).count();
         let is_long = |beat: &&Beat| beat.long.is_some_and(|late| away(late) >= limit.mul_f64(DENSE_SHARE / GRAVE));

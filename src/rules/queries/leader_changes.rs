@@ -1,4 +1,4 @@
-//! Changes of the leader: how many came within a quarter of an hour, beside those that starts, stops and hand-overs account for.
+//! Counts leader changes within 15 minutes, excluding those explained by starts, stops and leader transfers.
 
 use std::collections::BTreeSet;
 
@@ -17,30 +17,30 @@ use crate::{
 /// The window of the mixin's alert (`etcdHighNumberOfLeaderChanges`, 3.5 to 3.7: 4 in 15 minutes).
 const WINDOW: SignedDuration = SignedDuration::from_mins(15);
 
-/// Changes in the window from which on the mixin warns.
+/// The number of changes in the window at which the mixin alerts.
 pub(in crate::rules) const MANY: u64 = 4;
 
-/// Messages that tell who leads from now on; each change of leaders is a term.
+/// Messages of a leader change. Each change starts a new term.
 const CHANGES: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
 
 /// Lines that each start writes, before 3.5 and since.
 pub(in crate::rules) const STARTS: &[MessageId] = &[msg::START_VERSION, msg::START_SERVER];
 
-/// Changes that one start of a member can bring: it was stopped while it led, and its return can disturb where pre-vote is off.
+/// Changes that one restart can cause: one when a leader stops, and one when it returns without pre-vote.
 const BY_START: u64 = 2;
 
 /// Changes of the leader in the worst quarter of an hour of a log.
 pub(in crate::rules) struct Changes<'a> {
     pub(in crate::rules) log: &'a MemberLog,
-    /// Terms that began, beside those that are accounted for.
+    /// The number of new terms that nothing explains.
     pub(in crate::rules) count: u64,
     pub(in crate::rules) first: &'a Mark,
     pub(in crate::rules) last: &'a Mark,
-    /// Whether the log goes on for more than ten minutes behind the last one.
+    /// Whether the log continues for more than ten minutes after the last change.
     pub(in crate::rules) is_over: bool,
 }
 
-/// The log that saw most changes, if any saw one that nothing accounts for.
+/// Returns the changes of the log with the most unexplained ones, if there are any.
 pub(in crate::rules) fn most(facts: &Facts) -> Option<Changes<'_>> {
     facts.logs.iter().filter_map(|log| of(facts, log)).max_by_key(|changes| changes.count)
 }
@@ -65,37 +65,36 @@ fn in_window(beats: &[&Beat], [starts, handed, taken]: &[Vec<&Beat>; 3], end: &B
         beats.iter().filter(|beat| is_within(&beat.when, &end.when)).filter_map(|beat| beat.term).collect();
     let known = |beats: &[&Beat]| beats.iter().filter(|beat| is_within(&beat.when, &end.when)).count() as u64;
     let by_starts = known(starts) * BY_START;
-    // Who hands the leadership over says so, and who takes it over.
+    // Both the old and the new leader log a transfer.
     let handed_over = known(handed).max(known(taken));
     (terms.len() as u64).saturating_sub(by_starts + handed_over)
 }
 
-/// Whether a member's log has all changes since it was started: what hands the leadership over stands there too, and no counter tells that.
+/// Whether a member's log covers all changes since its start. Unlike the counter, the log also shows leader transfers.
 pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberAt>) -> bool {
     let is_its = |log: &&MemberLog| log.member.is_some() && log.member == member;
     facts.logs.iter().filter(is_its).any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
 }
 
-/// A term that ran up over hours: of the elections themselves few lines may have been sent.
+/// A term that rose over hours, even if few lines of the elections were provided.
 pub(in crate::rules) struct RunUp<'a> {
-    /// By how much it rose.
+    /// The number of terms by which it rose.
     pub(in crate::rules) terms: u64,
-    /// In how many hours, begun ones too.
+    /// The duration in hours, rounded up.
     pub(in crate::rules) hours: i64,
     pub(in crate::rules) first: (&'a MemberLog, &'a Mark),
     pub(in crate::rules) last: (&'a MemberLog, &'a Mark),
-    /// Whether leaders are named that were lost.
+    /// Whether the lines name leaders that were lost.
     pub(in crate::rules) names_lost: bool,
 }
 
-/// Terms between two moments that are no single election that had to be held again.
+/// Minimum rise of the term; a repeated election explains less.
 const SEVERAL: u64 = 5;
 
-/// What took longer is no run.
+/// A rise over a longer time does not count.
 const A_DAY: SignedDuration = SignedDuration::from_hours(24);
 
-/// Whether members of 0.4, whose lines on leaders name no term, lost one leader after another while the terms rose. Who is cut off and campaigns alone has
-/// no other leader that it could lose.
+/// Detects rising terms in etcd 0.4, whose leader lines have no term, if several different leaders were lost. An isolated member that campaigns alone has no further leader to lose.
 fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
     let lost = |mark: &Mark| {
         let (_, leader) = mark.quote.excerpt().raw().split_once(": leader changed from '")?;
@@ -118,12 +117,12 @@ fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
     })
 }
 
-/// Whether the term rose again and again within a day.
+/// Returns the rise of the term, if it rose repeatedly within a day.
 pub(in crate::rules) fn run_up(facts: &Facts) -> Option<RunUp<'_>> {
     by_terms(facts).or_else(|| of_old(facts))
 }
 
-/// The same by lines that name leaders with their terms. Once is a member that campaigned alone, and came back with its term.
+/// Detects rising terms from lines that name a leader and its term. A single jump is an isolated member that rejoined with a higher term.
 fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
     const APART: SignedDuration = SignedDuration::from_mins(10);
     let seen = || {
@@ -155,7 +154,7 @@ fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
     })
 }
 
-/// How often the members beside some had to elect a leader since a line, and for how long they had none at most.
+/// Returns the number of elections since `first` among the members not in `but`, and the longest time without a leader.
 pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[MemberAt]) -> Option<(usize, SignedDuration)> {
     let start = first.when?;
     let seen = |log: &MemberLog, id: MessageId| -> Vec<When> {
@@ -177,8 +176,7 @@ fn is_within(when: &When, end: &When) -> bool {
     end.difference(when).is_some_and(|before| !before.is_negative() && before <= WINDOW)
 }
 
-/// How often the member that lost its leader most often did so, in the quarter of an hour up to the last time, with its log and that line;
-/// none where that is long over. In one and the same term it is no change of leaders: the member alone does not hear its leader.
+/// Returns the log, last line and count for the member that lost its leader most often in the 15 minutes before its last loss, unless that is long over. Losses within one term are not leader changes: only this member cannot reach the leader.
 pub(in crate::rules) fn losses(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     let lost = facts.sightings(msg::RAFT_LEADER_LOST).filter_map(|(log, sighting)| {
         let end = sighting.last.when?;

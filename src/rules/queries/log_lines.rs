@@ -1,4 +1,4 @@
-//! Faults that lines of a log prove: which lines these are, what ends the fault, and the finding that they make.
+//! Faults that log lines prove: matches the lines, decides whether the fault is over, and builds the finding.
 
 use jiff::SignedDuration;
 
@@ -17,37 +17,36 @@ use crate::{
     text::Untrusted,
 };
 
-/// What etcd does with the fault, and so what ends it (`docs/contracts.md`, "recovered").
+/// How etcd behaves with the fault, which determines when it is over (`docs/contracts.md`, "recovered").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::rules) enum Course {
-    /// The fault keeps etcd from starting: one that starts or answers does not have it any more.
+    /// The fault prevents etcd from starting, so it is over once the member starts or responds.
     Stops,
     /// The fault lets etcd start and strikes again later: it is over only if its log goes on for a while without it.
     StopsLater,
-    /// etcd goes on, and says so again and again: fewer lines are nothing, and it is over after so many minutes without one.
+    /// etcd keeps running and logs the fault repeatedly. It needs at least `fewest` lines, and is over after `minutes` without one.
     RunsOn { fewest: u64, minutes: i64 },
 }
 
-/// A listing of a host's data directory that shows a fault, or of any host where none is named.
+/// A function that finds a fault in the data directory listing of a host, or of any host if none is given.
 pub(in crate::rules) type Listing = for<'f> fn(&'f Facts, Option<&Untrusted>) -> Listed<'f>;
 
 /// Lines that prove a fault.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Lines {
-    /// Messages that prove it by themselves, unless `worded` says with which words alone.
+    /// Messages that prove the fault by themselves, unless `worded` restricts them.
     pub(in crate::rules) messages: &'static [MessageId],
-    /// Messages that prove it in certain cases. What those say that stand here alone stays trouble that no rule has read.
+    /// Messages that prove the fault under conditions. Those listed only here remain unexplained problems otherwise.
     pub(in crate::rules) worded: &'static [Line],
     /// The message that counts only where etcd wrote it.
     pub(in crate::rules) of_etcd: Option<MessageId>,
     pub(in crate::rules) course: Course,
     pub(in crate::rules) harm: Harm,
-    /// Whether who says it can be a second process beside the member that runs: one that finds the port or the data directory taken. Then
-    /// the member's health does not cure it, and the page has the variants `beside` and `beside-over` too.
+    /// Whether the lines can come from a second process that finds the port or data directory in use. The member's health then does not resolve the fault, and the page also has the variants `beside` and `beside-over`.
     pub(in crate::rules) is_beside: bool,
     /// A listing that shows it too.
     pub(in crate::rules) listing: Option<Listing>,
-    /// A listing that shows another fault, of which these lines are the echo.
+    /// A listing that shows a different fault, of which these lines are only a consequence.
     pub(in crate::rules) unless: Option<Listing>,
 }
 
@@ -63,14 +62,14 @@ pub(in crate::rules) const LINES: Lines = Lines {
     unless: None,
 };
 
-/// Messages with what has to be true beside them.
+/// Messages with the conditions under which they count.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::rules) struct Line {
-    /// Which; none: whatever has those words in its error.
+    /// The message IDs. Empty matches any message whose error fits.
     pub(in crate::rules) messages: &'static [MessageId],
-    /// Words of which its error must have one.
+    /// The error must contain one of these.
     pub(in crate::rules) says: &'static [&'static str],
-    /// Whether one without an error counts too.
+    /// Whether a line without an error also counts.
     pub(in crate::rules) or_nothing: bool,
     /// Words that its error must not have.
     pub(in crate::rules) but: &'static [&'static str],
@@ -80,9 +79,9 @@ pub(in crate::rules) struct Line {
     pub(in crate::rules) without: &'static [MessageId],
     /// Whether it counts only where the listing shows it too.
     pub(in crate::rules) is_listed: bool,
-    /// What else has to be true.
+    /// An additional condition.
     pub(in crate::rules) only: Option<fn(&Facts, &MemberLog, &Sighting) -> bool>,
-    /// Which of the page's sentences says what goes on.
+    /// The page sentence for the active fault.
     pub(in crate::rules) variant: &'static str,
 }
 
@@ -127,7 +126,7 @@ impl Lines {
         self.variant(facts, log, seen, false).is_some()
     }
 
-    /// Which of the page's sentences a line asks for, if it proves the fault.
+    /// Returns the page sentence for a sighting that proves the fault.
     fn variant(&self, facts: &Facts, log: &MemberLog, seen: &Sighting, is_listed: bool) -> Option<&'static str> {
         let is_others = self.of_etcd == Some(seen.message.id) && !log.is_of_etcd();
         if is_others || OF_ANY_PROGRAM.contains(&seen.message.id) && (!is_etcds(log) || is_of_etcdctl(log, seen)) {
@@ -157,9 +156,9 @@ impl Lines {
         match self.course {
             Course::RunsOn { fewest, .. } if count < fewest => return None,
             Course::RunsOn { minutes, .. } => {
-                // The host of a client is none of the cluster's.
+                // A client's host is not a cluster member.
                 draft.on(log.member, log.writer.host.as_ref().filter(|_| log.is_of_etcd()));
-                // Who says so once an hour is not over it after ten minutes.
+                // A fault that is logged once an hour is not over after ten minutes.
                 let apart = last.since(first).zip(i32::try_from(count - 1).ok()).and_then(|(all, gaps)| all.checked_div(gaps));
                 let span = SignedDuration::from_mins(minutes).max(apart.unwrap_or_default().saturating_mul(2));
                 if is_silent_for(facts, log, last, span) {
@@ -177,7 +176,7 @@ impl Lines {
         Some(draft)
     }
 
-    /// What became of a process that ended with the last of these lines.
+    /// Records whether the process recovered after exiting with the last of these lines.
     fn tell_end(&self, facts: &Facts, log: &MemberLog, seen: &[&Sighting], last: &Mark, draft: &mut Draft) {
         let cure = facts.cure_of_start(log, last).filter(|_| self.course == Course::Stops || is_long_over(log, last));
         let is_healthy = matches!(cure, Some(Cure::Healthy(_) | Cure::AllHealthy(_)));
@@ -198,12 +197,12 @@ impl Lines {
         if is_beside || log.member.is_some_and(|at| facts.is_stranger(at)) {
             draft.harms(Harm::None);
         }
-        // The line is etcd's own and says it plainly; that the member is missing by another kind of evidence makes it sure.
+        // etcd's own error is certain once independent evidence shows that the member is missing.
         draft.agreed(answers() || member.is_some_and(|member| member.stands_still.is_some()));
     }
 }
 
-/// The variant of a page for what a good sign ended: the member answered healthy, its log goes on, or all answered and it is not known who it was.
+/// Returns the page variant for a recovery: the member is healthy, its log continues, or all members are healthy and the affected one is unknown.
 pub(in crate::rules) fn after(cure: &Cure) -> &'static str {
     match cure {
         Cure::Healthy(_) => "recovered",
@@ -219,15 +218,14 @@ pub(super) fn is_etcds(log: &MemberLog) -> bool {
     log.member.is_some() || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
 }
 
-/// Whether a line is what etcdctl says of a certificate that it was given, in the words in which etcd ends over its own: without a date, and
-/// without any other line of etcd around it.
+/// Whether a certificate error comes from etcdctl, which uses the same text as etcd. Its lines have no timestamp and no other etcd lines around them.
 pub(in crate::rules) fn is_of_etcdctl(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_dated = sighting.last.as_read.is_some() || sighting.first.as_read.is_some();
     let is_alone = || log.log.sightings().all(|other| OF_ANY_PROGRAM.contains(&other.message.id));
     OF_ANY_PROGRAM.contains(&sighting.message.id) && !is_dated && is_alone()
 }
 
-/// Whether the member was told to stop before this line, and did not serve again in between: then it failed itself.
+/// Whether the member received a stop signal before this line and did not serve in between. The failure is then its own, not a second process's.
 fn was_stopped(log: &MemberLog, fault: &Mark) -> bool {
     let before = |is_it: &dyn Fn(&Sighting) -> bool| {
         let marks = log.log.sightings().filter(|s| is_it(s)).flat_map(|s| [&s.first, &s.last]);

@@ -1,29 +1,28 @@
-//! What clients get while members are missing: the same arithmetic for every rule.
+//! Quorum arithmetic shared by all rules: the impact on clients while members are missing.
 
 use crate::{
     diagnosis::Impact,
     facts::{Facts, MemberAt},
 };
 
-/// Members that can vote on a write: a majority of the voters.
+/// Returns the number of votes that a write needs: a majority of the voters.
 pub(in crate::rules) fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// Whether nobody can give a member a copy of the data: somebody tells that too many are gone, and none answers.
+/// Whether no member can supply a copy of the data: too many are reported lost, and none responds.
 pub(in crate::rules) fn is_beyond_copies(facts: &Facts) -> bool {
     facts.is_headless && !facts.is_served()
 }
 
-/// What clients get when these members do not serve.
+/// Returns the impact on clients when these members do not serve.
 ///
-/// degraded while a majority answers healthy, outage when no majority can be left, unknown where the evidence does not say who else there
-/// is or how the others are.
+/// It is degraded while a quorum is healthy, an outage if no quorum can remain, and unknown if the other members or their state are unknown.
 pub(in crate::rules) fn impact_without(facts: &Facts, missing: &[MemberAt]) -> Impact {
     let Some(voters) = facts.voters() else { return Impact::Unknown };
-    // A member that was made anew has a second row, with its host and another id.
+    // A recreated member has a second entry with the same host and a new ID.
     let is_missing = |at: &MemberAt| missing.iter().any(|gone| gone == at || facts.key(*gone) == facts.key(*at));
-    // Who is named and answers well serves still, as with a certificate that ran out while its connections are open.
+    // An affected member that is healthy still serves, for example on connections opened before its certificate expired.
     let serves = |at: &MemberAt| facts.healthy_answer(*at).is_some();
     let healthy = facts.expected().filter(serves).count();
     // A learner has no vote: without it the cluster is what it was.

@@ -1,4 +1,4 @@
-//! What several rules look for alike: each file reads one kind of sign, and says how to quote it.
+//! Queries shared by several rules. Each file finds one kind of sign and turns it into evidence.
 
 pub(super) mod answering;
 pub(super) mod certificates;

@@ -1,4 +1,4 @@
-//! What members' logs say against other members, and which one of them is the odd one.
+//! Errors that members log about their peers, and which member is the outlier.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -40,21 +40,21 @@ const LINK_MESSAGES: &[MessageId] = &[
     msg::HTTP2_BOGUS_GREETING,
 ];
 
-/// Said of the port for clients, where no peer connects.
+/// A rejection on the client port, to which no peer connects.
 pub(super) const CLIENT_REJECTED: MessageId = msg::CLIENT_TLS_REJECTED;
 
-/// Connections that were refused by the side that took them.
+/// Messages of connections that the accepting side rejected.
 pub(in crate::rules) const REFUSALS: &[MessageId] =
     &[msg::PEER_TLS_REJECTED, CLIENT_REJECTED, msg::TLS_HANDSHAKE_FAILED, msg::HTTP2_BOGUS_GREETING];
 
-/// A member, or somebody of whom only a word is known.
+/// A member, or an unidentified party known only by a name or ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::rules) enum Party {
     Member(MemberAt),
     Other(Untrusted),
 }
 
-/// One log's lines against one other.
+/// The errors in one log about one other party.
 pub(in crate::rules) struct Complaint<'a> {
     pub(in crate::rules) log: &'a MemberLog,
     pub(in crate::rules) message: &'static Message,
@@ -90,8 +90,7 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
                 if seen.remotes.is_empty() {
                     out.push(whole(blamed_peer(facts, sighting), seen.count));
                 }
-                // How many lines are whose, nobody counted: each of them counts once, at the first.
-                // A member does not connect to itself as a peer: that is a client on its host.
+                // Lines are not counted per remote, so the first party gets the whole count. A member never connects to itself as a peer, so its own address means a local client.
                 let party = |remote: &Untrusted| {
                     by_address(facts, remote.raw()).filter(|party| Some(party) != author(facts, log).as_ref())
                 };
@@ -104,20 +103,19 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
     out
 }
 
-/// The prober's last word on the same peer, where it names no reason and comes later: that of 2.2 to 3.0 says every 30 seconds that the link is still down,
-/// and what failed to connect is told once (`rafthttp/probing_status.go`, `peer_status.go`).
+/// Returns the prober's later line about the same peer, if it gives no reason. In 2.2 to 3.0 the prober reports a down link every 30 seconds, but the reason is logged only once (`rafthttp/probing_status.go`, `peer_status.go`).
 fn goes_on<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
     let is_silent = |s: &&Sighting| s.message.id == msg::PEER_UNREACHABLE && s.peer == failed.peer && s.reasons.is_empty();
     log.log.sightings().find(is_silent).map(|probed| &probed.last).filter(|until| last.is_before(until))
 }
 
-/// How soon a client that goes on asks again: probes and applications do so within a minute.
+/// Probes and applications retry within this time.
 const ASKS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
 
-/// Most refusals that a few commands get: one collection with the wrong certificates made fifteen.
+/// Maximum number of rejections attributed to a few commands. One collection with wrong certificates caused fifteen.
 const FEW: usize = 30;
 
-/// Whether the last refusals of a message are those of a few commands, as somebody typed them: a short burst, and quiet before.
+/// Whether the latest rejections are a short burst after a quiet period, as typed commands cause.
 pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
     let newest: Vec<When> = sighting.pace.recent().rev().map(|beat| beat.when).collect();
     let gap = |a: &When, b: &When| a.difference(b).map_or(SignedDuration::ZERO, |gap| gap.abs());
@@ -128,7 +126,7 @@ pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
 }
 
 impl Complaint<'_> {
-    /// The address at which a member is looked for in vain, and the one that it has: its peers know it by a name, which still leads to the old one.
+    /// Returns the dialed and the actual address of a member whose name still resolves to its old address.
     pub(in crate::rules) fn old_address(&self, facts: &Facts) -> Option<(String, String)> {
         let Some(Party::Member(at)) = self.of else { return None };
         let member = facts.member(at).filter(|_| facts.healthy_answer(at).is_some())?;
@@ -141,15 +139,14 @@ impl Complaint<'_> {
         Some((dialled.to_string(), now.to_string()))
     }
 
-    /// Whether it tells of a client that runs on a member's host and asked for a moment only: somebody's commands, this program's among them.
+    /// Whether the complaint concerns a short-lived client on a member's host, such as typed commands or this program.
     pub(in crate::rules) fn is_of_commands(&self, facts: &Facts) -> bool {
         let mut seen = self.log.log.sightings().filter(|s| s.message.id == self.message.id && s.peer == self.peer);
         let is_near = |remote: &Untrusted| is_local(remote.raw()) || by_address(facts, remote.raw()).is_some();
         REFUSALS.contains(&self.message.id) && seen.all(|s| !s.remotes.is_empty() && s.remotes.iter().all(is_near) && is_brief(s))
     }
 
-    /// Whether etcd refused itself: its gateway for JSON connects with the certificate of the server, which need not be one for clients (`embed/serve.go`).
-    /// Up to 3.3 it does so at each start; later it tries on and on, and says so in the same log. Other clients have nothing of it.
+    /// Whether etcd rejected its own JSON gateway, which connects with a server certificate that may lack client usage (`embed/serve.go`). Up to 3.3 this happens at each start; later the gateway keeps retrying and logs that too. Other clients are not affected.
     pub(in crate::rules) fn is_of_gateway(&self, facts: &Facts) -> bool {
         const WORDS: &str = "incompatible key usage";
         let own = author(facts, self.log);
@@ -164,7 +161,7 @@ impl Complaint<'_> {
         REFUSALS.contains(&self.message.id) && self.log.log.sightings().filter(|s| s.message.id == self.message.id).all(is_one)
     }
 
-    /// Whether a client was refused, and no peer: by the port, or since the links between the two are up.
+    /// Whether the rejected party is a client rather than a peer, judging by the port or because the peer links are up.
     pub(in crate::rules) fn is_of_client(&self, lost: &[LostLink]) -> bool {
         let is_up = |of: &Party| {
             let (Party::Member(of), Some(by)) = (of, self.log.member) else { return false };
@@ -176,7 +173,7 @@ impl Complaint<'_> {
     }
 }
 
-/// Whether nobody's certificate is refused but that of etcd's own gateway.
+/// Whether etcd's own gateway is the only party whose certificate is rejected.
 pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
     let refused = with_reason(facts, &[Reason::CertRefused]);
     !refused.is_empty() && refused.iter().all(|complaint| complaint.is_of_gateway(facts))
@@ -222,7 +219,7 @@ fn blamed_peer(facts: &Facts, sighting: &Sighting) -> Option<Party> {
     Some(at.map_or_else(|| Party::Other(sighting.peer.clone().unwrap_or_default()), Party::Member))
 }
 
-/// The member of an address; a client's address is nobody's.
+/// Returns the member that has this address. Client and local addresses match none.
 pub(in crate::rules) fn by_address(facts: &Facts, address: &str) -> Option<Party> {
     let host = host_of(address);
     if is_local(address) {
@@ -232,8 +229,7 @@ pub(in crate::rules) fn by_address(facts: &Facts, address: &str) -> Option<Party
     facts.members.iter().position(|m| m.peers.iter().chain(&m.endpoints).any(is_it)).map(Party::Member)
 }
 
-/// The one whom most pairs have in common: of three clocks the fast one blames two, the slow one is blamed by two. Where several are
-/// even, those who are blamed most.
+/// Returns the party involved in the most complaining pairs: of three clocks, the fast one blames two and the slow one is blamed by two. On a tie, returns the most blamed parties.
 pub(in crate::rules) fn odd_ones(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
     let mut touched: BTreeMap<&Party, usize> = BTreeMap::new();
     for party in pairs(complaints).into_iter().flat_map(<[&Party; 2]>::from) {
@@ -244,7 +240,7 @@ pub(in crate::rules) fn odd_ones(complaints: &[Complaint<'_>]) -> BTreeSet<Party
     if odd.len() == 1 { odd } else { blamed(complaints) }
 }
 
-/// Those who are blamed by most.
+/// Returns the parties that the most members blame.
 pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
     let mut by: BTreeMap<&Party, BTreeSet<Option<&Party>>> = BTreeMap::new();
     for complaint in complaints {
@@ -256,7 +252,7 @@ pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> 
     by.into_iter().filter(|(_, by)| by.len() == most).map(|(of, _)| of.clone()).collect()
 }
 
-/// Whether a log's last words on elections are calls for one: then a connection that is not answered is no lost packet.
+/// Whether a log's last election has no winner. An unanswered connection is then more than a lost packet.
 pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
     let of = |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
     let Some(called) = of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
@@ -265,7 +261,7 @@ pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
     of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).is_none_or(|elected| elected.is_before(called))
 }
 
-/// The line with which another log says that nobody listens at a member's address, up to its end, where its own host does not show that it runs.
+/// Returns a peer's refused connection to the member, if the link never recovered and the member's host does not show it running.
 pub(in crate::rules) fn refused(facts: &Facts, at: MemberAt) -> Option<Evidence> {
     let member = facts.member(at).filter(|member| member.runs.is_none() && member.id.is_some())?;
     facts.logs.iter().filter(|log| log.member != Some(at)).find_map(|log| {
@@ -276,7 +272,7 @@ pub(in crate::rules) fn refused(facts: &Facts, at: MemberAt) -> Option<Evidence>
     })
 }
 
-/// The sign that a link works again: a stream of the same peer in the same log came up later. Who was refused is known by its address alone.
+/// Returns the later line in the same log that shows the link working again. A rejected peer is known only by its address.
 fn link_cure<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
     let refused = match &complaint.of {
         Some(Party::Member(at)) if complaint.peer.is_none() => facts.member(*at).and_then(|member| member.id),
@@ -287,18 +283,16 @@ fn link_cure<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
     of_peer.filter_map(|s| sign_of_link(complaint.log, s, complaint.until)).next()
 }
 
-/// How often a link that fails shows: the prober and the streams try again every few seconds.
+/// A failing link is logged again within this time, since the prober and the streams retry every few seconds.
 const SHOWS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
 
-/// Refusals that are no chance: a peer tries again several times a second.
+/// Minimum number of rejections to rule out chance. A peer retries several times a second.
 const FEWEST_REFUSALS: u64 = 10;
 
-/// The prober tells of a peer that it does not reach every five seconds (`statusErrorInterval`, rafthttp/probing_status.go, 3.1 to 3.7): where it has
-/// said nothing for three times as long, it reached that one.
+/// Three of the prober's five-second reports of an unreachable peer (`statusErrorInterval`, rafthttp/probing_status.go, 3.1 to 3.7). After this much silence, the peer was reached.
 const PROBED_AGAIN: SignedDuration = SignedDuration::from_secs(15);
 
-/// Whether who is named has served since before the last complaint, and that one came just before the end of the evidence: then a
-/// healthy answer ends nothing, for the fault does not prevent it (`docs/contracts.md`). One side may still dial the other.
+/// Whether the complaints continue to the end of the evidence although the named member is serving. A healthy response then proves no recovery (`docs/contracts.md`): the link may work in one direction.
 fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
     let collected = facts.collected.as_ref().map(|(when, _)| *when);
     let is_present = |a: &Complaint<'_>| {
@@ -315,7 +309,7 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
             Mark::latest(serving.map(|s| &s.last)).is_some_and(|up| up.is_before(last))
         })
     };
-    // Its streams were up all the while: then it served, whatever the dials say.
+    // If its streams stayed up, it was serving despite the failed dials.
     let is_linked = |a: &Complaint<'_>| {
         let of_peer = |class| {
             a.log
@@ -334,15 +328,15 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
         };
         a.message.id == msg::PEER_UNREACHABLE && up.is_some_and(|up| is_since(up) && !is_lost(up))
     };
-    // Who refuses a connection knows the other by its address alone.
+    // The rejecting side knows the peer only by its address.
     let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == msg::PEER_TLS_REJECTED;
     let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_cure(facts, a).is_none() && is_present(a);
-    // Whom a member still refuses is no healthier for what it answers its clients.
+    // A member that peers still reject has not recovered, even if it answers clients.
     let is_refused = |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= FEWEST_REFUSALS;
     complaints.iter().any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
 }
 
-/// The good signs that end all complaints, if they all ended: each link came up again, or who is named answered healthy later.
+/// Returns the evidence of recovery if all complaints are over: the named members were healthy later, or every link came back.
 pub(in crate::rules) fn cures(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> Option<Vec<Evidence>> {
     let answered: Option<Vec<Evidence>> = named
         .iter()
@@ -380,10 +374,10 @@ pub(in crate::rules) fn draft(
     cures: Option<Vec<Evidence>>,
 ) -> Draft {
     let mut draft = describe(facts, first, complaints, named);
-    // The word of one log is one kind of evidence, a bad answer of who is named is another.
+    // A log line and an unhealthy response from the named member are independent evidence.
     let is_missed = |at: &MemberAt| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
     let are_missed = !draft.members.is_empty() && draft.members.iter().all(is_missed);
-    // Who alone complains of several may be the one whom they do without.
+    // A single member that complains about several may be the isolated one.
     let is_one_view = named.len() > 1 && complaints.iter().all(|a| std::ptr::eq(a.log, first.log));
     let is_untold = is_one_view && !are_missed && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
     draft.harms(if is_untold { Harm::Untold } else { Harm::Missing }).agreed(are_missed && cures.is_none());
@@ -393,7 +387,7 @@ pub(in crate::rules) fn draft(
     draft
 }
 
-/// The same without a word on how the members are: names, lines, counts and dates.
+/// Builds a finding with only names, lines, counts and times, without assessing the members.
 pub(in crate::rules) fn describe(
     facts: &Facts,
     first: &Complaint<'_>,
@@ -420,7 +414,7 @@ pub(in crate::rules) fn describe(
     draft
 }
 
-/// Who complains of whom.
+/// Returns the pairs of complaining and blamed parties.
 fn pairs<'a>(complaints: &'a [Complaint<'_>]) -> BTreeSet<(&'a Party, &'a Party)> {
     complaints.iter().filter_map(|a| Some((a.by.as_ref()?, a.of.as_ref()?))).collect()
 }

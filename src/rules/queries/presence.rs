@@ -1,4 +1,4 @@
-//! Whether a fault that no good sign ends is of the present, and whether a process is.
+//! Decides whether a fault without a sign of recovery is still current, and whether a process is still running.
 
 use jiff::SignedDuration;
 
@@ -11,8 +11,7 @@ use crate::{
     },
 };
 
-/// For how long such a fault counts as present after its last sign (`docs/contracts.md`, "recovered"). Who tries in vain tries again within a minute or
-/// two, be it a peer, a client or a unit: a fault that lasts would have shown again by then, and one that comes and goes has its time, too.
+/// How long a fault counts as current after its last sign (`docs/contracts.md`, "recovered"). Peers, clients and units retry within a minute or two, so a lasting or intermittent fault would recur in this time.
 pub(in crate::rules) const STAYS: SignedDuration = SignedDuration::from_mins(10);
 
 /// How long before a moment a line was written.
@@ -20,7 +19,7 @@ fn age(last: &Mark, end: Option<When>) -> Option<SignedDuration> {
     end?.difference(&last.when?)
 }
 
-/// Whether its member's logs go on for longer than that behind the last sign.
+/// Whether the member's logs continue for more than `CURRENT_FAULT_WINDOW` after the last sign.
 pub(in crate::rules) fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
     goes_on_for(log, last, STAYS)
 }
@@ -33,23 +32,23 @@ fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
     age(last, log.until).or_else(in_its_text).is_some_and(|age| age > span)
 }
 
-/// Whether clients complained again and again that they do not reach etcd, and have written on without it.
+/// Whether a client repeatedly failed to reach etcd, and its log then continued without that error.
 pub(in crate::rules) fn was_reached_since(log: &MemberLog, complaint: &Sighting) -> bool {
     const OF_CLIENTS: &[MessageId] = &[msg::GRPC_RECONNECT, msg::CLIENT_RETRY_FAILED];
     OF_CLIENTS.contains(&complaint.message.id) && complaint.count > 1 && is_long_over(log, &complaint.last)
 }
 
-/// Whether the last sign is as fresh at the end of its member's logs and of the collection, as far as dates tell.
+/// Whether the last sign is within `CURRENT_FAULT_WINDOW` of the end of the logs and of the collection, as far as timestamps show.
 pub(in crate::rules) fn is_fresh(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
     !is_silent_for(facts, log, last, STAYS)
 }
 
-/// Whether its member's logs, or the collection, end more than so long after the last sign.
+/// Whether the member's logs or the collection end more than `span` after the last sign.
 pub(in crate::rules) fn is_silent_for(facts: &Facts, log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
     goes_on_for(log, last, span) || age(last, end_of(facts)).is_some_and(|age| age > span)
 }
 
-/// Whether the collection is known to have followed so soon.
+/// Whether the collection is known to have followed within `CURRENT_FAULT_WINDOW`.
 pub(in crate::rules) fn is_collected_soon(facts: &Facts, last: &Mark) -> bool {
     age(last, end_of(facts)).is_some_and(|age| age <= STAYS)
 }
@@ -58,11 +57,11 @@ fn end_of(facts: &Facts) -> Option<When> {
     facts.collected.as_ref().map(|(when, _)| *when)
 }
 
-/// What else only a server prints that runs.
+/// Further messages that only a running server logs.
 const ALIVE: &[MessageId] =
     &[msg::DB_COMPACTION_FINISHED, msg::CLIENT_TLS_REJECTED, msg::PEER_TLS_REJECTED, msg::TLS_HANDSHAKE_FAILED];
 
-/// Whether a server that runs says it, and no client.
+/// Whether the sighting comes from a running server rather than a client.
 pub(in crate::rules) fn is_alive(sighting: &Sighting) -> bool {
     ALIVE.contains(&sighting.message.id)
 }
@@ -85,12 +84,12 @@ pub(in crate::rules) fn last_end(facts: &Facts, at: impl Into<Option<MemberAt>>)
     (!goes_on).then_some((log, mark))
 }
 
-/// Whether a member was ending itself at that time, and took all its connections down: what it says of its peers then is no word about them.
+/// Whether a member was shutting down at that time. It then closes all connections, so its peer errors mean nothing.
 pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberAt, mark: &Mark) -> bool {
     facts.logs.iter().filter(|log| log.member == Some(at)).any(|log| is_of_end(log, mark))
 }
 
-/// Whether a log tells at that time that its process was told to end. Who stops a cluster stops all members within a moment, so a peer may go first.
+/// Whether the log shows a shutdown at about that time. When a whole cluster is stopped, a peer may exit a moment earlier.
 pub(in crate::rules) fn is_of_end(log: &MemberLog, mark: &Mark) -> bool {
     const ENDS: &[MessageId] = &[msg::STOP_SIGNAL, msg::PEER_SAYS_REMOVED];
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(2);

@@ -1,4 +1,4 @@
-//! The quota of a member's database: by what etcd says itself, else by its settings.
+//! Determines a member's backend quota from its metrics or status, or else from its flags.
 
 use crate::{
     facts::{Facts, Known, MemberAt},
@@ -12,13 +12,13 @@ pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
 /// A quarter of the default. A cluster that reaches such a quota has it set too low.
 pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
 
-/// The largest that etcd's documentation suggests, in bytes ("Storage size limit"); from a larger one on etcd warns at its start.
+/// The largest quota that etcd's documentation suggests ("Storage size limit"). etcd warns at startup about a larger one.
 const LARGEST: u64 = 8 << 30;
 
-/// The one to which a step raises it on OpenShift, in bytes.
+/// The quota to which a step raises it on OpenShift.
 const LARGEST_OF_OPENSHIFT: u64 = 16 << 30;
 
-/// The share of a size that its printed form may lack: `25 MB` is rounded by up to half a digit.
+/// Tolerance for printed sizes: `25 MB` is rounded by up to half a digit.
 const ROUNDED: f64 = 0.98;
 
 /// The quota of a member, where the evidence names it.
@@ -28,7 +28,7 @@ pub(in crate::rules) fn of(facts: &Facts, at: MemberAt, status: &Known<Status>) 
     told.or_else(|| by_flags(facts, at))
 }
 
-/// By the flags of a member, else by those that all others have in common: members of one cluster are mostly set up alike.
+/// Returns the quota from the member's flags, or else the one that all members share, since they are usually configured alike.
 pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberAt) -> Option<u64> {
     let of = |at: MemberAt| facts.flags_of(Some(at))?.value.quota;
     let common = || {
@@ -39,8 +39,7 @@ pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberAt) -> Option<u64> {
     in_bytes(of(at).or_else(common)?)
 }
 
-/// Tells the steps what quota the other members have (`theirs`, and `their-bytes`), where these have a smaller one: their databases hold the same, so the
-/// smaller quota is what stops all of them.
+/// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller one. All databases hold the same data, so the smallest quota blocks the cluster.
 pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberAt], draft: &mut Draft) {
     let own_flag = |at: MemberAt| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
     let of = |at: MemberAt| {
@@ -56,7 +55,7 @@ pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberAt], draft: &mut
     }
 }
 
-/// `2.1 GB`, as etcdctl prints sizes: decimal.
+/// Formats a size in decimal units, as etcdctl does: `2.1 GB`.
 pub(in crate::rules) fn in_words(bytes: u64) -> String {
     const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
     match UNITS.iter().find(|(size, _)| bytes >= *size) {
@@ -65,12 +64,12 @@ pub(in crate::rules) fn in_words(bytes: u64) -> String {
     }
 }
 
-/// Of a flag: 0 is the default, and a negative one switches the quota off.
+/// Converts a flag value to bytes: 0 means the default, and a negative value disables the quota.
 fn in_bytes(flag: i64) -> Option<u64> {
     if flag == 0 { Some(DEFAULT) } else { u64::try_from(flag).ok() }
 }
 
-/// The smallest quota that anybody names, where no size is known.
+/// Returns the smallest quota in any member's metrics or flags.
 pub(in crate::rules) fn smallest(facts: &Facts) -> Option<u64> {
     let measured = facts.measured.iter().filter_map(|m| m.gauge(Metric::QuotaBackendBytes)).map(|bytes| bytes as u64);
     let told = facts.flags.iter().filter_map(|(_, known)| in_bytes(known.value.quota?));
@@ -88,8 +87,7 @@ pub(in crate::rules) fn is_raised(bytes: u64) -> bool {
     bytes > DEFAULT + DEFAULT / 5
 }
 
-/// Tells the steps how large the quota is already, so that none advises what is there: `largest` where it is what etcd's documentation suggests at most, and
-/// `largest-of-openshift`.
+/// Marks a quota that is already at the suggested maximum (`largest`, `largest-of-openshift`), so that no step advises raising it to that.
 pub(in crate::rules) fn tell(draft: &mut Draft, quota: u64) {
     for (name, size) in [("largest", LARGEST), ("largest-of-openshift", LARGEST_OF_OPENSHIFT)] {
         draft.values.extend(reaches(quota, size).then(|| (name, "yes".to_owned())));

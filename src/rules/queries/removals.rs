@@ -1,4 +1,4 @@
-//! Members that were told that they are removed.
+//! Members that received a response saying that they were removed.
 
 use crate::{
     bundle::Quote,
@@ -7,13 +7,12 @@ use crate::{
     parse::log::When,
 };
 
-/// The row that the newest list still has for a member under the id that its own log tells: then nobody removed it. etcd takes a refusal by HTTP, 403 or 410,
-/// for the word of a peer, whoever gives it (`rafthttp`, `checkPostResponse` and `streamReader.dial`, 2.1 to 3.7).
+/// Returns the member's entry in the newest member list, under the ID from its own log, which proves that it was not removed. etcd treats any HTTP 403 or 410 as a peer's response (`rafthttp`, `checkPostResponse` and `streamReader.dial`, 2.1 to 3.7).
 pub(in crate::rules) fn row_all_the_same(facts: &Facts, at: MemberAt) -> Option<&Quote> {
     let own = facts.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| &log.log.ids);
     let ids: Vec<u64> = own.filter_map(|id| u64::from_str_radix(id.raw(), 16).ok()).collect();
     let is_removed = |id: &u64| facts.logs.iter().any(|log| log.log.membership.removal_of(*id).is_some());
-    // An old list says nothing where no other log could tell of the removal.
+    // An older list proves nothing unless another log could have shown the removal.
     let told =
         facts.sightings(msg::PEER_SAYS_REMOVED).filter(|(log, _)| log.member == Some(at)).filter_map(|(_, seen)| seen.last.when);
     let is_later =

@@ -1,4 +1,4 @@
-//! Backups that were to be restored, and were not: what the tool printed. Of `etcdctl` and `etcdutl` that is an error like any other, of k3s a line of its log.
+//! Failed restores of backups, from errors of `etcdctl` and `etcdutl` or from the k3s log.
 
 use crate::{
     catalog::MessageId,
@@ -7,7 +7,7 @@ use crate::{
     rules::finding_builder::{Draft, line_of},
 };
 
-/// A restore that was refused: by a line of a log, or by an error that begins so. What the cluster does meanwhile, a tool that works on files does not know.
+/// Reports a failed restore, from a log message or an error that starts with one of `words`. The tool works on files, so the cluster's state is unknown.
 pub(in crate::rules) fn refused(facts: &Facts, variant: &'static str, message: MessageId, words: &[&str]) -> Option<Draft> {
     let logged = facts.sightings(message).next().map(|(log, sighting)| line_of(facts, log, &sighting.last));
     let told = || facts.errors.iter().find(|error| words.iter().any(|words| error.text.raw().starts_with(words)));

@@ -1,4 +1,4 @@
-//! How long the ways between members take, by etcd's own probes and by ping: which links are slow, and who answers late on fast ones.
+//! Round trips between members, from etcd's probes and from ping: slow links, and members that respond late on fast links.
 
 use std::time::Duration;
 
@@ -13,41 +13,39 @@ use crate::{
     text::Untrusted,
 };
 
-/// The bucket above the threshold of the mixin (`etcdMemberCommunicationSlow`, 3.4 to 3.7: p99 over 0.15 s), in seconds: what lies above
-/// it is surely slower (bounds are 0.0001 × 2^n, `rafthttp/metrics.go`).
+/// The first bucket bound above the mixin's threshold (`etcdMemberCommunicationSlow`, 3.4 to 3.7: p99 over 0.15 s), in seconds. The bounds are 0.0001 × 2^n (`rafthttp/metrics.go`).
 const SLOW: f64 = 0.2048;
 
-/// A probe each 30 s makes few samples, so a share is asked for and no tail: one slow probe of many is no slow network.
+/// Minimum share of slow probes. One probe every 30 s gives too few samples for a p99.
 const SHARE: f64 = 0.4;
-/// Each moment of probing makes two of them, one by each round tripper (`rafthttp/transport.go`): a process that stood still for seconds answers
-/// both late, and only more than one moment is a network.
+/// Minimum number of slow probes. Each round sends two, one per round tripper (`rafthttp/transport.go`), and a single pause of the process delays both.
 const FEWEST_SLOW: f64 = 3.0;
 
-/// Trips that say that a link is fast, and the share of slow ones that each link has at times.
+/// Minimum number of trips to show that a link is fast, and the share of slow ones that any link can have.
 const FEWEST_BACK: u64 = 5;
 const SHARE_BACK: f64 = 0.1;
 
-/// Answers to a ping from which on the fastest tells the way's length: the first one may wait for ARP.
+/// Minimum number of ping replies, since the first may wait for ARP.
 const FEWEST_ANSWERS: u64 = 2;
 
-/// How soon a process answers that gets to run: half the default election timeout.
+/// A process that is not starved responds within this time: half the default election timeout.
 const PROMPT: Duration = Duration::from_millis(500);
 
-/// A slow way from one member, where it is known, to another.
+/// A slow path to a member, with its origin if known.
 pub(in crate::rules) struct Slow {
     pub(in crate::rules) by: Option<MemberAt>,
     pub(in crate::rules) to: MemberAt,
     pub(in crate::rules) line: Evidence,
 }
 
-/// What etcd's own probes tell.
+/// The results of etcd's own probes.
 #[derive(Default)]
 pub(in crate::rules) struct Probed {
-    /// Ways that are slow.
+    /// Paths that are slow.
     pub(in crate::rules) slow: Vec<Slow>,
-    /// Ways on which somebody answers late, though the link is fast.
+    /// Paths on which the target responds late although the link is fast.
     pub(in crate::rules) late: Vec<Slow>,
-    /// Slow probes of the slowest way.
+    /// The highest number of slow probes on one path.
     pub(in crate::rules) most: f64,
     pub(in crate::rules) has_any: bool,
 }
@@ -78,8 +76,7 @@ pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
     out
 }
 
-/// Whether the one that answers late has itself measured fast trips to the one that waits. A round trip takes both ways of a link, from
-/// whichever end it is measured: so the link is fast, and the process at the other end is what answers late.
+/// Whether the late member itself measured fast trips in the opposite direction. A round trip covers both directions, so the link is fast and the process is slow.
 fn is_fast_back(facts: &Facts, from: Option<MemberAt>, to: Option<MemberAt>) -> bool {
     let Some((from, to)) = from.zip(to) else { return false };
     let measured = facts.measured.iter().filter(|m| m.member == Some(from)).filter_map(|m| m.last());
@@ -93,8 +90,7 @@ fn is_fast_back(facts: &Facts, from: Option<MemberAt>, to: Option<MemberAt>) -> 
     back.into_iter().any(is_fast)
 }
 
-/// The answer of a member that goes on after a stop: it is healthy only where it knows the leader and has applied what is agreed on. etcd's counters hold
-/// a long stop until the next start, and its probes average it into a quarter of an hour of slow trips.
+/// Returns the prompt healthy response that shows a member has resumed after a pause: it knows the leader and has applied all commits. Metrics cannot show this, because counters keep a pause until the next start and probes average it over 15 minutes.
 pub(in crate::rules) fn prompt_answer(facts: &Facts, at: MemberAt) -> Option<&HealthAnswer> {
     let is_prompt = |answer: &HealthAnswer| answer.health == Health::Healthy && answer.took.is_none_or(|took| took < PROMPT);
     facts.healthy_answer(at).filter(|_| facts.answers_of(at).all(is_prompt))
@@ -114,7 +110,7 @@ pub(in crate::rules) fn member_pings(facts: &Facts) -> impl Iterator<Item = (&Op
     })
 }
 
-/// Ways on which not even the fastest of several answers was fast. etcd 2.3 has no figures of its own on them.
+/// Returns the paths on which even the fastest ping was slow. etcd 2.3 has no round trip metrics.
 pub(in crate::rules) fn pinged(facts: &Facts) -> Vec<Slow> {
     let slow = member_pings(facts).filter(|(_, _, ping)| ping.answers >= FEWEST_ANSWERS && ping.fastest_ms >= SLOW * 1e3);
     slow.map(|(host, to, ping)| {
@@ -124,8 +120,7 @@ pub(in crate::rules) fn pinged(facts: &Facts) -> Vec<Slow> {
     .collect()
 }
 
-/// Whether answers between the two of a complaint came back, and late. Then the way between them is there: what times out on it was late or lost, and clocks
-/// that are compared over it seem to differ.
+/// Whether the two parties of a complaint are connected by a slow path. Timeouts on it are then delays or losses rather than a partition, and clocks compared over it appear to differ.
 pub(in crate::rules) fn is_of_slow_link(ways: &[Slow], complaint: &Complaint<'_>) -> bool {
     let (Some(Party::Member(a)), Some(Party::Member(b))) = (&complaint.by, &complaint.of) else { return false };
     ways.iter().any(|way| (way.by, way.to) == (Some(*a), *b) || (way.by, way.to) == (Some(*b), *a))

@@ -7,11 +7,11 @@ use crate::{
     rules::checks::prelude::*,
 };
 
-/// A member that was told something else than the others.
+/// A member whose settings differ from the others'.
 struct Odd<'a> {
     setup: &'a MemberSetup,
     flag: &'static str,
-    /// Which of the page's sentences says it.
+    /// The page sentence for this difference.
     variant: &'static str,
     own: String,
     theirs: String,
@@ -20,7 +20,7 @@ struct Odd<'a> {
 }
 
 impl<'a> Odd<'a> {
-    /// The first kind of difference that there is: what follows from it would look like the next.
+    /// Returns the first kind of difference found. Its consequences would look like the later kinds.
     fn all(facts: &'a Facts) -> Vec<Self> {
         let is_neighbour = |setup: &MemberSetup| setup.member.is_some_and(|at| facts.larger_beside(at).is_some());
         let setups: Vec<&MemberSetup> = facts.setups.iter().filter(|setup| !setup.joins() && !is_neighbour(setup)).collect();
@@ -35,7 +35,7 @@ impl<'a> Odd<'a> {
         all
     }
 
-    /// Two members with one name: it belongs to the one whose address the list has for it.
+    /// Detects two members with one name. The name belongs to the member whose address is listed for it.
     fn by_name(setup: &'a MemberSetup, all: &[&'a MemberSetup]) -> Option<Self> {
         let name = setup.value("name")?;
         let place = |of: &MemberSetup| Some(of.advertised()?.iter().map(|url| (*url).to_owned()).collect::<BTreeSet<_>>());
@@ -57,11 +57,11 @@ impl<'a> Odd<'a> {
         })
     }
 
-    /// One that is not in its own list.
+    /// Detects a member that is missing from its own `--initial-cluster`.
     fn unlisted(setup: &'a MemberSetup, all: &[&'a MemberSetup]) -> Option<Self> {
         let (name, place) = (setup.value("name")?, setup.advertised());
         setup.cluster().filter(|list| !list.contains_key(name))?;
-        // What the others call it, who know it by its address.
+        // The name under which the others list its address.
         let called = |of: &MemberSetup| {
             let is_its = |urls: &BTreeSet<&str>| place.as_ref().is_some_and(|place| !place.is_disjoint(urls));
             Some(of.cluster()?.into_iter().find(|(_, urls)| is_its(urls))?.0.to_owned())
@@ -77,7 +77,7 @@ impl<'a> Odd<'a> {
         })
     }
 
-    /// Lists that differ in an entry: most lists are right, and each member about its own address.
+    /// Detects lists that differ in an entry. The majority decides, and each member's advertised address counts as a vote.
     fn by_lists(all: &[&'a MemberSetup]) -> Vec<Self> {
         let lists: Vec<(&'a MemberSetup, List<'a>)> = all.iter().filter_map(|setup| Some((*setup, setup.cluster()?))).collect();
         let names: BTreeSet<&str> = lists.iter().flat_map(|(_, list)| list.keys().copied()).collect();
@@ -96,7 +96,7 @@ impl<'a> Odd<'a> {
                 if odd.iter().any(|odd| std::ptr::eq(odd.setup, *setup)) {
                     continue;
                 }
-                // A newcomer that the others were not told of.
+                // A new member that is not in the others' lists.
                 if setup.value("name") == Some(name) && right.is_none() {
                     continue;
                 }
@@ -114,7 +114,7 @@ impl<'a> Odd<'a> {
         odd
     }
 
-    /// Tokens, of which most members have one.
+    /// Detects cluster tokens that differ from the most common one.
     fn by_tokens(all: &[&'a MemberSetup]) -> Vec<Self> {
         let told: Vec<(&'a MemberSetup, &str)> =
             all.iter().filter(|setup| setup.cluster().is_some()).filter_map(|setup| Some((*setup, setup.token()?))).collect();
@@ -161,7 +161,7 @@ impl<'a> Odd<'a> {
         self.shown(self.setup, self.flag).or_else(|| self.shown(self.setup, "initial-cluster"))
     }
 
-    /// Says in a finding what the member was told, and what the others.
+    /// Adds the member's setting and the others' setting to a finding.
     fn tell(&self, draft: &mut Draft) {
         let other = self.other.and_then(|(other, flag)| self.shown(other, flag));
         draft.reword_active(self.variant).begin(self.line().into_iter().chain(other));
@@ -176,7 +176,7 @@ fn word(text: &str) -> String {
     Untrusted::from(text).escaped().to_string()
 }
 
-/// A member whose own entry in `--initial-cluster` is not the address that it advertises: etcd names both, and does not know which of them is wrong.
+/// Adds the fix for a member whose `--initial-cluster` entry differs from its advertised address. etcd prints both without knowing which is wrong.
 pub(in crate::rules) fn tell_addresses(facts: &Facts, draft: &mut Draft) {
     let name = draft.lines().find_map(shared_name).map(word);
     if let Some(name) = name {
@@ -189,7 +189,7 @@ pub(in crate::rules) fn tell_addresses(facts: &Facts, draft: &mut Draft) {
         others().filter_map(MemberSetup::cluster).any(|list| list.get(name.as_str()).is_some_and(|urls| urls.contains(url)))
             || facts.listed_peers().any(|(_, urls, _)| urls.iter().any(|known| *known == *url))
     };
-    // What the others know it by is right; else a member that others have to reach is at no address of its own host alone.
+    // Prefer the address that the peers know, and otherwise a non-local one.
     let is_better = |one: &str, other: &str| match (is_known(one), is_known(other)) {
         (true, false) => true,
         (false, true) => false,
@@ -204,7 +204,7 @@ pub(in crate::rules) fn tell_addresses(facts: &Facts, draft: &mut Draft) {
     draft.reword_active("advertised").value("own", word(&advertised)).value("listed", word(&listed)).value("advertised", "");
 }
 
-/// The name under which a member's list has several hosts beside its own, as etcd says of those that it does not advertise: all members were given the same one.
+/// Returns the name that etcd's error lists with several different hosts, which means that all members were given the same name.
 pub(in crate::rules) fn shared_name(line: &str) -> Option<&str> {
     let (listed, _) = line.split_once("--initial-cluster has ")?.1.split_once(" but missing")?;
     let mut entries = listed.split(',').map(|entry| entry.trim().split_once('='));
@@ -225,24 +225,24 @@ fn two_addresses(line: &str) -> Option<[String; 3]> {
     Some([name.to_owned(), listed, rest.split([' ', '"', '\\']).next()?.to_owned()])
 }
 
-/// Adds to findings about starts that etcd refused over a list of members what is wrong with the list.
+/// Adds the specific mistake to findings about starts that failed on the initial cluster list.
 pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [Draft]) {
     let names_list =
         |draft: &Draft| draft.lines().any(|line| line.contains("initial-cluster") || line.contains("initial cluster"));
     for odd in Odd::all(facts).into_iter().filter(|odd| matches!(odd.variant, "unlisted" | "named-alike")) {
         let Some(draft) = drafts.iter_mut().find(|draft| odd.is_of(facts, draft) && names_list(draft)) else { continue };
         odd.tell(draft);
-        // The others miss it under the name that they have for it.
+        // The peers expect it under the name in their lists.
         if let Some(at) = member_of(facts, odd.setup).filter(|at| facts.member(*at).is_some_and(|member| member.expected)) {
             draft.members = vec![at];
         }
     }
 }
 
-/// Members that cannot form a cluster with the others because they were told another list or token, or the name of another one.
+/// Reports members that cannot form a cluster with the others because of a different list or token, or a duplicate name.
 pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
     for odd in Odd::all(facts).into_iter().filter(|odd| odd.variant != "unlisted") {
-        // What etcd itself refuses is a fault of its settings alone.
+        // If etcd itself rejects the settings, the fault is an invalid configuration.
         if own_logs(facts, odd.setup).flat_map(|log| log.log.sightings()).any(|seen| seen.message.id == msg::START_NAME_UNKNOWN) {
             continue;
         }
@@ -259,7 +259,7 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
         });
         let Some(draft) = drafts.get_mut(place) else { continue };
         odd.tell(draft);
-        // It went on with what it was told, and its data is of a cluster of its own: its log names that, or its folder has a WAL.
+        // It started with these settings and has the data of its own cluster, as its log or WAL shows.
         let names_cluster = |log: &MemberLog| {
             !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
         };
@@ -270,7 +270,7 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
     }
 }
 
-/// Whether a member cannot form the cluster for what it was told: then somebody is setting the cluster up.
+/// Whether a member's settings prevent the cluster from forming, which means that it is still being set up.
 pub(in crate::rules) fn is_being_set_up(facts: &Facts) -> bool {
     Odd::all(facts).iter().any(|odd| matches!(odd.variant, "unlisted" | "named-alike") || !takes_part(facts, odd.setup))
 }
@@ -280,7 +280,7 @@ const TOKEN: &str = "initial-cluster-token";
 /// Members by name, with their addresses.
 type List<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
-/// What is said most often, and whether nothing else is said as often.
+/// Returns the most frequent value, and whether it is the only one with that count.
 fn most<T: Ord>(votes: impl Iterator<Item = T>) -> Option<(T, bool)> {
     let mut counts: BTreeMap<T, usize> = BTreeMap::new();
     votes.for_each(|vote| *counts.entry(vote).or_default() += 1);
@@ -293,7 +293,7 @@ fn member_of(facts: &Facts, setup: &MemberSetup) -> Option<MemberAt> {
     setup.host.as_ref().and_then(|host| facts.member_on(host)).or(setup.member)
 }
 
-/// Where two have one name, their hosts tell them apart.
+/// Returns the member's logs. The host distinguishes members with the same name.
 fn own_logs<'a>(facts: &'a Facts, setup: &'a MemberSetup) -> impl Iterator<Item = &'a MemberLog> {
     facts.logs.iter().filter(|log| match (&setup.host, &log.writer.host) {
         (Some(own), Some(host)) => own == host,
@@ -301,8 +301,7 @@ fn own_logs<'a>(facts: &'a Facts, setup: &'a MemberSetup) -> impl Iterator<Item 
     })
 }
 
-/// Whether it belongs to the cluster that the others have formed: then it goes by its data, and not by what it is told. Files alone say nothing of a cluster
-/// that serves.
+/// Whether the member belongs to the cluster that the others formed, so that its data overrides its settings. Settings files alone prove nothing against a serving cluster.
 fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
     if member_of(facts, setup).is_some_and(|at| facts.healthy_answer(at).is_some()) {
         return true;
@@ -314,7 +313,7 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
     if shared == 0 {
         return !setup.is_logged && facts.is_served();
     }
-    // A cluster that is formed anew with the same settings has the id of the one before: what counts is that it published itself since.
+    // A cluster recreated with the same settings gets the same ID, so the member must have published itself since.
     let marks = |log: &'_ MemberLog, id: MessageId| -> Vec<Mark> {
         log.log
             .sightings()
@@ -327,7 +326,7 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
     shared == own.len() || published.into_iter().any(|mark| formed.iter().all(|formed| formed.is_before(&mark)))
 }
 
-/// Of a member that finds no data: whether it was started before with another directory, which has them.
+/// Rewords a finding about missing data if the member previously ran with a different data directory.
 pub(in crate::rules) fn tell_earlier_dir(facts: &Facts, draft: &mut Draft) {
     if let [at] = *draft.members
         && !draft.is_over()

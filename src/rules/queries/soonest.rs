@@ -1,5 +1,4 @@
-//! Which of the missing members is back soonest: one that was merely killed runs again within a minute, one with a damaged disk or damaged data has to be
-//! repaired first.
+//! Orders missing members by how soon they can return. A killed member restarts within a minute; one with a damaged disk or data needs repair first.
 
 use crate::{
     catalog::{
@@ -12,24 +11,23 @@ use crate::{
     text::Untrusted,
 };
 
-/// The kernel's words on a disk that fails, which is nobody's end by itself.
+/// Kernel messages of a failing disk, which are not fatal by themselves.
 const KERNEL: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 
-/// Files of a member, by the beginning of the messages' names; with a fatal one it cannot start as it is.
+/// Prefixes of messages about a member's files. After a fatal one, the member cannot start without repair.
 const FILES: &[&str] = &["wal-", "snap-", "db-", "disk-"];
 
-/// Fatal messages of these names that tell of another process, and not of damage.
+/// The suffix of fatal messages that indicate another process rather than damage.
 const LOCKED: &str = "-locked";
 
-/// Puts those first that can start as they are: the steps begin with a finding's first member. Who has to be repaired is told as `damaged`, and those of the
-/// others that come after the first as `later`.
+/// Puts the members that can start without repair first, because the steps begin with the first member. Sets `damaged` to those that need repair, and `later` to the remaining intact ones.
 pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
-    // One that never started needs its settings first, and perhaps its host.
+    // A member that never started needs its settings first, and perhaps a host.
     let is_new =
         |at: &MemberAt| facts.member(*at).is_some_and(|member| member.started.as_ref().is_some_and(|known| !known.value));
     // A process that was only stopped by a signal goes on at once.
     let is_halted = |at: &MemberAt| facts.halted(*at).is_some();
-    // Of one that nobody asked it is not known that it does not run.
+    // A member that was never queried may still be running.
     let is_seen = |at: &MemberAt| {
         facts.member(*at).is_some_and(|member| member.stands_still.is_some())
             || facts.answers_of(*at).any(HealthAnswer::is_refused)
@@ -38,7 +36,7 @@ pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
     if draft.members.first().is_some_and(is_halted) {
         draft.value("halted", "");
     }
-    // A typing error in `member add` made it, or its host never came. It counts for the quorum all the same.
+    // An unstarted member comes from a typo in `member add` or a host that never arrived. It still counts for the quorum.
     if let Some(unstarted) = draft.members.iter().skip(1).copied().find(is_new) {
         draft.value("unstarted", facts.key(unstarted).escaped());
     }

@@ -1,4 +1,4 @@
-//! How a member's syncs of the write-ahead log are: slow as such, or fast but for rare and long stalls.
+//! Classifies a member's WAL fsyncs, for example as generally slow, or fast with rare long stalls.
 
 use crate::{
     catalog::{MessageId, msg},
@@ -27,29 +27,29 @@ pub(in crate::rules) struct Syncs {
     pub(in crate::rules) tail: Bounds,
     /// The median, where it is slow.
     pub(in crate::rules) slow_median: Option<Bounds>,
-    /// What one in ten takes more than, where that is slow and neither the tail nor the median is.
+    /// The p90, if it is slow and neither the p99 nor the median is.
     pub(in crate::rules) slow_tenth: Option<Bounds>,
-    /// What the median of the other members is at most, where this one is slow by comparison alone.
+    /// The highest median of the other members, if this member is slow only by comparison.
     pub(in crate::rules) peers: Option<f64>,
-    /// The average, where no bucket tells more, and it is slow.
+    /// The mean, if it is slow and there are no buckets.
     pub(in crate::rules) slow_mean: Option<f64>,
     pub(in crate::rules) kind: Kind,
 }
 
-/// What a measurement says.
+/// The classification of a member's fsyncs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::rules) enum Kind {
     /// Many syncs are slow.
     Slow,
     /// Nearly all are fast, and a few take half a second and more.
     Stalls,
-    /// Slow by etcd's clock, which goes on while the process waits for a processor: the host hardly waited for a disk.
+    /// Slow only because the process waited for CPU: the host hardly waited for the disk.
     Starved,
     /// In bounds.
     Fine,
 }
 
-/// Whether every other one of some dozens was slow: a process that was started minutes ago, on a disk that takes few syncs a second.
+/// Whether half of at least a few dozen fsyncs were slow, as on a newly started process with a very slow disk.
 fn has_slow_half(histogram: &Histogram) -> bool {
     histogram.count() >= MIN_FSYNCS_FOR_MEDIAN
         && histogram.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_OF_FEW_SECS)
@@ -60,7 +60,7 @@ fn has_gap(histogram: &Histogram) -> bool {
     histogram.within(0.128).zip(histogram.within(0.512)).is_some_and(|((fast, _), (below, _))| fast == below)
 }
 
-/// The present where it was measured, else the whole time since the start.
+/// Classifies the fsyncs between the samples if available, or else those since the start.
 pub(in crate::rules) fn of(facts: &Facts, measured: &Measured) -> Option<Syncs> {
     let recent = measured.recent_syncs().map(|recent| (recent, Window::BetweenSamples));
     let whole = || measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100 || has_slow_half(h));
@@ -78,7 +78,7 @@ pub(in crate::rules) fn slow_before(facts: &Facts, measured: &Measured) -> Optio
 fn judged(facts: &Facts, measured: &Measured, histogram: Histogram, window: Window) -> Option<Syncs> {
     let tail = histogram.quantile_bounds(0.99)?;
     let median = histogram.quantile_bounds(0.5)?;
-    // Few between two samples are of many since the start: what these show as well is no bad moment.
+    // A small recent sample is not a spike if the many fsyncs since the start are slow too.
     let is_steady = || {
         let whole = measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|whole| whole.count() >= MIN_FSYNCS_FOR_P90);
         whole.and_then(|whole| whole.quantile_bounds(0.5)).is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_SECS)
@@ -101,7 +101,7 @@ fn judged(facts: &Facts, measured: &Measured, histogram: Histogram, window: Wind
     let kind = if slow_mean.is_some() {
         Kind::Slow
     } else if tail.gt < SLOW_FSYNC_P99_SECS && slow_median.is_none() && slow_tenth.is_none() {
-        // What was cut off, or never sent, could be anything.
+        // The buckets that were cut off or not provided could hold anything.
         if tail.le.is_infinite() {
             return None;
         }
@@ -122,7 +122,7 @@ fn judged(facts: &Facts, measured: &Measured, histogram: Histogram, window: Wind
     Some(Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, kind })
 }
 
-/// How long the host waited for a processor and for a disk between two samples, where that tells that syncs were slow for want of a processor.
+/// Returns the host's CPU and disk wait times between two samples, if they show that CPU starvation made the fsyncs slow.
 pub(in crate::rules) fn waited_for_cpu(facts: &Facts, measured: &Measured) -> Option<[Waited; 2]> {
     let took = measured.difference(Metric::WalFsync)?.sum()?;
     let machine = facts.machine_of(measured.member?)?;
@@ -142,14 +142,13 @@ fn peers(facts: &Facts, measured: &Measured) -> Option<f64> {
     medians.into_iter().reduce(f64::max).filter(|highest| measured.member.is_some() && *highest <= FAST_PEER_FSYNC_MEDIAN_SECS)
 }
 
-/// What is measured of a member, and the measurement itself.
+/// Returns a member's metrics and the classification of its fsyncs.
 pub(in crate::rules) fn of_member(facts: &Facts, member: Option<MemberAt>) -> Option<(&Measured, Syncs)> {
     let measured = facts.measured.iter().find(|m| m.member == member && (member.is_some() || facts.measured.len() == 1))?;
     Some((measured, of(facts, measured)?))
 }
 
-/// Whether its log tells of syncs of more than a second, so often that they are no chance: a process that is stopped again and again is
-/// now and then stopped in a sync. A disk that stalls is slow in a sync at least as often as the leader is late for it.
+/// Whether the member logs too many fsyncs over one second for chance. A process that pauses often is sometimes paused during an fsync, but a stalling disk logs about as many slow fsyncs as late heartbeats.
 pub(in crate::rules) fn has_slow_lines(facts: &Facts, member: Option<MemberAt>) -> bool {
     let of_member = |log: &MemberLog| member.is_some() && log.member == member;
     let count: u64 = facts.sightings(SLOW_LINE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.count).sum();
