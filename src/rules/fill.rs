@@ -433,7 +433,7 @@ pub(super) fn question(facts: &Facts, at: Option<MemberAt>, command: &str, words
 pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     let values = Values::new();
     let of_cluster = Filling::of_cluster(facts, &values, is_outage, &EN);
-    // It runs in the container of a member that answers.
+    // etcdctl runs in the container of a healthy member.
     let well: Vec<MemberAt> = of_cluster.healthy().take(1).collect();
     let command = Filling { members: &well, ..of_cluster }.in_shell("etcdctl", 0);
     // <POD> in other steps is the faulty pod, whose volume they may delete.

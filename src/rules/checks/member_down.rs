@@ -222,7 +222,7 @@ fn by_list(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let member = facts.member(at).filter(|m| m.expected && m.runs.is_none())?;
     let is_learner = member.learner.as_ref().is_some_and(|known| known.value);
     let started = member.started.as_ref().filter(|started| !started.value)?;
-    // It may have started since, or be trying to.
+    // The member may have started since, or be trying to.
     let speaks = facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
     if speaks || facts.healthy_answer(at).is_some() {
         return None;

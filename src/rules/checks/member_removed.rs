@@ -18,7 +18,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     for draft in &mut drafts {
         // A removed member does not affect clients.
         draft.harms(Harm::None);
-        // It was added again, and the new entry needs an empty data directory.
+        // The member was added again, and the new entry needs an empty data directory.
         let is_awaited = |at: &MemberAt| {
             facts.member(*at).is_some_and(|m| m.expected && m.started.as_ref().is_some_and(|started| !started.value))
         };

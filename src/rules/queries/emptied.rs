@@ -49,7 +49,7 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
 /// The voting members without data and the number of all voters, if too few have data for a quorum. No member can be replaced then.
 pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>>, usize)> {
     let mut gone = members(facts);
-    // `--initial-cluster` alone does not tell the size of a cluster: it may have grown since.
+    // `--initial-cluster` alone does not give the size of a cluster: it may have grown since.
     let listed = facts.voters().filter(|_| facts.listed || facts.health.iter().any(|answer| answer.has_no_leader()));
     let voters = gone.iter().filter_map(|emptied| emptied.voters).chain(listed).max()?;
     let votes = |at| facts.member(at).is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value));

@@ -259,7 +259,7 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
         });
         let Some(draft) = drafts.get_mut(place) else { continue };
         odd.tell(draft);
-        // It started with these settings and has the data of its own cluster, as its log or WAL shows.
+        // The member started with these settings and has the data of its own cluster, as its log or WAL shows.
         let names_cluster = |log: &MemberLog| {
             !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
         };
