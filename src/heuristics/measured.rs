@@ -1,4 +1,4 @@
-//! Signs that no single line shows: rows of `endpoint status` side by side, two members with one address, the syncs of a member.
+//! Derives signs that no single line shows, for example from the rows of `endpoint status`, duplicate peer URLs or fsync histograms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,9 +15,9 @@ use crate::{
     text::Untrusted,
 };
 
-/// Names of signs, each with a line that shows it.
+/// Returns the names of the measured signs, each with a line of evidence.
 pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
-    // Of an endpoint that was asked twice the last answer counts.
+    // If an endpoint was queried twice, the last answer wins.
     let mut texts: BTreeMap<&str, BTreeMap<&Untrusted, &Known<Status>>> = BTreeMap::new();
     for (_, status) in &facts.statuses {
         texts.entry(status.quote.citation().path()).or_default().insert(&status.value.endpoint, status);
@@ -56,7 +56,7 @@ pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
     out
 }
 
-/// A line by which most of many logins took several times as long as the check of one password, which is 50 to 100 ms: they wait for each other.
+/// Returns a line showing that most of many logins took several times as long as one password check (50 to 100 ms), which means they are queueing.
 fn slow_logins(facts: &Facts) -> Option<Quote> {
     const LOGIN: (&str, &str) = ("grpc_method", "Authenticate");
     const MANY: u64 = 100;
@@ -68,7 +68,7 @@ fn slow_logins(facts: &Facts) -> Option<Quote> {
     })
 }
 
-/// A cluster's only member that answers at several hosts: those are as many clusters, made from one configuration, and so with one id.
+/// Returns evidence that a cluster's only member answers on several hosts. These are separate clusters that share one configuration and therefore one id.
 fn many_alone(facts: &Facts) -> Option<Quote> {
     const ANSWERED: &str = "is healthy: got healthy result from ";
     let host = |quote: &Quote| {
@@ -81,18 +81,18 @@ fn many_alone(facts: &Facts) -> Option<Quote> {
     (facts.expected().count() == 1 && hosts.len() > 1).then(|| last.quote.clone())
 }
 
-/// The word of their own hosts that members run, where it holds for all of these addresses.
+/// Returns evidence from the hosts themselves that the members are running, if there is some for every address in `silent`.
 pub(crate) fn runs_all_the_same<'a>(facts: &Facts, mut silent: impl Iterator<Item = &'a str>) -> Option<Quote> {
     let first = facts.runs_at(silent.next()?)?;
     silent.all(|address| facts.runs_at(address).is_some()).then(|| first.clone())
 }
 
-/// A line of a histogram whose slowest observations are no weather. It may be all that was sent of it.
+/// Returns a line of a histogram whose slowest observations are more than noise. The tail may be the only part provided.
 fn tail(facts: &Facts, metric: Metric) -> Option<Quote> {
     const SECONDS: f64 = 1.0;
     const MANY: u64 = 20;
     const LONG_MEAN: f64 = 0.05;
-    // The first ones after a start tell of the start.
+    // The first samples only reflect startup.
     const FEWEST: u64 = 100;
     facts.measured.iter().find_map(|measured| {
         let histogram = measured.histogram(metric, Window::SinceStart)?;
@@ -104,14 +104,14 @@ fn tail(facts: &Facts, metric: Metric) -> Option<Quote> {
     })
 }
 
-/// What the rows of one table show together.
+/// Returns the sign shown by comparing the rows of one `endpoint status` table.
 fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignAt> {
     let rows: Vec<&Status> =
         rows.values().map(|row| &row.value).filter(|row| row.index.is_some() && row.is_leader.is_some()).collect();
     let index = || rows.iter().filter_map(|row| row.index);
     let sizes = || rows.iter().filter_map(|row| Some(row.db_size?.bytes));
     let leaders: Vec<&&Status> = rows.iter().filter(|row| row.is_leader == Some(true)).collect();
-    // Raft gives each term one leader: one of an older term in the same cluster has not heard yet that there is another, as it stands still or is cut off.
+    // Raft has one leader per term. A leader of an older term in the same cluster is stalled or cut off and has not learned of its successor.
     let is_deposed = || {
         let differ = |a: &Status, b: &Status| a.cluster_id.is_some() && a.cluster_id == b.cluster_id && a.term != b.term;
         leaders.iter().zip(leaders.iter().skip(1)).all(|(a, b)| differ(a, b))

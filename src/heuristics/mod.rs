@@ -31,14 +31,14 @@ use crate::{
     words::Words,
 };
 
-/// What the signs come to.
+/// The result of the heuristics.
 #[derive(Clone, Debug, Default)]
 pub struct Judgement {
     /// The likeliest cause, where there is one.
     pub finding: Option<Finding>,
-    /// The question whether it is this, for whoever has reason to doubt it.
+    /// The most likely cause as an open question, for callers that reject the finding.
     pub doubt: Option<Gap>,
-    /// Further causes that could be it, the likeliest first, each with the command that decides.
+    /// Other possible causes, most likely first, each with the command that confirms it.
     pub leads: Vec<Gap>,
     /// A healthy verdict that the signs allow.
     pub health: Option<Health>,
@@ -46,20 +46,20 @@ pub struct Judgement {
     pub harmless: Vec<Ground>,
 }
 
-/// What speaks for health.
+/// A healthy verdict and its basis.
 #[derive(Clone, Copy, Debug)]
 pub struct Health {
     /// `healthy` or `healthy.transient`.
     pub code: Code,
-    /// Whether a sign shows it, or merely nothing but information is there.
+    /// Whether a sign shows health, as opposed to the evidence being merely informational.
     pub is_shown: bool,
-    /// Whether somebody asked a question that has an answer.
+    /// Whether the user asked a question with a known answer.
     pub is_answer: bool,
-    /// Whether what failed was asked at the wrong place, or by a command of long ago.
+    /// Whether the failure came from a wrong endpoint or an outdated command.
     pub is_of_asker: bool,
 }
 
-/// Judges what lines said, beside what facts know.
+/// Runs the heuristics on the observed signs and the facts.
 pub fn judge(heard: &Heard, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
     let signs = signs::signs(heard, facts, knowledge);
     let harmless =
@@ -83,16 +83,16 @@ pub fn judge(heard: &Heard, facts: &Facts, knowledge: &Knowledge, words: &Words)
     out
 }
 
-/// What speaks for a cause among the signs of trouble.
+/// The problem signs that support one cause.
 #[derive(Debug)]
 pub struct Weighed {
-    /// Its code.
+    /// The code of the cause.
     pub code: Code,
-    /// How many signs it accounts for.
+    /// The number of problem signs that the cause explains.
     pub signs: usize,
-    /// How many there are.
+    /// The total number of problem signs.
     pub of: usize,
-    /// A line of each that has one.
+    /// One line for each explained sign that has one.
     pub evidence: Vec<Evidence>,
 }
 
@@ -112,15 +112,15 @@ fn harmless(standing: &Standing<'_>, words: &Words) -> Ground {
     Ground { says: words.elsewhere(&standing.kind.why), weight: Weight::Support, evidence, is_excuse: true }
 }
 
-/// Those of some signs that speak of trouble that goes on.
+/// Filters `ids` to the signs of ongoing problems.
 fn active<'s, 'k>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s Standing<'k>> {
     some.filter_map(|at| signs.get(at)).filter(|standing| standing.is_active())
 }
 
-/// Most lines that a finding shows.
+/// Maximum number of lines shown in a finding.
 const MOST_LINES: usize = 6;
 
-/// The first lines of some signs.
+/// Returns the first distinct lines of the active signs among `ids`.
 fn lines<'s>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'_>) -> Vec<Evidence> {
     let mut lines: Vec<Evidence> = Vec::new();
     for quote in active(some, signs).flat_map(|standing| &standing.sign.quotes) {
@@ -131,25 +131,25 @@ fn lines<'s>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'_>) -> Ve
     lines
 }
 
-/// A cause with the lines that show it: what proves it comes first, what follows from it last.
+/// Builds the finding for a cause, with its evidence.
 fn finding(cause: &Rule, degree: Degree, signs: &Signs<'_>, facts: &Facts, words: &Words) -> Option<Finding> {
     let all = || cause.signs.own().chain(cause.signs.accounts_for);
     let is_told = active(all(), signs).all(|standing| standing.sign.is_told);
     let (shown, every) = (lines(cause.signs.own(), signs), lines(all(), signs));
-    // A state that one line tells of may last a moment, as in an election.
+    // A state seen in only one line may be momentary, as during an election.
     let is_once = cause.is(Trait::State) && every.len() == 1;
     let sure = confidence(degree, is_told || is_once);
     let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(Standing::is_active));
-    // What follows from a cause shows nothing more where that has lines of its own.
+    // Show the consequences only if the cause has no lines of its own.
     cause.likely(if shown.is_empty() { every } else { shown }, (sure, impact(cause, sure, felt(signs))), sign, facts, words)
 }
 
-/// How sure a cause is that signs name: a line that only it prints is more than a word that others use too; a sentence, or a moment, proves nothing.
+/// Returns the confidence in a cause named by signs. A line unique to the cause gives medium confidence; shared wording, prose or a momentary state gives low.
 fn confidence(degree: Degree, is_weak: bool) -> Confidence {
     if degree == Degree::Proves && !is_weak { Confidence::Medium } else { Confidence::Low }
 }
 
-/// What clients have of it by the signs, whatever the cause.
+/// Returns the client impact that the signs show, regardless of the cause.
 fn felt(signs: &Signs<'_>) -> Impact {
     if signs.get(&sign::OUTAGE_TOLD).is_some_and(|standing| !standing.is_over) {
         Impact::Outage
@@ -160,11 +160,11 @@ fn felt(signs: &Signs<'_>) -> Impact {
     }
 }
 
-/// What clients have of a cause that single lines name. Where the trouble is one client's own, the others have nothing of it.
+/// Returns the client impact of a cause named by single lines. One client's own problem does not affect the others.
 fn impact(cause: &Rule, sure: Confidence, felt: Impact) -> Impact {
     match cause.impact() {
         Some(impact) if impact == Impact::None || sure > Confidence::Low => impact,
-        // The sentence itself says what is lost with it, if it is lost.
+        // The finding's text already describes the impact in case quorum is lost.
         _ if cause.code == Code::QUORUM_LOST && felt == Impact::Degraded => Impact::Unknown,
         _ => felt,
     }

@@ -1,4 +1,4 @@
-//! From signs to causes: what is proved first, why before that, then what most signs point to.
+//! Ranks causes by their signs: proved causes first, root causes before symptoms, then by number of signs.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -9,30 +9,30 @@ use crate::{
     rules::{CAUSES, Rule, Trait},
 };
 
-/// Signs that excuse what is mild.
+/// Signs that make mild problems ignorable.
 const CALM: [SignAt; 4] = [sign::ALL_HEALTHY, sign::SAYS_IT_WORKS, sign::ASKS_IF_HARMLESS, sign::SAYS_IT_IS_OVER];
-/// Signs that make up a member that serves.
+/// Signs that together show a serving member.
 const SERVES: [SignAt; 2] = [sign::MEMBER_SERVES, sign::LEADER_THERE];
 /// Signs of a cluster that works.
 const SOUND: [SignAt; 3] = [sign::ALL_HEALTHY, sign::ALL_AGREE, sign::SAYS_IT_WORKS];
-/// Signs that speak of nothing wrong.
+/// Signs that indicate no problem.
 const PLAIN: [SignAt; 4] = [sign::STATUS_ANSWERS, sign::ROUTINE, sign::ASKS_IF_HARMLESS, sign::DISK_SYNC_FINE];
 
-/// Most leads that help.
+/// Maximum number of leads worth showing.
 pub(crate) const MOST_LEADS: usize = 3;
 
-/// What the signs come to.
+/// The conclusion drawn from the signs.
 #[derive(Debug)]
 pub(crate) enum Opinion {
-    /// The likeliest cause, how far it is shown, and further ones that are likely too.
+    /// The most likely cause, the strength of its evidence, and other likely causes.
     Named { cause: &'static Rule, degree: Degree, leads: Vec<&'static Rule> },
     /// A symptom that several causes have.
     Open { leads: Vec<&'static Rule> },
     /// Something was wrong, and is over.
     Over,
-    /// Nothing is wrong in what was sent: something shows it, or merely nothing but information is there.
+    /// No problem was found. `is_shown` is false if the evidence is merely informational.
     Sound { is_shown: bool },
-    /// Nothing speaks of trouble, and nothing of health.
+    /// There is no sign of a problem or of health.
     Silent,
 }
 
@@ -41,13 +41,12 @@ struct Ranking<'s, 'k> {
     bad: BTreeSet<SignAt>,
 }
 
-/// The signs of trouble that go on; none where all of them are mild and others excuse them. That a member serves excuses no requests that failed since, and before
-/// it was stopped.
+/// Returns the signs of ongoing problems, or none if all are mild and other signs excuse them. A serving member does not excuse requests that failed after it began serving and before it was stopped.
 fn trouble(signs: &Signs<'_>) -> BTreeSet<SignAt> {
     let has = |at: SignAt| signs.contains_key(&at);
     let is_bad = |(at, standing): (&SignAt, &Standing<'_>)| (standing.is_bad && !standing.is_over).then_some(*at);
     let mut bad: BTreeSet<SignAt> = signs.iter().filter_map(is_bad).collect();
-    // Whoever says that requests are slow, and that all is well otherwise, has a complaint.
+    // "Requests are slow, but otherwise it works" is still a complaint.
     let is_calm_otherwise = !serves(signs) && CALM.iter().all(|at| *at == sign::SAYS_IT_WORKS || !has(*at));
     let late = is_calm_otherwise.then_some(sign::ETCD_ANSWERS_LATE);
     let is_light = |s: &Standing<'_>| s.sign.degree == Degree::Points || s.sign.count < s.kind.mild;
@@ -60,7 +59,7 @@ fn trouble(signs: &Signs<'_>) -> BTreeSet<SignAt> {
     let is_since = |at: &SignAt| {
         let is_dated = |s: &&Standing<'_>| s.kind.is_felt && !s.sign.is_told && s.sign.last.0 != LineTime::NOW;
         let felt = signs.get(at).filter(is_dated).map(|s| s.sign.last);
-        // Some programs tell whole seconds.
+        // Some programs log only whole seconds.
         let is_of_end = felt.zip(stopped).is_some_and(|(felt, stopped)| stopped.0.seconds_since(felt.0) == 0);
         felt > served && !is_of_end
     };
@@ -76,7 +75,7 @@ fn serves(signs: &Signs<'_>) -> bool {
     SERVES.iter().all(|at| signs.contains_key(at))
 }
 
-/// The signs of trouble, and the causes that account for any of them, the likelier first, each with those signs.
+/// Returns the number of problem signs, and each cause that explains any of them with those signs, most likely first.
 pub(crate) fn weigh(signs: &Signs<'_>) -> (usize, Vec<(&'static Rule, BTreeSet<SignAt>)>) {
     let ranking = Ranking { signs, bad: trouble(signs) };
     let explained = CAUSES.iter().copied().map(|cause| (cause, ranking.explains(cause)));
@@ -85,13 +84,13 @@ pub(crate) fn weigh(signs: &Signs<'_>) -> (usize, Vec<(&'static Rule, BTreeSet<S
     (ranking.bad.len(), causes)
 }
 
-/// Judges signs.
+/// Draws a conclusion from the signs.
 pub(crate) fn judge(signs: &Signs<'_>) -> Opinion {
     let has = |at: SignAt| signs.contains_key(&at);
     let (serves, bad) = (serves(signs), trouble(signs));
     if bad.is_empty() {
         let is_past = |s: &Standing<'_>| s.is_bad && s.is_over && !s.kind.is_forgiven && s.sign.degree < Degree::Points;
-        // Of a question that has an answer the complaint is known.
+        // A question with a known answer explains the unrecognized complaint.
         let is_read = !has(sign::UNREAD) || signs.values().any(|standing| standing.kind.is_question);
         let has_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && is_read;
         let is_plain = PLAIN.iter().any(|at| has(*at)) && !has(sign::UNREAD);
@@ -99,11 +98,11 @@ pub(crate) fn judge(signs: &Signs<'_>) -> Opinion {
             Opinion::Over
         } else if serves || has_excused || is_plain || SOUND.iter().any(|at| has(*at)) {
             let has_weather = signs.values().any(|standing| !standing.kind.is_good && !standing.is_bad);
-            // Who asks whether a line is bad that merely informs gets an answer.
+            // The user asks whether an informational line is a problem.
             let is_asked = has(sign::ROUTINE) && has(sign::ASKS_IF_HARMLESS) && !has(sign::UNREAD) && !has_weather;
-            // "With three nodes all works": whoever says no more than that has another sentence that tells why he writes.
+            // "It works with three nodes" alone is not enough: another sentence usually describes the problem.
             let is_said = has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
-            // Who says so beside a line that is known to be harmless asks about that line.
+            // Next to a known harmless line, "it works" means the user is asking about that line.
             let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && !has(sign::UNREAD_PRINT);
             let is_said = is_said || has(sign::SAYS_IT_WORKS) && is_excused;
             let is_sound = is_said || SOUND.iter().any(|at| *at != sign::SAYS_IT_WORKS && has(*at));
@@ -127,7 +126,7 @@ impl Ranking<'_, '_> {
         };
         let mut candidates: Vec<&Rule> = CAUSES.iter().copied().filter(is_candidate).collect();
         candidates.sort_by_cached_key(|cause| self.rank(cause));
-        // What the likeliest does not account for goes to the next one.
+        // Signs that the most likely cause does not explain go to the next one.
         let mut named: Vec<&Rule> = Vec::new();
         let mut left = self.bad.clone();
         for cause in &candidates {
@@ -139,7 +138,7 @@ impl Ranking<'_, '_> {
         }
         let is_named = |cause: &Rule| named.iter().any(|named| named.code == cause.code);
         let mut leads: Vec<&Rule> = candidates.iter().copied().filter(|cause| !is_named(cause)).collect();
-        // A cause that could merely be behind another cause is a guess.
+        // A cause that only explains a sign through another cause is a guess.
         let is_new = |cause: &&Rule| {
             !candidates.iter().any(|other| other.code == cause.code) && cause.signs.directly.iter().any(|at| left.contains(at))
         };
@@ -151,7 +150,7 @@ impl Ranking<'_, '_> {
             Some(cause) if self.proof(cause) < Degree::Points && !self.is_lived_with(cause) => {
                 let degree = self.proof(cause);
                 if degree == Degree::Proves && left.is_empty() {
-                    // Only rivals with a sign of their own, for which the cause does not account.
+                    // Keep only alternatives with a sign of their own that the cause does not explain.
                     let explained = self.explains(cause);
                     let is_rival = |rival: &&Rule| {
                         let own = rival.signs.own().filter(|at| self.bad.contains(at));
@@ -177,7 +176,7 @@ impl Ranking<'_, '_> {
         })
     }
 
-    /// Mere slowness of a cluster that has a leader and serves: a lead, and no name.
+    /// Whether the cause only slows down a cluster that has a leader and serves. Such a cause is a lead, not a verdict.
     fn is_lived_with(&self, cause: &Rule) -> bool {
         let has = |at: SignAt| self.signs.contains_key(&at);
         cause.signs.slows && self.proof(cause) > Degree::Proves && has(sign::MEMBER_SERVES) && has(sign::LEADER_THERE)
@@ -193,7 +192,7 @@ impl Ranking<'_, '_> {
         follow.chain(self.points_to(cause).map(|(at, _)| at)).collect()
     }
 
-    /// Proved, suggested, or merely one of those that a symptom points to.
+    /// Returns the strength of the evidence for a cause: proved, suggested or weak.
     fn proof(&self, cause: &Rule) -> Degree {
         let degree = |at: &SignAt| self.signs.get(at).filter(|_| self.bad.contains(at)).map(|standing| standing.sign.degree);
         let is_given = cause.signs.given.iter().any(|at| self.signs.contains_key(at)) && !self.explains(cause).is_empty();
@@ -203,7 +202,7 @@ impl Ranking<'_, '_> {
         [proved, suggested, Some(likely)].into_iter().flatten().min().unwrap_or(likely)
     }
 
-    /// Likelier causes first: proved (why before that, a fault before mere slowness), more signs of its own, more accounted for. Equals stay in the order of the rows.
+    /// Returns the sort key that puts likelier causes first: stronger evidence (root causes before symptoms, faults before slowness), more signs of its own, more signs explained. Ties keep the table order.
     fn rank(&self, cause: &Rule) -> impl Ord + use<> {
         let proof = self.proof(cause);
         let is_shown = proof < Degree::Points;

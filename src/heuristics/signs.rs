@@ -1,4 +1,4 @@
-//! All signs together: what lines say, what was measured, and what these make up.
+//! Combines the signs from lines, the signs from measurements and the signs derived from both.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,14 +19,14 @@ use crate::{
     rules::{health::are_gusts, late_login},
 };
 
-/// A sign with what became of it.
+/// A sign and its current state.
 #[derive(Clone, Debug)]
 pub(crate) struct Standing<'k> {
     pub(crate) kind: &'k Kind,
     pub(crate) sign: Sign,
-    /// It speaks of something wrong.
+    /// Whether the sign indicates a problem.
     pub(crate) is_bad: bool,
-    /// A later good sign ended it.
+    /// Whether the sign has ended, for example because of a later good sign.
     pub(crate) is_over: bool,
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
     }
     let mut addresses = heard.signs.values().flat_map(|sign| &sign.about).peekable();
     let is_at_home = addresses.peek().is_some() && addresses.all(|host| is_loopback(host));
-    // Addresses with other ports than etcd's usual ones, and those of IPv6, are not noted.
+    // IPv6 addresses and addresses with non-standard ports are not recorded.
     let is_unnamed = |at: &SignAt| heard.signs.get(at).is_some_and(|sign| sign.about.is_empty());
     let is_at_home = is_at_home && ![sign::DIAL_TIMEOUT, sign::NO_ROUTE].iter().any(is_unnamed);
     if is_at_home {
@@ -67,7 +67,7 @@ pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
         let expected = if members > 1 { members } else { known.unwrap_or(3) };
         let kind = if 2 * gone >= expected { sign::MAJORITY_GONE } else { sign::MEMBER_UNWELL };
         heard.note(kind, told(Degree::Suggests, heard.said_gone.clone()));
-        // One of three is as many as may be missing, and people miscount: of five that are left out the majority is safe.
+        // Users miscount, so require a margin: one of three down is not safe, one of five is.
         let is_safe = members > 1 && 2 * gone + 1 < members;
         if is_safe {
             heard.note(sign::MINORITY_GONE, told(Degree::Harmless, heard.said_gone.clone()));
@@ -86,7 +86,7 @@ pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
         heard.signs.retain(|at, sign| *at != sign::LOGIN_REFUSED || !sign.quotes.iter().all(&is_its));
         heard.note(sign::APPLIES_BEHIND, Sign { is_told: false, ..told(Degree::Proves, Some(late.clone())) });
     }
-    // The records are asked for with TLS and without it, and a cluster has one kind.
+    // etcd looks up SRV records both with and without TLS, and a cluster only has one kind.
     if facts.sightings(msg::START_SRV_FOUND).next().is_some() {
         heard.signs.retain(|at, sign| *at != sign::NAME_UNKNOWN || !is_of_other_records(sign));
     }
@@ -108,13 +108,13 @@ pub(crate) fn signs<'k>(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) 
     signs
 }
 
-/// Whether nothing was looked up in vain but the records with which a new cluster is found.
+/// Whether all failed lookups were for the SRV records used to bootstrap a cluster.
 fn is_of_other_records(sign: &Sign) -> bool {
     let is_of_records = |quote: &Quote| quote.excerpt().raw().contains("SRV records for _etcd-server");
     usize::try_from(sign.count).is_ok_and(|count| count <= sign.quotes.len()) && sign.quotes.iter().all(is_of_records)
 }
 
-/// The line that names the newer of two releases, and these alone, between which no upgrade goes: etcd goes up one minor release at a time.
+/// Returns the line that names the newer release if exactly two releases appear and they skip a minor version. etcd upgrades one minor version at a time.
 fn minor_skipped(heard: &Heard) -> Option<Quote> {
     let ([old, from], _) = heard.minors.first_key_value()?;
     let ([new, to], quote) = heard.minors.last_key_value().filter(|_| heard.minors.len() == 2)?;
@@ -122,23 +122,23 @@ fn minor_skipped(heard: &Heard) -> Option<Quote> {
     is_skipped.then(|| quote.clone())
 }
 
-/// Whether a later good sign ends another one: what has no time ends only what has none either, and a sign about some hosts only what is about them.
+/// Whether the later good sign `end` ends `sign`. An undated sign only ends other undated signs, and a sign about specific hosts only ends signs about those hosts.
 fn ends(end: &Sign, sign: &Sign) -> bool {
     let is_comparable = end.last != LAST || sign.last.0 == LAST.0;
     let is_about = end.about.is_empty() || end.about.len() >= 3 || sign.about.is_subset(&end.about);
     end.last > sign.last && is_comparable && is_about
 }
 
-/// Whether nobody says it any more, though who said so again and again has written on for much longer than its lines were apart.
+/// Whether a repeating message has stopped: its program kept logging for much longer than the interval between repeats.
 pub(crate) fn fell_silent(kind: &Kind, sign: &Sign) -> bool {
     const MUCH: u64 = 3;
     kind.repeats > 0 && sign.count > 1 && !sign.is_told && sign.silence > kind.repeats.max(sign.pause * MUCH)
 }
 
-/// Signs of a complaint that no text of the table is in, and of harm that somebody tells: with them a question has more behind it than a misunderstanding.
+/// Signs of an unrecognized error or of harm reported by the user. With either, a question is more than a misunderstanding.
 pub(crate) const MORE: [SignAt; 2] = [sign::UNREAD_PRINT, sign::HARM_TOLD];
 
-/// Leaves questions unanswered where anything is wrong but what they misunderstand.
+/// Removes the question signs if there is a problem that their answers do not explain.
 fn answer(signs: &mut Signs<'_>) {
     let asked = signs.values().filter(|standing| standing.kind.is_question);
     let understood: BTreeSet<SignAt> = asked.flat_map(|standing| standing.kind.takes.iter().copied()).collect();
@@ -152,7 +152,7 @@ fn answer(signs: &mut Signs<'_>) {
     }
 }
 
-/// An address that does not answer, where others are healthy.
+/// Adds the sign for an address that does not respond while others are healthy.
 fn add_silent<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
     let healthy = signs.get(&sign::ALL_HEALTHY).map(|standing| standing.sign.about.clone()).unwrap_or_default();
     let silent = SILENCE.iter().filter_map(|at| signs.get(at)).filter(|standing| !standing.is_over);
@@ -165,7 +165,7 @@ fn add_silent<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
     signs.insert(sign::ONE_SILENT, Standing { kind, sign, is_bad: true, is_over: false });
 }
 
-/// Signs that are made of others.
+/// Adds the signs that are defined as combinations of other signs.
 fn add_made_up<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
     for (at, kind) in (0..).zip(&knowledge.kinds) {
         let parts: Vec<&Sign> =

@@ -1,8 +1,6 @@
-//! Where nothing is proved, what earlier reports with such signs and words turned out to have decides.
+//! Refines an unproved verdict with the classifier, which was trained on earlier reports with known causes.
 //!
-//! A cause that a rule or the judge names with low confidence counts as a further sign: it stays where earlier reports agree, and is one of several leads where
-//! they do not. Where nobody tells what happened lines know more, and reports give leads alone; where a member answered, they can only doubt a thin "healthy". The bounds were chosen on reports
-//! that neither the rules nor the table had seen (`docs/knowledge.md`).
+//! A cause that a rule or the heuristics name with low confidence counts as an extra sign. It stays if the classifier agrees and becomes one of several leads otherwise. Without a description from the user, the classifier only contributes leads. If a member answered, it can only question a weak "healthy". The thresholds were chosen on reports that neither the rules nor the classifier had seen (`docs/knowledge.md`).
 
 use super::{Case, Trial};
 use crate::{
@@ -12,53 +10,52 @@ use crate::{
     rules::{self, Nature, Rule, Trait, has_read, is_refused_itself},
 };
 
-/// From this chance on a cause is named.
+/// The probability above which a cause is named.
 const NAMES: f64 = 0.4;
 
-/// From this chance on nothing is wrong: a wrong "healthy" ends the search.
+/// The probability above which the cluster is declared healthy. It is high because a wrong "healthy" ends the investigation.
 const WELL: f64 = 0.95;
 
-/// Below this chance nothing shows that all is well but a measurement, or that each line of complaint is known to be harmless.
+/// Below this probability of health, a healthy verdict needs a measurement, or every error line must be known to be harmless.
 const LEAST_WELL: f64 = 0.2;
 
-/// How many times likelier a cause is that a rule or the judge names, though with low confidence.
+/// The factor applied to the probability of a cause that a rule or the heuristics name with low confidence.
 const SAID: f64 = 5.0;
 
-/// The same of health that has a reason: a line that is known to be harmless, a measurement, a fault that is over; and of a cause that a count, a
-/// figure or the whole text shows.
+/// The factor applied to a well-supported verdict: health backed by a known harmless line, a measurement or a recovered fault, or a cause backed by a count, a measurement or the whole text.
 const REASONED: f64 = 50.0;
 
-/// Words and signs that earlier reports have too, from which on a text that does not name etcd is about it all the same.
+/// Minimum number of known features for a text that does not mention etcd to count as being about etcd.
 const FAMILIAR: usize = 15;
 
-/// Most texts that somebody puts together by hand. Of what a collector wrote it is known what is missing.
+/// Maximum number of texts in a hand-assembled report. For collector output, the missing parts are known.
 const MOST_TEXTS: usize = 8;
 
-/// The chance below which no lead helps.
+/// The probability below which a cause is not worth listing as a lead.
 const LEADS: f64 = 0.05;
 
 /// The diagnosis of a published defect of etcd.
 const DEFECT: Code = Code::VERSION_KNOWN_BUG;
 
-/// What earlier reports make of this one.
+/// The classifier's assessment of the current verdict.
 enum Opinion {
-    /// They agree with what is said, or have nothing to add.
+    /// The classifier agrees or has nothing to add.
     Agrees,
     /// Nothing is wrong.
     Well,
-    /// It has this cause.
+    /// The report has this cause.
     Is(Code),
-    /// It may have several.
+    /// Several causes are possible.
     Open,
 }
 
 impl<'e> Case<'e> {
-    /// A report beside earlier ones, where no member was asked.
+    /// Returns the report's features, unless the evidence contains answers from members.
     fn compared(self) -> Option<Similar<'e>> {
         (!self.facts.has_answers()).then(|| self.report()).flatten()
     }
 
-    /// The same of whatever somebody put together by hand.
+    /// Returns the features of a hand-assembled report about etcd.
     fn report(self) -> Option<Similar<'e>> {
         if !self.is_chosen || self.texts > MOST_TEXTS {
             return None;
@@ -68,7 +65,7 @@ impl<'e> Case<'e> {
         (self.heard.is_about_etcd || is_told()).then_some(similar)
     }
 
-    /// How likely each diagnosis was by earlier reports, where no cause was named and they had a say. `is_open` is whether rules left a question.
+    /// Returns the probability of each diagnosis, or nothing if the classifier does not apply. `is_open` is whether the rules left a question open.
     pub fn chances(self, is_open: bool) -> Vec<(Code, f64)> {
         (!is_open || self.heard.has_speech)
             .then(|| self.compared())
@@ -79,7 +76,7 @@ impl<'e> Case<'e> {
 }
 
 impl<'e> Trial<'e> {
-    /// Names the likeliest cause, or leaves it open, and hands over the leads, the likeliest first.
+    /// Names the most likely cause or leaves it open, and returns the leads, most likely first.
     pub(super) fn by_likeness(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
         let Some(similar) = self.similar(&leads) else { return leads };
         let Some(chances) = self.chances(&similar) else { return leads };
@@ -106,25 +103,24 @@ impl<'e> Trial<'e> {
         self.leads(&similar, &chances, &leads, doubted)
     }
 
-    /// A harmless line or a table in good order says nothing of what somebody complains of beside it. Where such complaints were hardly ever harmless,
-    /// health that little shows is taken back, and their causes are the leads.
+    /// Withdraws a weak healthy verdict if complaints like the user's were rarely harmless, and returns their causes as leads. A harmless line or a clean table does not explain the complaint next to it.
     pub(super) fn by_complaint(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
         let is_thin = self.is_healthy() && self.ranked.confidence == Confidence::Low && self.case.heard.has_speech;
         let similar = is_thin.then(|| self.case.report()).flatten().filter(|similar| !similar.is_answered && !similar.is_curious);
         let Some(similar) = similar.filter(Similar::has_complaint) else { return leads };
         let chances = similar.chances_of_complaint();
-        // Whoever fears what the evidence rules out has his answer.
+        // Causes that the evidence rules out count toward health.
         let has_leader = self.case.facts.statuses.iter().any(|(_, status)| status.value.is_leader == Some(true));
         let is_ruled_out =
             |code: Code| code == Code::QUORUM_LOST && has_leader || similar.is_running && rules::is(code, Trait::OfTheStart);
         let ruled_out: f64 = chances.iter().filter(|(code, _)| is_ruled_out(*code)).map(|(_, chance)| chance).sum();
-        // Whatever puzzled somebody was a defect at times: that speaks for neither side.
+        // Any kind of report can turn out to be a known bug, so that probability counts for neither side.
         let others = 1.0 - together(&chances, DEFECT);
         if chances.is_empty() || of_health(&chances) + ruled_out >= LEAST_WELL * others {
             return leads;
         }
         self.wellbeing.all_known = false;
-        // What rules denied on as little is open again.
+        // Reopen the causes that rules ruled out on equally weak evidence.
         if self.case.facts.measured.is_empty() {
             self.denied.clear();
         }
@@ -132,7 +128,7 @@ impl<'e> Trial<'e> {
         self.leads(&similar, &chances, &leads, None)
     }
 
-    /// The likeliest causes as questions, in the words of those that are `known`. `doubted` is the cause that was taken back.
+    /// Returns the most likely causes as questions, reusing the wording in `known`. `doubted` is the withdrawn cause.
     fn leads(&self, similar: &Similar<'_>, chances: &[(Code, f64)], known: &[Gap], doubted: Option<Code>) -> Vec<Gap> {
         let likely = chances.iter().filter(|(_, chance)| *chance > LEADS).map(|(code, _)| *code);
         let lead = |code: Code| {
@@ -142,27 +138,27 @@ impl<'e> Trial<'e> {
         likely.filter(|code| self.is_worth_asking(*code, doubted)).take(MOST_LEADS).filter_map(lead).collect()
     }
 
-    /// What the case has in common with earlier reports, where they have a say.
+    /// Returns the report's features if the classifier may change the verdict.
     fn similar(&self, leads: &[Gap]) -> Option<Similar<'e>> {
         let (said, has_speech) = (self.ranked.primary, self.case.heard.has_speech);
-        // Earlier reports with the words of a defect had other causes on other releases: they know nothing of this one.
+        // On other releases the same words had other causes, so the classifier cannot judge a known bug.
         let is_defect = self.ranked.findings.first().is_some_and(|first| self.says(first.code) && !first.defects.is_empty());
         let is_proved = said.is_some() && self.ranked.confidence > Confidence::Low || is_defect;
-        // What a rule has found in a log, be it over, or asks about it is better than a guess.
+        // A rule's finding (even a recovered one) or open question is better than a guess.
         let has_found = self.ranked.findings.iter().any(|finding| finding.severity > Severity::Info);
         let is_read = (!self.open.is_empty() || has_found) && !has_speech;
         if is_proved || is_read {
             return None;
         }
         let similar = self.case.compared()?;
-        // Of a log in which a leader is elected and a member serves, and whose complaints are known to be harmless, others' troubles say nothing.
+        // Skip the classifier if a log shows an elected leader, a serving member and only harmless errors.
         let is_sound = similar.is_answered || self.is_healthy() && similar.is_serving;
-        // What programs print where nothing is amiss stands in reports of all kinds too.
+        // Routine output appears in reports of every kind.
         let is_quiet = !has_speech && !self.wellbeing.is_troubled && said.is_none() && leads.is_empty() && !similar.complains();
         (!is_sound && !is_quiet).then_some(similar)
     }
 
-    /// How likely each diagnosis is, where what is said already counts as a sign.
+    /// Returns the probability of each diagnosis, counting the current verdict as a sign.
     fn chances(&self, similar: &Similar<'_>) -> Option<Vec<(Code, f64)>> {
         let (facts, said) = (self.case.facts, self.ranked.primary);
         let mut alike = similar.chances();
@@ -170,7 +166,7 @@ impl<'e> Trial<'e> {
         if is_refused_itself(facts) {
             alike.retain(|(code, _)| *code != Code::BAD_CERT);
         }
-        // A cause that none of them had is nothing on which they could agree.
+        // The classifier cannot assess a cause that it was not trained on.
         if said.is_some_and(|said| !said.is_healthy() && alike.iter().all(|(code, _)| *code != said)) {
             return None;
         }
@@ -184,9 +180,9 @@ impl<'e> Trial<'e> {
 
     fn opinion(&self, similar: &Similar<'_>, chances: &[(Code, f64)]) -> Opinion {
         let Some(&(code, chance)) = chances.first().filter(|_| self.case.heard.has_speech) else { return Opinion::Agrees };
-        // That it is some known defect or other helps nobody: such a one is named by what it prints.
+        // "Some known bug" is not a useful verdict; a known bug is identified by its output.
         let can_be_named = is_trouble(code) && code != DEFECT;
-        // What the whole text shows stands as long as nothing else is likelier that could be named.
+        // A cause shown by the whole text is kept unless another nameable cause is more likely.
         let stands = self.ranked.primary.is_some_and(|said| similar.is_firm(said) && (said == code || !can_be_named));
         if stands || code.is_healthy() && self.is_healthy() && chance > NAMES {
             Opinion::Agrees
@@ -202,9 +198,9 @@ impl<'e> Trial<'e> {
     /// Whether a likely cause is a lead.
     fn is_worth_asking(&self, code: Code, doubted: Option<Code>) -> bool {
         let facts = self.case.facts;
-        // Of what a rule has measured, or read lines, it knows better that it is not the case.
+        // Trust a rule that ruled out the cause from metrics or log lines.
         let is_denied = self.denied.contains(&code) && (!facts.measured.is_empty() || has_read(code, facts));
-        // That a release has some defect helps only where it is known which release of etcd that is.
+        // A known bug is only a useful lead if the etcd release is known.
         let is_etcds = |release: &Release| facts.defects.all.iter().any(|defect| defect.is_of_series(*release));
         let has_release = || facts.defects.releases.iter().any(is_etcds) || facts.members.iter().any(|m| m.version.is_some());
         is_trouble(code) && (code != DEFECT || has_release()) && (!is_denied && !self.is_found(code) || doubted == Some(code))
@@ -220,12 +216,12 @@ fn of_health(chances: &[(Code, f64)]) -> f64 {
     chances.iter().filter(|(code, _)| code.is_healthy()).map(|(_, chance)| chance).sum()
 }
 
-/// How likely a diagnosis is. That one member is away and that too many are is one answer of two degrees: who reports the one often has the other.
+/// Returns the probability of a diagnosis. Member down and quorum lost are summed, since a report of one often turns out to be the other.
 fn together(chances: &[(Code, f64)], code: Code) -> f64 {
     chances.iter().filter(|(other, _)| *other == code || code.is_absence() && other.is_absence()).map(|(_, chance)| chance).sum()
 }
 
-/// Where something speaks against a lost quorum, reports of one are reports of a member that is away.
+/// Moves the probability of lost quorum to member down if the signs contradict a lost quorum.
 fn be_one_absence(chances: &mut [(Code, f64)], similar: &Similar<'_>) {
     let refuted = chances.iter().position(|(code, _)| *code == Code::QUORUM_LOST && similar.is_refuted(*code));
     if let Some(away) = chances.iter().position(|(code, _)| *code == Code::MEMBER_DOWN).filter(|_| refuted.is_some()) {
@@ -235,7 +231,7 @@ fn be_one_absence(chances: &mut [(Code, f64)], similar: &Similar<'_>) {
     }
 }
 
-/// The chances, where what is named already counts as a sign.
+/// Multiplies the probability of the current cause by `factor`, then normalizes and sorts the list.
 fn with_the_said(mut chances: Vec<(Code, f64)>, said: Option<Code>, times: f64) -> Vec<(Code, f64)> {
     chances.iter_mut().filter(|(code, _)| Some(*code) == said).for_each(|(_, chance)| *chance *= times);
     let whole: f64 = chances.iter().map(|(_, chance)| chance).sum();

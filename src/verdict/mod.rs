@@ -1,6 +1,6 @@
-//! The verdict, in the order in which it is reached: rules, then signs, then earlier reports, and last what is left open.
+//! Reaches the verdict in four steps: rules, signs, the classifier, and finally the open questions.
 //!
-//! Each step is asked only for what those before it left: a rule that had lines to judge by is not overruled, and what people write proves nothing.
+//! Each step only decides what the earlier steps left open. A rule that had evidence is not overruled, and the user's prose is never proof.
 
 mod by_classifier;
 mod by_signs;
@@ -19,18 +19,18 @@ use crate::{
     words::Words,
 };
 
-/// All that a verdict rests on.
+/// The inputs to a verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct Case<'e> {
-    /// What is known.
+    /// The facts gathered from the evidence.
     pub facts: &'e Facts,
-    /// What lines say by the tables.
+    /// The signs found in the evidence.
     pub heard: &'e Heard,
-    /// These tables.
+    /// The tables that define the signs.
     pub knowledge: &'e Knowledge,
-    /// Whether somebody chose the lines for what they show, and no collector took them all.
+    /// Whether the lines were hand-picked rather than gathered by a collector.
     pub is_chosen: bool,
-    /// How many texts there are.
+    /// The number of texts in the evidence.
     pub texts: usize,
     /// Whether a file or an archive was not read to its end.
     pub is_cut: bool,
@@ -38,30 +38,30 @@ pub struct Case<'e> {
     pub has_unread: bool,
 }
 
-/// What a case comes to.
+/// The verdict and its supporting details.
 #[derive(Debug)]
 pub struct Decision {
     /// The findings, and the verdict on them.
     pub ranked: Ranked,
-    /// What is left open, the likeliest first.
+    /// The open questions, most likely first.
     pub undecided: Vec<Gap>,
-    /// What speaks for health, where that decides.
+    /// The evidence of health, if it determines the verdict.
     pub grounds: Vec<Ground>,
-    /// The lines on which the first open question rests, where no cause is named.
+    /// The evidence for the first open question, if no cause is named.
     pub signs: Vec<Evidence>,
-    /// How many rules ended how.
+    /// The number of rules with each outcome.
     pub counts: RuleCounts,
-    /// What is wrong, where something is and has no name.
+    /// A description of the problem, if there is one without a named cause.
     pub trouble: Option<String>,
     /// Whether requests are slow.
     pub is_slowed: bool,
     /// Whether the cause can wait.
     pub is_calm: bool,
-    /// Whether all seems well, and files could not be read.
+    /// Whether the cluster looks healthy but some files could not be read.
     pub is_unsure: bool,
 }
 
-/// A case on its way to the verdict.
+/// The state of a verdict while it is being decided.
 struct Trial<'e> {
     case: Case<'e>,
     words: &'e Words,
@@ -69,19 +69,19 @@ struct Trial<'e> {
     wellbeing: Wellbeing,
     /// The questions that rules left.
     open: Vec<Gap>,
-    /// The codes of which rules had evidence enough to say no.
+    /// The codes that rules had enough evidence to rule out.
     denied: Vec<Code>,
-    /// What the signs come to, once somebody has asked.
+    /// The result of the heuristics, computed on first use.
     judgement: OnceCell<Judgement>,
 }
 
 impl Case<'_> {
-    /// Judges it. `earlier` hands over what earlier collections told, and the present findings tell no more.
+    /// Decides the verdict. `earlier` returns the findings of earlier collections that the current findings no longer include.
     pub fn decide(self, earlier: impl FnOnce(&[Finding]) -> Vec<Finding>, words: &Words) -> Decision {
         let (mut findings, open, counts, denied) = apply_rules(self.facts, words);
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
-        // What can wait is no answer to requests that fail.
+        // While requests fail, lower non-urgent findings to info.
         if self.heard.is_felt(self.knowledge) {
             findings.iter_mut().filter(|f| can_wait(f.code, self.facts)).for_each(|f| f.severity = Severity::Info);
         }
@@ -106,15 +106,14 @@ impl Case<'_> {
         let may_wait = ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
         // The part that was not read may show something urgent.
         let is_calm = is_unhurt && may_wait && !self.is_cut;
-        // What speaks for health is told where it decides, not beside a fault.
+        // Show the evidence of health only if it determines the verdict, not next to a fault.
         let decides = is_healthy || ranked.primary.is_none() && !wellbeing.is_troubled;
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
         let (signs, is_slowed) = (signs.unwrap_or_default(), wellbeing.is_slowed);
         Decision { ranked, undecided, grounds, signs, counts, trouble, is_slowed, is_calm, is_unsure }
     }
 
-    /// What etcd prints between the line with which it ends and its next start is of that fault, and over with it: a second panic, a trace. Signs know
-    /// their lines by number, so this holds for a single text.
+    /// Returns the signs without those printed between a recovered fatal error and the next start, such as a second panic or a stack trace. Signs identify lines by number, so this only works for a single text.
     fn without_the_past(self, findings: &[Finding]) -> Option<Heard> {
         const MOST_LINES: u64 = 200;
         let span = |finding: &Finding| {
@@ -156,12 +155,12 @@ impl Trial<'_> {
         self.ranked = rank(findings, &self.wellbeing, &Kin);
     }
 
-    /// Adds a finding that no rule made, and says whether there was one.
+    /// Adds a finding that no rule produced. Returns whether there was one to add.
     fn name(&mut self, finding: Option<Finding>) -> bool {
         finding.map(|finding| self.revise(|findings| findings.push(finding))).is_some()
     }
 
-    /// Takes back a verdict of low confidence, and hands over the code of its finding.
+    /// Withdraws a low-confidence verdict and returns the code of its finding.
     fn withdraw(&mut self) -> Option<Code> {
         let said = self.ranked.primary?;
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, true);
@@ -169,14 +168,14 @@ impl Trial<'_> {
         Some(said).filter(|said| !said.is_healthy())
     }
 
-    /// A healthy verdict that no member's answer shows.
+    /// Sets a low-confidence healthy verdict, one that no member's answer confirms.
     fn acquit(&mut self, code: Code, grounds: Vec<Ground>) {
         (self.ranked.primary, self.ranked.confidence) = (Some(code), Confidence::Low);
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (Some(Confidence::Low), false);
         self.wellbeing.grounds.extend(grounds);
     }
 
-    /// What did not come, or could not be read, may be the log of the fault. Says whether files are known to be such.
+    /// Lowers the confidence of a healthy verdict, since missing or unreadable files may contain the fault. Returns whether any file was unreadable or truncated.
     fn doubt_health(&mut self) -> bool {
         let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_cut);
         if is_unsure || self.is_healthy() && self.wellbeing.is_shaken {
@@ -189,7 +188,7 @@ impl Trial<'_> {
     }
 }
 
-/// Findings, open questions, how many rules ended how, and the codes of those that had enough evidence to say no.
+/// Runs all rules. Returns the findings, the open questions, the outcome counts and the codes that were ruled out.
 fn apply_rules(facts: &Facts, words: &Words) -> (Vec<Finding>, Vec<Gap>, RuleCounts, Vec<Code>) {
     let (mut findings, mut gaps, mut counts, mut denied) = (Vec::new(), Vec::new(), RuleCounts::default(), Vec::new());
     for rule in RULES {
@@ -212,7 +211,7 @@ fn apply_rules(facts: &Facts, words: &Words) -> (Vec<Finding>, Vec<Gap>, RuleCou
     (findings, gaps, counts, denied)
 }
 
-/// A warning that hurts no client and accounts for no other one is a note while a member finds no leader: the answer must not be about something else then.
+/// Lowers warnings to info while a member has no leader, so that the verdict is about the outage. Applies only to warnings that affect no client and explain no other finding.
 fn yield_to_outage(findings: &mut [Finding], open: &[Gap]) {
     if open.iter().any(|gap| gap.code == Code::QUORUM_LOST && !gap.of.is_empty()) {
         let active: Vec<Code> = findings.iter().filter(|f| f.state == State::Active).map(|f| f.code).collect();

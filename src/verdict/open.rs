@@ -1,4 +1,4 @@
-//! What is left open: the questions in their order, and the lines on which the first one rests.
+//! Orders the open questions and selects the evidence for the first one.
 
 use super::Trial;
 use crate::{
@@ -8,26 +8,26 @@ use crate::{
     rules::{self, Kin, Rule, health::complaints, lines_of},
 };
 
-/// Most lines of a question.
+/// Maximum number of evidence lines shown for a question.
 const MOST_LINES: usize = 3;
 
 impl Trial<'_> {
-    /// The questions of the rules together with these leads, and whether anything is wrong at all.
+    /// Returns the rules' open questions merged with `leads`, and whether there is any problem at all.
     pub(super) fn undecided(&self, mut leads: Vec<Gap>) -> (Vec<Gap>, bool) {
         let (facts, primary) = (self.case.facts, self.ranked.primary);
-        // What follows from the named cause is no other one.
+        // A consequence of the named cause is not a separate lead.
         leads.retain(|lead| primary.is_none_or(|cause| !Kin.explains(cause).contains(&lead.code)));
         let mut open = self.open.clone();
-        // Where a rule leaves its question open, or a cause was found, the open question of health says nothing more.
+        // The generic health question adds nothing if a rule has an open question or a cause was found.
         if open.is_empty() && primary.is_none_or(Code::is_healthy) {
             open.extend(self.wellbeing.gap.clone());
         }
         open.retain(|gap| !is_answered(gap, &self.ranked.findings) && leads.iter().all(|lead| lead.code != gap.code));
         open.sort();
         open.dedup();
-        // Who gave answers is better asked again than suspected by single lines.
+        // If members answered, the rules' questions come before leads from single lines.
         let place = if facts.has_answers() { open.len() } else { 0 };
-        // Whom etcd did not let in, or who asked where nobody listens, saw no problem, and no health either.
+        // A request that etcd rejected, or that went to the wrong address, shows neither a problem nor health.
         let is_own = |gap: &Gap| match gap.code {
             Code::MEMBER_DOWN => facts.has_asked_nobody(),
             Code::HEALTHY => facts.asked_bare.is_some(),
@@ -42,10 +42,10 @@ impl Trial<'_> {
         (open, is_troubled)
     }
 
-    /// Where logs leave the cause open, the question that is `asked` is one of several. That a rule found too few lines to name a cause does not rule it out.
+    /// Returns alternatives to the `asked` questions when logs leave the cause open. A cause is not ruled out just because its rule found too few lines.
     fn rivals(&self, asked: &[Gap]) -> Vec<Gap> {
         let facts = self.case.facts;
-        // What members answered and what was measured knows more than single lines.
+        // Members' answers and metrics outweigh single lines.
         if facts.has_answers() || !facts.measured.is_empty() || facts.asked_bare.is_some() || !self.case.heard.is_about_etcd {
             return Vec::new();
         }
@@ -66,8 +66,7 @@ impl Trial<'_> {
         out
     }
 
-    /// The line that raised a question, then what speaks for its cause, or, where it has none, what a log complains of: without a finding no other part of
-    /// a report shows them.
+    /// Returns the line that raised a question, followed by the evidence for its cause (or, without a cause, the logged errors). Without a finding, no other part of the report shows these lines.
     pub(super) fn signs_of(&self, gap: &Gap) -> Vec<Evidence> {
         let facts = self.case.facts;
         let mut all: Vec<Evidence> = gap.shown.iter().cloned().map(Evidence::of).collect();
@@ -88,7 +87,7 @@ impl Trial<'_> {
     }
 }
 
-/// Whether a finding answers an open question, or accounts on the same members for what raised it.
+/// Whether a finding answers an open question, or explains its symptom on the same members.
 fn is_answered(gap: &Gap, findings: &[Finding]) -> bool {
     let accounts = |f: &Finding| {
         let is_cause = f.state == State::Active && f.severity >= Severity::Warning && f.confidence > Confidence::Low;

@@ -1,4 +1,4 @@
-//! What earlier reports with such signs and words turned out to have.
+//! Extracts the classifier's features from the words and signs of a report.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,20 +21,20 @@ use crate::{
     words::Words,
 };
 
-/// Most lines that a finding shows.
+/// Maximum number of lines shown in a finding.
 const MOST_LINES: usize = 3;
 
-/// In more different lines than this stand the words of all causes: that is a log, and no report.
+/// Maximum number of distinct lines in a report. A longer text is a log and contains the words of every cause.
 const MOST_SPOKEN: usize = 200;
 
-/// Most lines that are kept to show what a report has in common with others.
+/// Maximum number of lines kept as evidence for the classifier's result.
 const MOST_TELLING: usize = 6;
 
 /// Signs of an etcd that ended, or does not start again.
 const ENDS: [SignAt; 6] =
     [sign::PROCESS_ENDED, sign::HOLDER_ENDED, sign::START_FAILED, sign::START_HANGS, sign::START_BREAKS_OFF, sign::ENDS_AGAIN];
 
-/// Words and ideas with which people and programs say that something went wrong.
+/// Words and ideas that users and programs use to report a failure.
 const COMPLAINTS: &[&str] = &[
     "<failed>",
     "<broken>",
@@ -52,7 +52,7 @@ const COMPLAINTS: &[&str] = &[
     "timeout",
 ];
 
-/// Further ideas with which people say so. What somebody merely did, as to renew, remove or restart, is none.
+/// Further ideas that users use to report a problem. Actions such as renew, remove or restart do not count.
 const TROUBLES: &[&str] = &[
     "<slow>",
     "<busy>",
@@ -75,7 +75,7 @@ const TROUBLES: &[&str] = &[
     "only",
 ];
 
-/// The different lines of a text, spelt plainly, until it shows whether they are few: a long log need not be compared with any report.
+/// Buffers the distinct, normalized lines of a text while there are few of them. Long logs are not classified.
 #[derive(Debug, Default)]
 pub(crate) struct Draft {
     lines: Vec<Kept>,
@@ -89,19 +89,19 @@ struct Kept {
     is_programs: bool,
 }
 
-/// What texts have in common with earlier reports: words and ideas.
+/// The classifier features (words and ideas) found in texts.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Common {
     features: BTreeSet<FeatureAt>,
-    /// Those of what somebody wrote. "Should we worry?" is left out: most who ask so need not, which says nothing of this one.
+    /// The features of the user's prose. "Should we worry?" is excluded: such reports are usually harmless, but that is no evidence about this one.
     written: BTreeSet<FeatureAt>,
-    /// In how many lines that stands.
+    /// The number of distinct lines.
     lines: usize,
-    /// The lines that say most.
+    /// The most informative lines.
     telling: Vec<Telling>,
 }
 
-/// A line and what earlier reports had of it.
+/// A line and its features.
 #[derive(Clone, Debug)]
 struct Telling {
     quote: Quote,
@@ -119,17 +119,17 @@ impl Draft {
         }
     }
 
-    /// Forgets these lines.
+    /// Removes the lines in these ranges.
     pub(crate) fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
         self.lines.retain(|line| !is_within(measured, &line.quote));
     }
 
-    /// How many different lines there were.
+    /// Returns the number of distinct lines seen.
     pub(crate) fn lines(&self) -> usize {
         self.count
     }
 
-    /// The questions that somebody asks, in words or by what was typed and shown.
+    /// Returns the known questions that the user asks, in prose or through pasted commands and output.
     pub(crate) fn questions(&self, knowledge: &Knowledge) -> Vec<(SignAt, Quote)> {
         let own: Vec<&Kept> = self.lines.iter().filter(|line| !line.is_programs).collect();
         if own.is_empty() {
@@ -160,7 +160,7 @@ impl Draft {
     }
 }
 
-/// Whether a person wrote a line. What etcdctl answers has one or two of people's small words too, beside a text that is known.
+/// Whether a person wrote the line. etcdctl output also contains a few function words, but next to a known pattern.
 fn is_spoken(words: &str, knowledge: &Knowledge) -> bool {
     let sentence = knowledge.speech().sentence(words);
     sentence.tells() || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
@@ -181,37 +181,37 @@ impl Common {
     }
 }
 
-/// What a report has in common with earlier ones.
+/// The features of a report, as input for the classifier.
 #[derive(Debug)]
 pub struct Similar<'k> {
     knowledge: &'k Knowledge,
     features: BTreeSet<FeatureAt>,
-    /// Those of what somebody wrote, and of the signs of trouble in it.
+    /// The features of the user's prose, including the problem signs in it.
     written: BTreeSet<FeatureAt>,
-    /// The lines of each feature that tells something.
+    /// The informative lines, each with its features.
     lines: Vec<(Quote, BTreeSet<FeatureAt>)>,
-    /// Whether it has a line that is known to be harmless, with the reason.
+    /// Whether the report has a line that is known to be harmless.
     pub is_excused: bool,
-    /// Whether all complaints in it are such lines.
+    /// Whether all errors in the report are known to be harmless.
     pub is_explained: bool,
-    /// Whether somebody says that all works, and only asks about such lines.
+    /// Whether the user reports that everything works and only asks about harmless lines.
     pub is_curious: bool,
-    /// Whether it asks a question that has an answer.
+    /// Whether the report asks a question with a known answer.
     pub is_answered: bool,
-    /// Whether a program's own line shows trouble that goes on, or somebody tells that writes fail.
+    /// Whether program output shows an ongoing problem, or the user reports that writes fail.
     pub is_hurt: bool,
-    /// Whether programs' own lines show a member that serves under a leader, and no trouble.
+    /// Whether program output shows a serving member with a leader, and no problem.
     pub is_serving: bool,
-    /// Whether they show one that serves under a leader, and no end of it.
+    /// Whether program output shows a serving member with a leader, and no exit.
     pub is_running: bool,
-    /// What is counted, measured or recognised by a whole text: that is more than words.
+    /// The diagnoses backed by a count, a measurement or a whole text rather than by words alone.
     firm: BTreeSet<Code>,
-    /// What signs speak against.
+    /// The diagnoses that signs contradict.
     refuted: BTreeSet<Code>,
 }
 
 impl<'k> Similar<'k> {
-    /// Nothing for a log, in which the words of all causes stand.
+    /// Extracts the features. Returns `None` for a long log, which contains the words of every cause.
     pub fn of(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
         if heard.common.lines > MOST_SPOKEN {
             return None;
@@ -233,7 +233,7 @@ impl<'k> Similar<'k> {
         let is_serving = serves && !signs.iter().any(is_wrong);
         let is_running = serves && !ENDS.iter().any(|at| has(*at));
         let counted = [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
-        // What is made of a recognised sign is as firm.
+        // A composite sign is as firm as a recognized part of it.
         let is_made = |standing: &Standing<'_>| standing.kind.all_of.iter().any(|part| heard.recognised.contains(part));
         let made = signs.iter().filter(|(_, standing)| is_made(standing)).map(|(at, _)| *at);
         let firm: BTreeSet<SignAt> =
@@ -271,29 +271,29 @@ impl<'k> Similar<'k> {
         })
     }
 
-    /// What the report has of the table of likeness.
+    /// Returns the classifier features present in the report.
     pub fn features(&self) -> &BTreeSet<FeatureAt> {
         &self.features
     }
 
-    /// Whether something in it is said to have gone wrong.
+    /// Whether any line of the report mentions a failure.
     pub fn complains(&self) -> bool {
         let is_in = |name: &&str| self.knowledge.likeness.feature(name).is_some_and(|feature| self.features.contains(&feature));
         COMPLAINTS.iter().any(is_in)
     }
 
-    /// Whether somebody says so in words of their own.
+    /// Whether the user's own prose mentions a problem.
     pub fn has_complaint(&self) -> bool {
         let is_in = |name: &&str| self.knowledge.likeness.feature(name).is_some_and(|feature| self.written.contains(&feature));
         COMPLAINTS.iter().chain(TROUBLES).any(is_in)
     }
 
-    /// How likely each diagnosis is, the likeliest first.
+    /// Returns the probability of each diagnosis, most likely first.
     pub fn chances(&self) -> Vec<(Code, f64)> {
         self.chances_by(&self.features)
     }
 
-    /// The same by the complaint alone, without the harmless lines beside it.
+    /// Returns the probabilities based on the user's complaint alone, ignoring the harmless lines next to it.
     pub fn chances_of_complaint(&self) -> Vec<(Code, f64)> {
         self.chances_by(&self.written)
     }
@@ -309,17 +309,17 @@ impl<'k> Similar<'k> {
         chances.into_iter().filter_map(|(code, chance)| Some((*codes.get(code)?, chance))).collect()
     }
 
-    /// Whether more than words shows a diagnosis.
+    /// Whether a diagnosis is backed by more than words.
     pub fn is_firm(&self, code: Code) -> bool {
         self.firm.contains(&code)
     }
 
-    /// Whether something speaks against a diagnosis.
+    /// Whether a sign contradicts a diagnosis.
     pub fn is_refuted(&self, code: Code) -> bool {
         self.refuted.contains(&code)
     }
 
-    /// The diagnosis with the lines that speak most for it.
+    /// Builds a finding for `code` from the lines that support it most.
     pub fn finding(&self, code: Code, facts: &Facts, words: &Words) -> Option<Finding> {
         let weight = |features: &BTreeSet<FeatureAt>| -> f64 {
             features.iter().map(|feature| self.knowledge.likeness.weight(*feature, code.as_str())).sum()
@@ -327,10 +327,10 @@ impl<'k> Similar<'k> {
         let mut lines: Vec<(f64, &Quote)> = self.lines.iter().map(|(quote, features)| (weight(features), quote)).collect();
         lines.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| a.1.citation().cmp(b.1.citation())));
         let speaking = lines.iter().filter(|(weight, _)| *weight > 0.0).take(MOST_LINES);
-        // Something stands in each report, though it be its end that decides.
+        // Always show at least one line, even if none has a positive weight.
         let shown = speaking.chain(lines.first().filter(|(weight, _)| *weight <= 0.0));
         let evidence = shown.map(|(_, quote)| Evidence::alike((*quote).clone())).collect();
-        // What clients have of something else says nothing of a guess.
+        // The impact of other symptoms cannot be attributed to a guessed cause.
         Rule::of(code)?.likely(evidence, (Confidence::Low, Impact::Unknown), None, facts, words)
     }
 }

@@ -1,7 +1,6 @@
-//! What earlier reports teach: how much each sign, idea and word of a report speaks for each cause.
+//! The classifier's model: the weight of each sign, idea and word for each cause.
 //!
-//! `classifier.tsv` has the weights of a logistic regression over public reports whose cause is known. `tests/daily/diagnoses/likeness/` learns them, and tells how often
-//! they are right on reports that they were not learned from.
+//! `classifier.tsv` holds the weights of a logistic regression over public reports with known causes. `tests/daily/diagnoses/likeness/` trains them and measures their accuracy on held-out reports.
 
 use std::{
     borrow::Cow,
@@ -11,50 +10,49 @@ use std::{
 
 use crate::catalog::table::{self, Mistake};
 
-/// Whether a table is one of these: its first line names the columns.
+/// Whether `text` is a classifier table, judging by its first column name.
 pub(crate) fn is_table(text: &str) -> bool {
     table::columns(text).first() == Some(&"feature")
 }
 
-/// The place in the table of a word, `<an idea>` of people's speech, `[a sign]` or `[a sign over]`.
+/// The table index of a feature: a word, `<an idea>` in prose, `[a sign]` or `[a sign over]`.
 pub type FeatureAt = u16;
 
-/// The place of a cause in the table.
+/// The table index of a cause.
 type CauseAt = u8;
 
-/// Letters of a word that says something.
+/// Minimum number of letters in a meaningful word.
 const SHORTEST: usize = 3;
 
-/// Fewest known features that are like anything.
+/// Minimum number of known features needed to classify a report.
 const FEWEST: usize = 3;
 
-/// The row of what holds for any report.
+/// The name of the row with the intercepts, which apply to every report.
 const ANY: &str = "*";
 
-/// How much each feature speaks for each cause; all numbers are hundredths. The build makes the program's own table a constant.
+/// The weight of each feature for each cause, in hundredths. The build script compiles the built-in table into a constant.
 #[derive(Clone, Debug, Default)]
 pub struct Likeness {
-    /// The names of the features in their order, one behind the other.
+    /// The feature names, sorted and concatenated.
     pub(crate) names: Cow<'static, str>,
     pub(crate) features: Cow<'static, [Feature]>,
-    /// What the features speak for, in the same order.
+    /// The weights of the features, in the same order.
     pub(crate) weights: Cow<'static, [(CauseAt, i16)]>,
     /// The causes, and how common each is.
     pub(crate) causes: Cow<'static, [(Cow<'static, str>, i16)]>,
 }
 
-/// A feature: where its name and its weights end, which begin where those of the one before it end.
+/// The end offsets of a feature's name and weights. They start where those of the previous feature end.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Feature {
     pub(crate) name_end: u32,
     pub(crate) weights_end: u32,
-    /// How rare it is: a rare one says more.
+    /// The feature's rarity. Rare features are more informative.
     pub(crate) rarity: i16,
 }
 
 impl Likeness {
-    /// Reads a table: a feature, how rare it is, and `CODE=WEIGHT` for each cause that it speaks for or against. Of several rows of one feature the last
-    /// counts.
+    /// Parses a table. Each row has a feature, its rarity, and `CODE=WEIGHT` for each cause it affects. If a feature has several rows, the last one wins.
     pub(crate) fn read(file: &str, text: &str) -> Result<Self, Mistake> {
         let columns = table::columns(text);
         let (mut causes, mut rows) = (Vec::<(Cow<'static, str>, i16)>::new(), BTreeMap::new());
@@ -95,7 +93,7 @@ impl Likeness {
         Ok(Self { names: names.into(), features: features.into(), weights: all.into(), causes: causes.into() })
     }
 
-    /// A feature, and where its name and its weights begin.
+    /// Returns a feature and the start offsets of its name and weights.
     fn row(&self, at: usize) -> Option<(&Feature, usize, usize)> {
         let before = at.checked_sub(1).and_then(|before| self.features.get(before));
         let begin = |end: fn(&Feature) -> u32| before.map_or(0, |before| end(before) as usize);
@@ -107,7 +105,7 @@ impl Likeness {
         name.unwrap_or_default()
     }
 
-    /// How much a feature speaks for causes, and how rare it is.
+    /// Returns a feature's weights and rarity.
     fn weights(&self, feature: FeatureAt) -> (&[(CauseAt, i16)], f64) {
         let row = self.row(feature.into());
         let known = row.and_then(|(feature, _, begin)| {
@@ -116,7 +114,7 @@ impl Likeness {
         known.unwrap_or_default()
     }
 
-    /// A feature by its name.
+    /// Looks up a feature by name.
     pub fn feature(&self, name: &str) -> Option<FeatureAt> {
         let (mut from, mut to) = (0, self.features.len());
         while from < to {
@@ -130,26 +128,26 @@ impl Likeness {
         None
     }
 
-    /// How loudly a feature speaks, for whatever cause.
+    /// Returns a feature's largest absolute weight over all causes.
     pub fn loudness(&self, feature: FeatureAt) -> f64 {
         let (weights, _) = self.weights(feature);
         weights.iter().map(|(_, weight)| hundredths(*weight).abs()).fold(0.0, f64::max)
     }
 
-    /// How much a feature speaks for a cause.
+    /// Returns a feature's weight for a cause.
     pub fn weight(&self, feature: FeatureAt, code: &str) -> f64 {
         let (weights, _) = self.weights(feature);
         let is_it = |at: CauseAt| self.causes.get(usize::from(at)).is_some_and(|(known, _)| known == code);
         weights.iter().filter(|(at, _)| is_it(*at)).map(|(_, weight)| hundredths(*weight)).sum()
     }
 
-    /// How likely each cause is for a report with these features, the likeliest first; none where there are too few.
+    /// Returns the probability of each cause, most likely first, or nothing if there are too few features.
     pub fn chances(&self, seen: &BTreeSet<FeatureAt>) -> Vec<(&str, f64)> {
         if seen.len() < FEWEST {
             return Vec::new();
         }
         let rows: Vec<_> = seen.iter().map(|feature| self.weights(*feature)).collect();
-        // A long report has more features, and is no surer for that.
+        // Normalize, so that a long report is not more certain just because it has more features.
         let length = rows.iter().map(|(_, rarity)| rarity * rarity).sum::<f64>().sqrt().max(f64::MIN_POSITIVE);
         let mut all: Vec<(&str, f64)> = self.causes.iter().map(|(code, common)| (&**code, hundredths(*common))).collect();
         for (cause, weight) in rows.iter().flat_map(|(weights, _)| *weights) {
@@ -168,7 +166,7 @@ fn hundredths(number: i16) -> f64 {
     f64::from(number) / 100.0
 }
 
-/// e to the power of a number that is not above 0. `f64::exp` may differ in its last digit from machine to machine, and multiplying does not.
+/// Approximates e to the power of a non-positive number. Unlike `f64::exp`, multiplication gives the same last digit on every machine.
 fn power(exponent: f64) -> f64 {
     const HALVINGS: i32 = 12;
     let mut out = (1.0 + exponent / f64::from(1 << HALVINGS)).max(0.0);
@@ -178,16 +176,16 @@ fn power(exponent: f64) -> f64 {
     out
 }
 
-/// Endings of English words that change nothing here, the longer first.
+/// English suffixes removed by stemming, longest first.
 const ENDINGS: [&str; 13] = ["ization", "ations", "ation", "ingly", "ings", "ing", "edly", "ies", "ied", "ed", "es", "s", "ly"];
 
-/// A word without its ending: "expires" and "expired" say the same.
+/// Removes a word's suffix, so that "expires" and "expired" match.
 fn stem(word: &str) -> &str {
     let mut stems = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending));
     stems.find(|stem| stem.len() >= SHORTEST).unwrap_or(word)
 }
 
-/// The words of a line, as their stems: letters without digits and signs between them. Of a script without blanks each two characters are one.
+/// Splits a line into stemmed words (runs of letters). In scripts without spaces, each pair of adjacent characters is a word.
 pub fn words(line: &str) -> impl Iterator<Item = &str> {
     let is_border = |c: char| !c.is_alphabetic();
     line.split(is_border).flat_map(|run| {
@@ -199,7 +197,7 @@ pub fn words(line: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether a script writes words without blanks: Chinese, Japanese, Korean.
+/// Whether `c` belongs to a script that is split into character pairs: Chinese, Japanese or Korean.
 fn is_dense(c: char) -> bool {
     matches!(c, '\u{3040}'..='\u{30ff}' | '\u{4e00}'..='\u{9fff}' | '\u{ac00}'..='\u{d7af}')
 }

@@ -1,4 +1,4 @@
-//! What people say in their own words: ideas that stand together in one sentence, and in which manner.
+//! Interprets the user's sentences: which ideas occur together, and whether they are stated, denied, asked or hypothetical.
 
 use std::collections::BTreeMap;
 
@@ -9,33 +9,33 @@ use crate::catalog::{
     table::{Entry, Mistake, Value, entries},
 };
 
-/// How something is said. The order is that of the table's names below.
+/// The way a statement is made. The order matches `MANNERS`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u16)]
 pub enum Manner {
-    /// It is not so.
+    /// A negation.
     Denied,
     /// A question.
     Asks,
-    /// It may be so, or is to be looked at.
+    /// A possibility, or something still to be checked.
     Supposed,
-    /// It is not so yet.
+    /// A plan that has not happened yet.
     Planned,
-    /// It would be so.
+    /// A conditional statement.
     Would,
-    /// Behind what was looked at, and is not the cause.
+    /// Follows something that was checked and is not the cause.
     RuledOut,
-    /// A manual says so.
+    /// A quotation from documentation.
     Manual,
-    /// Another program has it.
+    /// A statement about another program.
     Elsewhere,
-    /// A remedy that was none.
+    /// A fix that did not help.
     InVain,
     /// An error, or its words.
     Complains,
-    /// Lines that are too many, and nothing else.
+    /// A complaint only about the volume of log lines.
     Noisy,
-    /// Words that people need for a sentence, and programs' tables do without.
+    /// Function words, which occur in prose but not in program output.
     Person,
 }
 
@@ -54,10 +54,10 @@ const MANNERS: [&str; 12] = [
     "person",
 ];
 
-/// Most ideas, and manners among them; each may be denied.
+/// Maximum number of ideas, including manners. Each also has a negated form.
 const MOST_IDEAS: usize = 640;
 
-/// A set of ideas, said and denied.
+/// A bit set of ideas, affirmed and negated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Ideas([u64; 2 * MOST_IDEAS / 64]);
 
@@ -74,7 +74,7 @@ impl Ideas {
         self
     }
 
-    /// How many both have.
+    /// Counts the ideas in both sets.
     fn shared(&self, other: &Self) -> u32 {
         self.0.iter().zip(other.0).map(|(own, other)| (own & other).count_ones()).sum()
     }
@@ -84,11 +84,11 @@ impl Ideas {
     }
 }
 
-/// Ideas that show a sign where they stand together.
+/// A combination of ideas that indicates a sign.
 #[derive(Clone, Copy, Debug)]
 struct Way {
     together: Ideas,
-    /// And none of these.
+    /// The ideas that must be absent.
     without: Ideas,
     sign: SignAt,
     degree: Degree,
@@ -100,17 +100,17 @@ impl Way {
     }
 }
 
-/// What sentences show.
+/// The phrase table, which maps sentences to signs.
 #[derive(Clone, Debug)]
 pub struct Speech {
     phrases: Phrases,
-    /// The names of ideas, by their places.
+    /// The names of the ideas, by index.
     pub(crate) ideas: Vec<Box<str>>,
-    /// The first idea that is a state: it may be denied.
+    /// The indexes of the ideas that are states and can therefore be negated.
     states: std::ops::Range<u16>,
     worry: u16,
     told: Vec<Way>,
-    /// The same of questions.
+    /// The patterns that identify known questions.
     asked: Vec<Way>,
 }
 
@@ -147,7 +147,7 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
     Ok(Speech { phrases: Phrases::of(phrases.into_iter()), ideas, states, worry, told, asked })
 }
 
-/// The sets of ideas that show a sign.
+/// Parses the idea patterns of one sign.
 fn ways(entry: &Entry<'_>, names: &BTreeMap<&str, u16>, signs: &BTreeMap<&str, SignAt>) -> Result<Vec<Way>, Mistake> {
     let sign = *signs.get(entry.key).ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
     let Value::List(ways) = &entry.value else { return Err(entry.place.mistake("no list of ideas")) };
@@ -167,9 +167,9 @@ fn ways(entry: &Entry<'_>, names: &BTreeMap<&str, u16>, signs: &BTreeMap<&str, S
     ways.iter().map(way).collect()
 }
 
-/// A sentence with what stands in it.
+/// A sentence and the phrases found in it.
 pub struct Sentence<'s> {
-    /// Its words, spelt plainly.
+    /// The normalized text.
     pub words: &'s str,
     found: Vec<Found>,
 }
@@ -179,27 +179,27 @@ impl Sentence<'_> {
         self.found.iter().filter(move |found| found.what == manner as u16)
     }
 
-    /// Whether something is said in this manner at all.
+    /// Whether the sentence has a phrase of this manner.
     pub fn has(&self, manner: Manner) -> bool {
         self.said(manner).next().is_some()
     }
 
-    /// Whether it complains of something. The name of a file, as `error.log`, does not.
+    /// Whether the sentence mentions an error. A file name such as `error.log` does not count.
     pub fn complains(&self) -> bool {
         self.said(Manner::Complains).any(|found| !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log")))
     }
 
-    /// Whether it has so many of people's small words that somebody tells what happened: an error has one or two, and a manual tells of nothing.
+    /// Whether the sentence has enough function words to be the user's account of events. Error messages have only one or two, and documentation does not count.
     pub fn tells(&self) -> bool {
         const FEWEST: usize = 4;
-        // One character is a word there.
+        // In Chinese, one character is a word.
         let wide = self.words.chars().filter(|c| !c.is_ascii() && c.is_alphabetic()).count();
-        // No program asks in Chinese what to do.
+        // Programs do not ask questions in Chinese.
         let fewest_wide = if self.words.trim_end().ends_with('?') { FEWEST } else { 4 * FEWEST };
         (self.said(Manner::Person).count() >= FEWEST || wide >= fewest_wide) && !self.has(Manner::Manual)
     }
 
-    /// Whether something is said in this manner before a place.
+    /// Whether a phrase of this manner occurs before byte offset `at`.
     pub fn has_before(&self, manner: Manner, at: usize) -> bool {
         let is_as_if = |found: &Found| self.words.get(..found.from).is_some_and(|before| before.ends_with("as "));
         let is_left =
@@ -207,7 +207,7 @@ impl Sentence<'_> {
         self.said(manner).any(|found| found.to <= at && !is_as_if(found) && !is_left(found))
     }
 
-    /// Where somebody begins to tell what came of a thing that he did: "if I get the key again, I receive another value".
+    /// Returns the offset where the user starts to describe an observed result: "if I get the key again, I receive another value".
     fn result(&self) -> Option<usize> {
         const OPEN: [&str; 12] = [
             " would ",
@@ -229,9 +229,9 @@ impl Sentence<'_> {
         (is_own(did) && is_own(came) && is_seen).then(|| self.words.len() - came.len())
     }
 
-    /// Whether what begins at a place is denied by words that stand at most so many characters before it.
+    /// Whether the phrase at `at` is negated by a word at most `within` characters before it.
     pub fn denies(&self, at: usize, within: usize) -> bool {
-        /// "The start fails with a time-out": behind these stands what happened.
+        /// Words that introduce the actual event after "fails": "the start fails with a time-out".
         const REASONS: [&str; 4] = [" with ", " because ", " due to ", " as "];
         let is_near = |found: &Found| {
             let between = self.words.get(found.to..at);
@@ -244,7 +244,7 @@ impl Sentence<'_> {
         self.said(Manner::Denied).any(is_near)
     }
 
-    /// Whether what ends at a place is said right behind it not to be the cause.
+    /// Whether the phrase ending at `end` is immediately ruled out as the cause.
     pub fn rules_out(&self, end: usize) -> bool {
         const NEAR: usize = 12;
         let near = |found: &Found| {
@@ -253,7 +253,7 @@ impl Sentence<'_> {
         self.said(Manner::RuledOut).any(near)
     }
 
-    /// Whether its end denies all that it lists: "…, and none of these shows up".
+    /// Whether the end of the sentence negates everything it lists: "…, and none of these shows up".
     pub fn denies_all(&self) -> bool {
         const ENDS: &[&str] =
             &["都没有", "都没有出现", "都没出现", "也没有出现", "都没看到", "none of these", "none of them", "neither of them"];
@@ -262,7 +262,7 @@ impl Sentence<'_> {
         ENDS.iter().any(|end| words.ends_with(end))
     }
 
-    /// Whether it is a question of yes or no.
+    /// Whether the sentence is a yes/no question.
     pub fn asks(&self) -> bool {
         let is_first = |found: &Found| !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric);
         let is_wide = |found: &Found| self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii());
@@ -270,14 +270,14 @@ impl Sentence<'_> {
         is_polar || self.words.trim_end().ends_with('?') && self.said(Manner::Asks).any(|found| is_first(found) || is_wide(found))
     }
 
-    /// Whether it asks whom or what a line is about: "who is refused there?".
+    /// Whether the sentence asks about the subject of a line: "who is refused there?".
     pub fn asks_who(&self) -> bool {
         const FIRST: [&str; 6] = ["who ", "whom ", "whose ", "which ", "what is ", "what gets "];
         let asks = self.words.trim_end().ends_with('?') && FIRST.iter().any(|first| self.words.starts_with(first));
         asks && !self.has(Manner::Denied)
     }
 
-    /// Whether it asks if something is so: "does etcd lose our data?", and not "is there a way to repair it?".
+    /// Whether the sentence asks if something is true ("does etcd lose our data?") rather than for help ("is there a way to repair it?").
     fn doubts(&self) -> bool {
         const FIRST: [&str; 9] = ["is ", "are ", "was ", "does ", "do i ", "do we ", "did ", "has ", "so is "];
         const HELP: [&str; 10] =
@@ -288,7 +288,7 @@ impl Sentence<'_> {
             && !HELP.iter().any(|word| words.contains(word))
     }
 
-    /// Where the question begins; behind the end where it is none. "The clocks differ, 有关系吗?" states first and then asks.
+    /// Returns the offset where the question starts, or `usize::MAX` if there is none. "The clocks differ, 有关系吗?" is a statement followed by a question.
     fn asked_from(&self) -> usize {
         let is_last = |asks: usize| self.words.get(..asks).and_then(|before| before.rfind(',')).unwrap_or(0);
         match self.words.find('吗') {
@@ -298,7 +298,7 @@ impl Sentence<'_> {
         }
     }
 
-    /// Where its last part begins, if that asks whether something is so: "who is refused, and are the certificates wrong?".
+    /// Returns the offset of the last clause if it is a yes/no question: "who is refused, and are the certificates wrong?".
     fn asks_last(&self) -> Option<usize> {
         const FIRST: [&str; 8] = ["is ", "are ", "was ", "were ", "does ", "did ", "has ", "can "];
         let at = self.words.trim_end().strip_suffix('?')?.rfind(", ")?;
@@ -307,10 +307,10 @@ impl Sentence<'_> {
         FIRST.iter().any(|first| last.starts_with(first)).then_some(at)
     }
 
-    /// Whether it tells what a manual says, or what another program has.
+    /// Whether the sentence quotes documentation or describes another program.
     pub fn is_of_others(&self) -> bool {
         let is_of_etcd = || ["etcd", "kube", "k3s", "rke"].iter().any(|name| self.words.contains(name));
-        // "I restored it as the documentation says, and …" tells what somebody did.
+        // "I restored it as the documentation says, and …" describes the user's own action.
         let is_followed = |found: &Found| {
             let before = self.words.get(..found.from).and_then(|before| before.strip_suffix("as the ")).unwrap_or_default();
             before.trim_end().ends_with(|c: char| c.is_alphanumeric() || c == '`')
@@ -320,7 +320,7 @@ impl Sentence<'_> {
 }
 
 impl Speech {
-    /// To which nobody says anything.
+    /// Returns a table without any phrases.
     pub(crate) fn silent() -> Self {
         Self {
             phrases: Phrases::of(std::iter::empty()),
@@ -332,21 +332,20 @@ impl Speech {
         }
     }
 
-    /// The places of the ideas that words hold, whatever is said of them.
+    /// Yields the indexes of the ideas in `words`, regardless of manner.
     pub(crate) fn ideas_in(&self, words: &str) -> impl Iterator<Item = usize> {
         self.phrases.find(words).into_iter().map(|found| usize::from(found.what))
     }
 
-    /// Looks a sentence through.
+    /// Finds the known phrases in a sentence.
     pub fn sentence<'s>(&self, words: &'s str) -> Sentence<'s> {
         Sentence { words, found: self.phrases.find(words) }
     }
 
-    /// The questions that lines ask, which may be commands and names too: their ideas may stand in several of them, and are asked, supposed or stated.
-    /// Each with the place of the line that has most of it.
+    /// Returns the known questions in `lines`, each with the index of the best-matching line. The lines may include commands and names. A question's ideas may span several lines, in any manner.
     pub fn questions<'s>(&self, lines: impl Iterator<Item = &'s str>) -> Vec<(SignAt, usize)> {
         const NEAR: usize = 16;
-        /// Lines within which all that makes a question stands.
+        /// Maximum number of lines that one question can span.
         const TOGETHER: usize = 40;
         let ideas = |line: &str| {
             let (sentence, mut ideas) = (self.sentence(line), Ideas::default());
@@ -356,7 +355,7 @@ impl Speech {
         };
         let lines: Vec<Ideas> = lines.map(ideas).collect();
         let of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.and(line));
-        // What stands far apart in a long report belongs to no one question.
+        // Ideas far apart in a long report do not belong to the same question.
         let parts: Vec<Ideas> = lines.windows(TOGETHER.min(lines.len()).max(1)).map(of).collect();
         let all = of(&lines);
         let most = |way: &Way| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.together)));
@@ -364,7 +363,7 @@ impl Speech {
         self.asked.iter().filter(is_asked).filter_map(|way| Some((way.sign, most(way)?))).collect()
     }
 
-    /// What a sentence states: not asked, not supposed, not told from a manual.
+    /// Returns the signs that a sentence states as fact, ignoring questions, hypotheticals and quoted documentation.
     pub fn signs(&self, sentence: &Sentence<'_>) -> Vec<(SignAt, Degree)> {
         const NEAR: usize = 16;
         if sentence.is_of_others() || sentence.has(Manner::InVain) {

@@ -1,4 +1,4 @@
-//! How many members somebody speaks of, and how many of them are gone: "we stopped two of the three nodes".
+//! Extracts from prose how many members there are and how many are down: "we stopped two of the three nodes".
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ const NUMBERS: [&[&str]; 8] = [
 const NODES: &[&str] =
     &["node", "member", "server", "master", "machine", "host", "instance", "peer", "replica", "plane", "pod", "vm", "etcd"];
 
-/// What members are that are gone.
+/// Words that describe a member as down.
 const LOST: &[&str] = &[
     "stop",
     "stopped",
@@ -56,11 +56,11 @@ const LOST: &[&str] = &[
     "off",
 ];
 
-/// The same in two words, the second of which is `down` or `off`.
+/// Verbs that describe a member as down when followed by `down` or `off`.
 const TURNED: &[&str] =
     &["shut", "shutting", "turn", "turned", "turning", "power", "powered", "powering", "switch", "switched", "switching"];
 
-/// "could not be reached", "do not answer any more": what may stand in it, and its last word.
+/// Negations in phrases such as "could not be reached". The next two lists hold the auxiliaries and final words.
 const NOT: &[&str] =
     &["not", "cannot", "can't", "couldn't", "don't", "doesn't", "didn't", "aren't", "isn't", "weren't", "wasn't", "never", "no"];
 const AUXILIARIES: &[&str] =
@@ -68,20 +68,20 @@ const AUXILIARIES: &[&str] =
 const THERE: &[&str] =
     &["reached", "reachable", "answer", "answers", "answering", "answered", "respond", "responding", "available", "running"];
 
-/// What may stand between "stopped" and how many: a service too.
+/// Words allowed between "stopped" and the count, including service names.
 const STOPPED: &[&str] =
     &["on", "at", "the", "any", "other", "all", "etcd", "k3s", "k3s-server", "rke2", "rke2-server", "kubelet"];
 
 const BETWEEN: &[&str] =
     &["are", "were", "is", "was", "went", "has", "had", "have", "got", "get", "being", "been", "go", "goes", "of", "them"];
 
-/// Behind these something is only supposed.
+/// Words that make the following statement hypothetical.
 const SUPPOSED: &[&str] = &["if", "when", "whether", "until", "unless", "ensure", "may", "might", "can", "could", "would"];
 
-/// Names of single ones: "node 2 is down" speaks of one.
+/// Words after which a number is a name, not a count: "node 2 is down" is about one node.
 const NAMED: &[&str] = &["node", "master", "server", "member", "host", "etcd", "version"];
 
-/// Both numbers, 0 where nothing tells.
+/// Returns the number of members and the number that are down, each 0 if not mentioned.
 pub(crate) fn members_told(words: &str) -> (u8, u8) {
     let tokens: Vec<&str> = tokens(words).collect();
     let text = Tokens(&tokens);
@@ -92,16 +92,16 @@ pub(crate) fn members_told(words: &str) -> (u8, u8) {
     let members = at.clone().filter_map(|at| text.members(at)).max().unwrap_or(0);
     let gone = at.clone().filter_map(|at| text.gone(at)).max().unwrap_or(0);
     let (members, gone) = (members.max(chinese_members(words)), gone.max(chinese_gone(words)));
-    // Of two the other one is left.
+    // With two members, stopping "the" node means that one is down.
     let gone = if members == 2 && gone == 0 { u8::from(at.clone().any(|at| text.stops_the_one(at))) } else { gone };
     let alive = at.filter_map(|at| text.alive(at)).min().filter(|alive| gone == 0 && *alive < members);
     (members, alive.map_or(gone, |alive| members - alive))
 }
 
-/// Whether somebody stopped them himself: a host that is off answers nobody, and no network is cut.
+/// Whether the user stopped the members on purpose, so that their silence is not a network partition.
 pub(crate) fn are_stopped(words: &str) -> bool {
     const STOPPED: &[&str] = &["stop", "stopped", "stopping", "shut", "powered", "switched", "turned", "take", "took"];
-    /// Between "two" and "stopped", or "stopped" and "two".
+    /// Maximum distance in words between the count and "stopped".
     const NEAR: usize = 6;
     let tokens: Vec<&str> = tokens(words).collect();
     let text = Tokens(&tokens);
@@ -109,7 +109,7 @@ pub(crate) fn are_stopped(words: &str) -> bool {
     (0..tokens.len()).any(|at| text.gone(at).is_some_and(|gone| gone > 0) && is_near(at))
 }
 
-/// How many of these hosts are said to be away: "once db-2 goes down". One that "lost its connection" runs.
+/// Counts the hosts in `names` that are described as down: "once db-2 goes down". A host that "lost its connection" is still running.
 pub(crate) fn named_gone(words: &str, names: &BTreeSet<String>) -> u8 {
     const AWAY: &[&str] = &["down", "off", "offline", "dead", "died", "gone", "stopped", "crashed", "unreachable", "destroyed"];
     const ENDED: &[&str] = &["stop", "stopped", "stopping", "kill", "killed"];
@@ -130,13 +130,13 @@ pub(crate) fn named_gone(words: &str, names: &BTreeSet<String>) -> u8 {
     u8::try_from(gone.map(|at| text.get(at)).collect::<BTreeSet<_>>().len()).unwrap_or(u8::MAX)
 }
 
-/// Whether it is a name with a number: "db-2", and not "three-node".
+/// Whether `word` is a numbered name: "db-2", but not "three-node".
 fn is_numbered(word: &str) -> bool {
     let name = word.trim_end_matches(|c: char| !c.is_alphanumeric()).rsplit_once('-');
     name.is_some_and(|(name, number)| name.starts_with(|c: char| c.is_alphabetic()) && is_number(number))
 }
 
-/// Words, and the signs that end a part of a sentence.
+/// Splits text into words and clause-ending punctuation.
 fn tokens(words: &str) -> impl Iterator<Item = &str> {
     let pieces = words.split(' ').flat_map(|word| {
         let is_name = is_numbered(word);
@@ -168,7 +168,7 @@ impl Tokens<'_> {
         at + (at..at + most).take_while(|at| words.contains(&self.get(*at))).count()
     }
 
-    /// How many words say that somebody is gone.
+    /// Returns the length in words of a phrase such as "shut down" at `at`, or 0 if there is none.
     fn lost(&self, at: usize) -> usize {
         let is_turned = TURNED.contains(&self.get(at)) && matches!(self.get(at + 1), "down" | "off");
         if is_turned { 2 } else { usize::from(LOST.contains(&self.get(at))) }
@@ -283,7 +283,7 @@ const GONE_IN_CHINESE: &[&str] = &[
     "无响应",
 ];
 
-/// The number before `台` or `个`, with what stands before it and behind.
+/// Yields each number before `台` or `个`, with the text before and after it.
 fn chinese(words: &str) -> impl Iterator<Item = (&str, u8, &str)> {
     words.match_indices(['台', '个']).filter_map(|(at, sign)| {
         let (before, behind) = (words.get(..at)?.trim_end(), words.get(at + sign.len()..)?);

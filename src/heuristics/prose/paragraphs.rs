@@ -1,4 +1,4 @@
-//! What people wrote around their evidence, a paragraph at a time: sentences go on over line ends.
+//! Collects the user's prose into paragraphs, since sentences continue across lines.
 
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
@@ -15,11 +15,11 @@ use crate::{
 
 /// More hosts than any cluster has.
 const MOST_NODES: usize = 16;
-/// Nobody writes that many lines.
+/// Maximum number of prose lines; a longer text was not written by hand.
 const MOST_LINES: usize = 400;
-/// Most lines before or behind a log in which people write.
+/// Maximum number of lines at the start or end of a log that can be the user's prose.
 const MOST_AROUND: u64 = 30;
-/// Nor so long a paragraph, in bytes.
+/// Maximum length of a paragraph, in bytes.
 const LONGEST: usize = 8000;
 
 /// A paragraph, and where each of its lines begins.
@@ -51,7 +51,7 @@ pub(crate) struct Prose {
 }
 
 impl Prose {
-    /// A line that somebody wrote, and the same spelt plainly.
+    /// Adds a line of prose. `words` is its normalized text.
     pub(crate) fn line(&mut self, line: Line<'_>, words: &str) {
         self.lines += 1;
         if !self.is_open() {
@@ -77,7 +77,7 @@ impl Prose {
         }
     }
 
-    /// A row of a table, spelt plainly.
+    /// Records the node in a normalized row of `kubectl get nodes`.
     pub(crate) fn row(&mut self, words: &str) {
         let mut cells = words.split_whitespace();
         let (Some(name), Some(state), Some(roles)) = (cells.next(), cells.next(), cells.next()) else { return };
@@ -87,17 +87,17 @@ impl Prose {
         }
     }
 
-    /// Something else stands there.
+    /// Ends the current paragraph.
     pub(crate) fn edge(&mut self) {
         self.is_within = false;
     }
 
-    /// Whether the text may still be somebody's.
+    /// Whether the text is still short enough to be handwritten.
     pub(crate) fn is_open(&self) -> bool {
         self.lines <= MOST_LINES
     }
 
-    /// Forgets these lines.
+    /// Removes the lines in these ranges.
     pub(crate) fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
         for passage in &mut self.passages {
             if passage.lines.iter().any(|(_, quote)| is_within(measured, quote)) {
@@ -107,8 +107,7 @@ impl Prose {
         self.passages.retain(|passage| !passage.lines.is_empty());
     }
 
-    /// Adds what it says. Around a whole log, which ends with the line of that number, people write before its first lines and behind its last ones: what
-    /// stands between looks like words, as the comments of a file do.
+    /// Records the signs in the prose. `whole` is the last line number if the text is a complete log. Then only paragraphs near the start or end count; the rest merely looks like prose, as file comments do.
     pub(crate) fn tell(mut self, whole: Option<u64>, knowledge: &Knowledge, heard: &mut Heard) {
         if let Some(last) = whole {
             let is_around = |line: u64| line <= MOST_AROUND || line + MOST_AROUND > last;
@@ -141,7 +140,7 @@ impl Prose {
         let listed = u8::try_from(self.nodes.len()).unwrap_or(u8::MAX);
         heard.members = (if members > 1 { members } else { members.max(listed) }, gone.max(named_gone(&all, &self.nodes)));
         heard.is_stopped = are_stopped(&all);
-        // Each control plane node runs an etcd, whether or not somebody knows its name.
+        // Each control plane node runs etcd, even if the user does not mention it.
         const PLANES: [&str; 3] = ["kubectl", "apiserver", "control plane"];
         let is_counted = heard.members.0 > 2 && heard.members.1 > 0;
         heard.is_about_etcd |= is_counted && PLANES.iter().any(|name| all.contains(name));
@@ -150,14 +149,14 @@ impl Prose {
     }
 }
 
-/// An item of a list without its number, which counts nothing: "3. start it again".
+/// Strips the number from a list item such as "3. start it again", so that it is not read as a count.
 fn numbered(words: &str) -> Option<&str> {
     let digits = words.bytes().take_while(u8::is_ascii_digit).count();
     let item = words.get(digits..).filter(|_| matches!(digits, 1 | 2))?;
     [". ", ") "].iter().find_map(|mark| item.strip_prefix(mark))
 }
 
-/// A sign that somebody tells: nothing ends it but what is told too.
+/// Creates a sign reported by the user. Only another user-reported sign can end it.
 pub(crate) fn told(degree: Degree, quote: Option<Quote>) -> Sign {
     Sign {
         degree: degree.max(Degree::Suggests),

@@ -1,6 +1,6 @@
-//! Words and phrases in a sentence, each with what it stands for.
+//! Finds known words and phrases in a sentence and maps each to its idea.
 
-/// Something that was found: what it stands for, and where.
+/// A matched phrase: its idea and its byte range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Found {
     pub(crate) what: u16,
@@ -8,13 +8,12 @@ pub(crate) struct Found {
     pub(crate) to: usize,
 }
 
-/// Phrases by how they begin. In one of Latin letters `*` is any ending, `#` a number, and a blank may be a hyphen; it begins and ends with a word.
-/// One in other letters stands anywhere.
+/// Phrases indexed by their first bytes. An ASCII phrase matches whole words: `*` matches any ending, `#` a number, and a space also matches a hyphen. Other phrases match anywhere.
 #[derive(Clone, Debug)]
 pub(crate) struct Phrases {
-    /// By the first byte, where the second one may vary.
+    /// Phrases whose second byte can vary, indexed by the first byte.
     by_first: Vec<Vec<Phrase>>,
-    /// By the first two, as [`pair_of`] spreads them.
+    /// All other phrases, indexed by the [`pair_of`] hash of their first two bytes.
     by_pair: Vec<Vec<Phrase>>,
 }
 
@@ -22,9 +21,9 @@ pub(crate) struct Phrases {
 struct Phrase {
     text: &'static str,
     is_latin: bool,
-    /// What stands behind the digits of one that begins with a number, if that is a letter or a sign.
+    /// For a phrase that starts with a number, the letter or symbol after the digits.
     unit: Option<u8>,
-    /// Its first bytes, as far as they stand for themselves, and which those are: most phrases are passed over by them.
+    /// The leading literal bytes, with `mask` selecting them. Comparing these rejects most phrases quickly.
     begins: u32,
     mask: u32,
     what: u16,
@@ -32,7 +31,7 @@ struct Phrase {
 
 const PAIRS: usize = 1024;
 
-/// A number for the first two bytes of a text, below [`PAIRS`].
+/// Hashes the first two bytes of a text to a number below [`PAIRS`].
 fn pair_of(beginning: u32) -> usize {
     let [first, second, ..] = beginning.to_le_bytes();
     (usize::from(first) * 37 + usize::from(second)) % PAIRS
@@ -45,8 +44,7 @@ fn beginning(text: &[u8]) -> u32 {
     u32::from_le_bytes(first)
 }
 
-/// Whether a phrase can stand in any text that is spelt plainly. `*` takes all letters that follow, so none can stand behind it; in a phrase of other than
-/// Latin letters it only ends it, and `#` is a plain sign.
+/// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no letter can follow it. In a non-ASCII phrase, `*` is only valid at the end and `#` is not a wildcard.
 #[cfg(test)]
 pub(crate) fn can_stand(phrase: &str) -> bool {
     let is_plain = !phrase.is_empty() && crate::catalog::signs::normalize::plain(phrase) == phrase;
@@ -81,7 +79,7 @@ impl Phrases {
         Self { by_first, by_pair }
     }
 
-    /// All that stand in a sentence that is spelt plainly, from its beginning on.
+    /// Returns all matches in a normalized sentence, in order of position.
     pub(crate) fn find(&self, sentence: &str) -> Vec<Found> {
         let (bytes, is_latin) = (sentence.as_bytes(), sentence.is_ascii());
         let mut found = Vec::new();
@@ -114,7 +112,7 @@ impl Phrases {
     }
 }
 
-/// The first byte behind the number with which a text begins, and behind a blank or hyphen there.
+/// Returns the first byte after a leading number and any spaces or hyphens.
 fn behind_number(text: &[u8]) -> Option<u8> {
     text.iter().copied().find(|byte| !byte.is_ascii_digit() && !b" -".contains(byte))
 }
@@ -123,7 +121,7 @@ fn is_of_word(byte: u8) -> bool {
     byte.is_ascii_lowercase() || byte.is_ascii_digit()
 }
 
-/// How many bytes a phrase takes at the beginning of a text.
+/// Returns the length of the match of `phrase` at the start of `text`.
 fn length_of(phrase: &[u8], text: &[u8]) -> Option<usize> {
     let run =
         |at: usize, is_it: fn(&u8) -> bool| text.get(at..).unwrap_or_default().iter().take_while(|byte| is_it(byte)).count();
@@ -131,7 +129,7 @@ fn length_of(phrase: &[u8], text: &[u8]) -> Option<usize> {
     for (place, sign) in phrase.iter().enumerate() {
         at += match sign {
             b'*' => run(at, u8::is_ascii_lowercase),
-            // `#000` is a number of thousands: the digits behind the sign are the last ones.
+            // `#000` matches thousands: the digits after `#` are the last digits of the number.
             b'#' => {
                 let fixed = phrase.iter().skip(place + 1).take_while(|sign| sign.is_ascii_digit()).count();
                 run(at, u8::is_ascii_digit).checked_sub(fixed).filter(|length| *length > 0)?

@@ -1,4 +1,4 @@
-//! Which programs write in one text, and until when: one that writes on and does not complain any more has no complaint.
+//! Tracks which programs log in one text, and until when. If a program keeps logging without repeating an error, the error is over.
 
 use std::collections::BTreeMap;
 
@@ -9,17 +9,17 @@ use crate::{
     line::{month::month, time::LineTime},
 };
 
-/// Most programs of one text that are told apart.
+/// Maximum number of programs tracked per text.
 const MOST_PROGRAMS: usize = 64;
 
 /// The programs of a text.
 #[derive(Debug, Default)]
 pub(crate) struct Programs {
-    /// Each with the time of its last line.
+    /// Each program with the time of its last line.
     all: Vec<(Name, LineTime)>,
-    /// The lines that are headings: below each of them is another log.
+    /// The line numbers of headings, each of which starts another log.
     headings: Vec<u64>,
-    /// Who printed the last line of a sign.
+    /// For each sign, the index of the program that printed it last.
     told_by: BTreeMap<SignAt, usize>,
     /// The number of the current line and the index of its program, so that each sign in the line need not look it up again.
     current: Option<(u64, usize)>,
@@ -32,7 +32,7 @@ struct Name {
 }
 
 impl Programs {
-    /// Takes a line in. `time` is its own.
+    /// Records a line. `time` is the line's own timestamp.
     pub(crate) fn line(&mut self, line: Line<'_>, time: Option<LineTime>) {
         // `==> kube-apiserver [5d0f] <==`, as minikube and `tail` write it
         if line.text().starts_with("==> ") && self.headings.len() < MOST_PROGRAMS && self.headings.last() < Some(&line.number()) {
@@ -49,12 +49,12 @@ impl Programs {
         }
     }
 
-    /// Which log a line belongs to. The last lines of their kinds come after all others.
+    /// Returns the index of the log that contains a line. Lines can arrive out of order: the last line of each kind comes at the end.
     fn part(&self, line: Line<'_>) -> usize {
         self.headings.partition_point(|heading| *heading <= line.number())
     }
 
-    /// The place of the program that wrote a line.
+    /// Returns the index of the program that wrote a line.
     fn of(&self, line: Line<'_>) -> Option<usize> {
         if let Some((_, index)) = self.current.filter(|(number, _)| *number == line.number()) {
             return Some(index);
@@ -63,7 +63,7 @@ impl Programs {
         self.all.iter().position(|(known, _)| known.part == part && *known.name == *name)
     }
 
-    /// Notes who complains. Without a line it is not known when that was, and so not whether it is over.
+    /// Records which program printed a sign. Without a line its time is unknown, so it cannot be considered over.
     pub(crate) fn complains(&mut self, sign: SignAt, line: Option<Line<'_>>) {
         if let Some(place) = line.and_then(|line| self.of(line)) {
             self.told_by.insert(sign, place);
@@ -72,7 +72,7 @@ impl Programs {
         }
     }
 
-    /// Tells for how long each program went on without its complaint.
+    /// Records for each sign how long its program kept logging after the last occurrence.
     pub(crate) fn tell(&self, heard: &mut Heard) {
         heard.end = self.all.iter().map(|(_, end)| *end).max();
         for (sign, place) in &self.told_by {
@@ -82,7 +82,7 @@ impl Programs {
     }
 }
 
-/// The program that a line names before its words; nothing where all lines are of one.
+/// Returns the program name in a line's prefix, or an empty string if there is none.
 fn name(line: &str) -> &str {
     // `etcd-1  | 2026-08-28 …`, as Compose writes it
     let trimmed = line.trim_start();

@@ -1,4 +1,4 @@
-//! Hears what the lines of one text say: which signs, how often, when, and about whom.
+//! Scans the lines of one text for signs, recording how often and when each occurs and which hosts it concerns.
 
 use std::{
     collections::BTreeMap,
@@ -31,60 +31,60 @@ use crate::{
     },
 };
 
-/// After so many lines of one sign further ones name nobody new.
+/// Number of lines of one sign after which no more addresses are collected.
 const MANY_LINES: u64 = 64;
-/// Most bytes of lines that look like earlier ones: in so many what people send is whole.
+/// Maximum bytes of repetitive lines to scan. Pasted evidence fits within this limit.
 const MOST_BYTES: usize = 1 << 18;
-/// Most different lines that somebody chooses to send.
+/// Maximum number of distinct lines in a hand-picked excerpt.
 const MOST_CHOSEN: usize = 100;
-/// Most lines that somebody picks around a start of etcd that went well.
+/// Maximum number of lines in a hand-picked excerpt of a successful etcd start.
 const MOST_PICKED: u64 = 60;
-/// So far behind a line with a time others are of that time.
+/// Number of lines after a timestamp that inherit its time.
 const SAME_TIME: u64 = 200;
 
-/// Whether a line ends within a quotation: somebody copied what the screen had of it.
+/// Whether a line ends inside a quoted string, as when it was copied from a narrow screen.
 fn is_torn(line: &str) -> bool {
     memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
 }
 
-/// What a line says: signs with their degrees, and the texts that show them.
+/// The signs in one line, with their strengths and the patterns that matched.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Said {
     signs: Vec<(SignAt, Degree, Option<TextAt>)>,
-    /// Texts that a program's line has, though longer ones tell what it is.
+    /// All patterns in a line of program output, including those superseded by longer ones.
     within: Vec<TextAt>,
     is_programs: bool,
     is_metric: bool,
-    /// It does not name etcd.
+    /// Whether the line does not mention etcd.
     is_others: bool,
 }
 
-/// Listens to one text.
+/// Scans one text for signs.
 pub struct Listener<'k> {
     knowledge: &'k Knowledge,
     heard: Heard,
-    /// What lines say that were read.
+    /// The cached results for lines already scanned.
     known: Shapes,
     prose: Prose,
     timeline: TimeReader,
     time: Option<Place>,
-    /// Where a program's line had a text last.
+    /// The last position at which each pattern occurred in program output.
     printed: BTreeMap<TextAt, Place>,
     programs: Programs,
-    /// The last line that says something, its number, and whether it was understood.
+    /// The last non-empty line, its number, and whether it was recognized.
     last: (String, u64, bool),
-    /// Bytes of lines that were taken without a full reading.
+    /// The scanned bytes of lines that the parser skipped.
     bytes: usize,
-    /// Up to this line all were heard.
+    /// The line number up to which every line was scanned.
     whole: u64,
-    /// For how many lines of its kind the present one stands.
+    /// The number of similar lines that the current line represents.
     stands_for: u64,
-    /// What may be a report.
+    /// The lines buffered for the classifier.
     draft: Draft,
 }
 
 impl<'k> Listener<'k> {
-    /// To the first line.
+    /// Creates a scanner for a new text.
     pub fn new(knowledge: &'k Knowledge) -> Self {
         Self {
             knowledge,
@@ -103,7 +103,7 @@ impl<'k> Listener<'k> {
         }
     }
 
-    /// So many lines of a block that were taken without a full reading: of a long text only those of its beginning, and those that are to be heard aloud.
+    /// Scans `lines` lines of a block that the parser skipped. In a long text, only the beginning and the lines in `required` are scanned.
     pub fn run(&mut self, block: &Block<'_>, lines: u64, aloud: &[(u64, Range<usize>)]) {
         let mut heard = block.at;
         for (number, text) in (block.number + 1..=block.number + lines).zip(block.whole_lines()) {
@@ -120,7 +120,7 @@ impl<'k> Listener<'k> {
         }
     }
 
-    /// The last one of so many lines of a kind, behind the end of the text.
+    /// Scans the last of `count` similar lines. Called after the end of the text.
     pub fn last_of_kind(&mut self, line: Line<'_>, count: u64) {
         if line.number() > self.whole {
             let end = (line.number() < self.last.1).then(|| self.last.clone());
@@ -131,14 +131,14 @@ impl<'k> Listener<'k> {
         }
     }
 
-    /// A line as it stands in the text. The number that comes back is the same for lines that differ in figures alone.
+    /// Scans a raw line. Returns a hash that is equal for lines that differ only in digits.
     pub fn line(&mut self, line: Line<'_>) -> u64 {
         let raw = line.text();
         if raw.trim().is_empty() {
             self.prose.edge();
             return 0;
         }
-        // That this program is installed says nothing of etcd.
+        // This program's own name contains "etcd" but is not a mention of etcd.
         let names_etcd = || has_etcd_marker(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
         self.heard.is_about_etcd = self.heard.is_about_etcd || names_etcd();
         let (alike, known) = self.known.find(raw);
@@ -188,7 +188,7 @@ impl<'k> Listener<'k> {
         (self.last.1, self.last.2) = (line.number(), is_understood || said.is_metric);
     }
 
-    /// The latest time of a sign that stands before a line in a long log: the line with the time of this one was passed unheard.
+    /// Returns the latest time of any sign before `line` in a long log, for use when the line with its timestamp was skipped.
     fn not_before(&self, line: Line<'_>) -> Option<LineTime> {
         let is_passed = self.bytes > MOST_BYTES && line.number() > self.whole;
         let places = is_passed.then(|| self.heard.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
@@ -207,7 +207,7 @@ impl<'k> Listener<'k> {
             pause = self.heard.signs.get(&kind).map_or(0, |known| time.seconds_since(known.last.0) / more);
         }
         if let Some(known) = self.heard.signs.get_mut(&kind).filter(|known| text.is_none_or(|text| known.texts.contains(&text))) {
-            // Of a line with two texts for one sign each counts once.
+            // A line counts once even if it matches two patterns of the same sign.
             known.count += if known.last.1 == line.number() { 0 } else { more };
             known.degree = known.degree.min(degree);
             known.is_others &= is_others;
@@ -227,7 +227,7 @@ impl<'k> Listener<'k> {
         self.heard.note(kind, sign);
     }
 
-    /// What a line says, and whether one that differs from it in digits alone could say something else.
+    /// Returns the signs in a line, and whether a line that differs only in digits could have other signs.
     fn learn(&mut self, line: &str) -> (Said, bool) {
         if is_metric(line) || is_counter(line) {
             return (Said { is_metric: true, ..Said::default() }, false);
@@ -252,7 +252,7 @@ impl<'k> Listener<'k> {
         };
         let of_etcd = is_of_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
         varies |= !of_etcd && found.iter().any(is_anybodys);
-        // What a program merely informs of is no trouble, though its words are those of one.
+        // An informational line is not a problem, even if it contains the words of one.
         let is_others = !of_etcd && (names_other_program(line) || is_programs && has_info_level(line) && !has_error_level(line));
         let found = self.understood(found.into_iter().filter(|at| !(is_others && is_anybodys(at))).collect());
         let degree = |at: &TextAt, degree: Degree| {
@@ -263,7 +263,7 @@ impl<'k> Listener<'k> {
         if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Degree::Proves, None));
         }
-        // A sentence is taken apart only where somebody speaks: that takes long.
+        // Sentence analysis is slow, so it only runs on prose.
         let somebody_complains = || {
             let sentence = self.knowledge.speech().sentence(line);
             sentence.complains() && !sentence.asks() && !sentence.asks_who() && !sentence.has(Manner::Noisy)
@@ -277,7 +277,7 @@ impl<'k> Listener<'k> {
                 signs.push((sign::UNREAD_PRINT, Degree::Harmless, None));
             }
         }
-        // The error in a wrapper that is known, or in none, by an unknown program: its words still count.
+        // An unknown program's error, with or without a known wrapper, is still analyzed as a sentence.
         let is_unexplained =
             signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Degree::Points);
         if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
@@ -295,7 +295,7 @@ impl<'k> Listener<'k> {
         (Said { signs, within, is_programs, is_metric: false, is_others: !of_etcd }, varies)
     }
 
-    /// A longer text before the shorter one in it, and a longer harmless text before the shorter complaint.
+    /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless pattern.
     fn understood(&self, found: Vec<TextAt>) -> Vec<TextAt> {
         let text = |at: &TextAt| self.knowledge.text(*at);
         let texts: Vec<_> = found.iter().filter_map(text).collect();
@@ -313,7 +313,7 @@ impl<'k> Listener<'k> {
                     && self.knowledge.defect_of(other.sign).is_none()
             })
         };
-        // "repaired WAL", with the error that it had: the line tells of the end of what it names.
+        // A line such as "repaired WAL" quotes the error but reports that it has ended.
         let is_ended = |sign: SignAt| {
             self.knowledge.kind(sign).is_some_and(|kind| texts.iter().any(|other| kind.over_by.contains(&other.sign)))
         };
@@ -330,7 +330,7 @@ impl<'k> Listener<'k> {
         found.iter().copied().filter(stays).collect()
     }
 
-    /// Whether a sentence says it as a fact: not denied, not asked, not supposed, not told from a manual.
+    /// Whether `line` states `key` as a fact: not negated, asked, hypothetical or quoted from documentation.
     fn is_stated(&self, key: &str, degree: Degree, line: &str) -> bool {
         const NEAR: usize = 24;
         let mut is_there = false;
@@ -350,11 +350,11 @@ impl<'k> Listener<'k> {
                 return true;
             }
         }
-        // It goes over the end of a sentence, or its digits are another line's.
+        // The pattern spans sentences, or its digits differ from this line's.
         !is_there
     }
 
-    /// A line that no program's header stands before: a table, an error, a sentence, or the rest of a line that was torn.
+    /// Handles a line without a log header: a table row, an error, a sentence or the rest of a wrapped line.
     fn unframed(&mut self, line: Line<'_>, said: &Said) {
         const LONG: usize = 60;
         if self.last.0.len() >= LONG && self.last.1 + 1 == line.number() && self.prose.is_open() {
@@ -369,12 +369,12 @@ impl<'k> Listener<'k> {
             .signs
             .iter()
             .any(|(.., text)| text.and_then(|at| self.knowledge.text(at)).is_some_and(|text| text.size * 2 > words.len()));
-        // Of a harmless line that is known the words are, too; a sentence around it says more.
+        // A known harmless line is not analyzed as prose, unless it is part of a longer sentence.
         let is_excuse = |at: TextAt| {
             let text = self.knowledge.text(at);
             text.is_some_and(|text| {
                 let kind = self.knowledge.kind(text.sign).filter(|kind| !kind.why.is_empty());
-                // One that accounts for a complaint accounts for the words of it, too.
+                // A pattern that explains an error also explains the words of that error.
                 kind.is_some_and(|kind| !kind.takes.is_empty() || text.size * 3 > words.len())
             })
         };
@@ -389,7 +389,7 @@ impl<'k> Listener<'k> {
         }
     }
 
-    /// Texts that a terminal or a mail broke in two.
+    /// Returns the patterns that a terminal or mail client wrapped across two lines.
     fn torn(&self, before: &str, behind: &str, length: usize) -> Vec<TextAt> {
         const TELLING: usize = 20;
         let (before, behind) = (plain(before), plain(behind));
@@ -412,13 +412,12 @@ impl<'k> Listener<'k> {
         found
     }
 
-    /// Whether etcd itself tells that it serves.
+    /// Whether etcd itself logged that it serves clients.
     fn serves(&self) -> bool {
         self.heard.signs.contains_key(&sign::MEMBER_SERVES)
     }
 
-    /// In a whole log others' troubles stand too, with whatever they wanted to reach or to start. Where etcd itself tells that it serves, what they say
-    /// counts only if it is the trouble of all programs there.
+    /// Removes signs from other programs, whose unrelated errors also appear in a complete log. If etcd logs that it serves, only their host-wide problems count.
     fn leave_out_others(&mut self, is_whole: bool) {
         let (knowledge, serves) = (self.knowledge, is_whole && self.serves());
         let is_elsewhere = |kind: &Kind, degree: Degree| {
@@ -430,7 +429,7 @@ impl<'k> Listener<'k> {
         self.heard.signs.retain(|at, sign| !is_left_out(at, sign));
     }
 
-    /// Who says that the log is full of "connection refused" tells no more than its lines, and they may be of the past.
+    /// Gives errors quoted in prose ("the log is full of connection refused") the time of the matching log lines, which may be in the past.
     fn date_quotations(&mut self) {
         for sign in self.heard.signs.values_mut().filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty()) {
             let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<Place>>>();
@@ -438,8 +437,7 @@ impl<'k> Listener<'k> {
         }
     }
 
-    /// What the text said. `is_compared` says whether earlier reports can have a say in it, for which all its words are looked through once more. Of the
-    /// lines that were `measured` nobody said a word: the name of what is counted is there though it never happened.
+    /// Returns the signs of the text. `is_compared` enables feature extraction for the classifier, which takes another pass over all words. Lines in `measured` are ignored, since a metric's name appears even if its event never happened.
     pub fn finish(mut self, source: &Source, is_compared: bool, measured: &[RangeInclusive<u64>]) -> Heard {
         self.draft.leave_out(measured);
         self.prose.leave_out(measured);
@@ -459,7 +457,7 @@ impl<'k> Listener<'k> {
             self.heard.recognised.insert(kind);
             self.heard.note(kind, told(if is_trouble { Degree::Suggests } else { Degree::Harmless }, Some(quote)));
         }
-        // Of a few lines somebody chose each.
+        // A short text was hand-picked, so every line matters.
         let is_whole = self.draft.lines() > MOST_CHOSEN;
         if is_whole || self.serves() && last_number > MOST_PICKED {
             self.leave_out_others(is_whole);
