@@ -1,4 +1,4 @@
-//! Published defects of etcd, the lines that they print, and the releases that are there.
+//! Known etcd bugs, the lines they print, and the releases in use.
 
 use std::sync::Arc;
 
@@ -13,38 +13,37 @@ use crate::{
 /// Lines that a defect prints.
 #[derive(Clone, Debug)]
 pub struct DefectLine {
-    /// Its place in [`Defects::all`].
+    /// The index of the bug in [`Defects::all`].
     pub defect: usize,
-    /// Nothing else prints them.
+    /// Whether only this bug prints these lines.
     pub is_its_own: bool,
-    /// It is a panic, and shows no other cause on any release.
+    /// Whether the line is a panic that indicates no other cause on any release.
     pub is_unlike_others: bool,
-    /// Nobody printed them: a person tells what the defect does.
+    /// Whether the lines are the user's description of the bug rather than program output.
     pub is_told: bool,
-    /// The first of them.
+    /// The first matching lines.
     pub quotes: Vec<Quote>,
 }
 
-/// Published defects, and what the evidence has of them.
+/// The known bugs and the evidence for them.
 #[derive(Clone, Debug, Default)]
 pub struct Defects {
-    /// All that are known.
+    /// All known bugs.
     pub all: Arc<[Defect]>,
-    /// Lines that they print.
+    /// The lines that match a known bug.
     pub lines: Vec<DefectLine>,
-    /// Releases of etcd that are named anywhere, if only in a sentence.
+    /// The etcd releases mentioned anywhere, including in prose.
     pub releases: Vec<Release>,
 }
 
-/// How long a start reads again how members were added before it.
+/// How long after a start etcd may still be replaying earlier member additions.
 const READING: SignedDuration = SignedDuration::from_secs(30);
 
 impl Facts {
-    /// Members that are still listed, and do not answer, after `--force-new-cluster` made another one the whole cluster: learners, or those that vote. Each
-    /// with its row.
+    /// Returns the members (learners or voters) that are still listed but not healthy after another member ran `--force-new-cluster`, each with its row in the member list.
     pub fn left_by_force(&self, learners: bool) -> Vec<(MemberAt, &Quote)> {
         let Some((log, forced)) = self.sightings(msg::MEMBER_FORCED_RESTART).last() else { return Vec::new() };
-        // Who was added later belongs to the new cluster.
+        // Members added later belong to the new cluster.
         let is_grown =
             self.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| seen.last.since(&forced.last)).any(|gap| gap > READING);
         let list = self.lists.last().filter(|_| !is_grown);
@@ -58,14 +57,14 @@ impl Facts {
         self.expected().filter_map(left).collect()
     }
 
-    /// The releases that wrote the text of a line, by its newest start, each with the member.
+    /// Returns the release and member of each log in the file that contains `line`, as of its latest start.
     pub fn releases_at(&self, line: &Quote) -> Vec<(Release, Option<MemberAt>)> {
         let is_its = |path: &str| path == line.citation().path();
         let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));
         logs.filter_map(|log| Some((release(log.log.start.version.as_ref()?.raw())?, log.member))).collect()
     }
 
-    /// Whose text a line is in, where only one member wrote it.
+    /// Returns the member that wrote the file containing `line`, if there is exactly one.
     pub fn writer_of(&self, line: &Quote) -> Option<MemberAt> {
         let is_its = |path: &str| path == line.citation().path();
         let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));

@@ -1,5 +1,4 @@
-//! Logs that are a part of another one: what somebody's `grep` took out of it, what syslog or `journalctl -p err` wrote to a second file.
-//! Their lines would count twice.
+//! Drops logs that are excerpts of another log, such as `grep` output or a second file from syslog or `journalctl -p err`. Their lines would otherwise count twice.
 
 use std::{
     cmp::{Ordering, Reverse},
@@ -16,11 +15,10 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most logs of one writer that others are held against, the longest first.
+/// Maximum number of logs per writer that others are compared against, longest first.
 const MOST_WHOLE: usize = 64;
 
-/// Leaves out each log that is a part of a longer one of the same member and writer, and of a log whose nobody knows what is line by line
-/// the same as in another; unless its dates say more: then what tells the times stays, be it that some lines count twice.
+/// Drops each log contained in a longer log of the same member and writer. A log of an unknown member is only dropped if its lines match exactly. An excerpt with better timestamps is kept, even though some lines then count twice.
 pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
     let is_log = |log: &MemberLog| log.log.lines > 1 && !log.is_prose;
     let mut longest: Vec<(usize, &MemberLog)> = logs.iter().enumerate().filter(|(_, log)| is_log(log)).collect();
@@ -55,12 +53,12 @@ pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
     logs.retain(|_| at.next().is_none_or(|at| !parts.contains(&at)));
 }
 
-/// The words of a line.
+/// Returns the text of a line.
 fn line(mark: &Mark) -> &str {
     mark.quote.excerpt().raw()
 }
 
-/// A log, and what it says by message and peer.
+/// A log with its sightings indexed by message and peer.
 struct Whole<'l> {
     log: &'l Log,
     seen: BTreeMap<(MessageId, Option<&'l Untrusted>), &'l Sighting>,
@@ -71,17 +69,16 @@ impl<'l> Whole<'l> {
         Self { log, seen: log.sightings().map(|sighting| ((sighting.message.id, sighting.peer.as_ref()), sighting)).collect() }
     }
 
-    /// Whether all that another log says is said by this one, as often and in the same time. One process writes one log; where a second
-    /// file of it has no message more, none more often, and none earlier or later, it has no other lines.
+    /// Whether this log has every message of `part`, at least as often and over at least the same period. One process writes one log, so `part` then adds no lines.
     fn has(&self, part: &Log) -> bool {
         self.has_each(part, |sighting, same| sighting.count <= same.count && is_within(sighting, same))
     }
 
-    /// The same of a log of anybody: of each message that it has it has all lines, the first and the last to the letter.
+    /// Whether this log has each message of `part` equally often, with identical first and last lines. Used if the member is unknown.
     fn has_same_lines(&self, part: &Log) -> bool {
         self.has_each(part, |sighting, same| {
             let (is_first, is_last) = (line(&sighting.first) == line(&same.first), line(&sighting.last) == line(&same.last));
-            // Lines without a date may be anybody's.
+            // Identical undated lines could come from different members.
             sighting.count == same.count && is_first && is_last && sighting.first.when.is_some()
         })
     }
@@ -99,7 +96,7 @@ impl<'l> Whole<'l> {
     }
 }
 
-/// Whether the one lies within the time of the other; false where that is not known.
+/// Whether `part` falls within the period of `whole`. Returns false if the times are unknown.
 fn is_within(part: &Sighting, whole: &Sighting) -> bool {
     let of = |sighting: &Sighting| sighting.first.when.zip(sighting.last.when);
     let (Some(part), Some(whole)) = (of(part), of(whole)) else { return false };
@@ -107,14 +104,14 @@ fn is_within(part: &Sighting, whole: &Sighting) -> bool {
     is_not_before(&part.0, &whole.0) && is_not_before(&whole.1, &part.1)
 }
 
-/// Which of two is earlier. syslog's dates have no year, and those of the same lines in a journal may have got theirs from its header.
+/// Compares two times. Syslog dates have no year, while the same lines in a journal may get one from its header.
 fn order(a: &When, b: &When) -> Option<Ordering> {
     let is_known_otherwise = a.year().is_some() != b.year().is_some();
     let by_day = || is_known_otherwise.then(|| (a.month_day(), a.time()).cmp(&(b.month_day(), b.time())));
     a.order_within(b).or_else(by_day)
 }
 
-/// One writer keeps the fraction of a second and another cuts it off.
+/// Whether two times fall in the same second. Some writers keep the fraction and others truncate it.
 fn is_same_second(a: &When, b: &When) -> bool {
     let second = |when: &When| (when.month_day(), when.time().hour(), when.time().minute(), when.time().second());
     second(a) == second(b)

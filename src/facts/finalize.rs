@@ -1,4 +1,4 @@
-//! What can be settled only when everything was read: who belongs, which answer is the last, which log is a copy of another.
+//! Resolves the facts that depend on all inputs: cluster membership, the latest answers and duplicate logs.
 
 use std::{
     cmp::Ordering,
@@ -20,10 +20,9 @@ use crate::{
     text::Untrusted,
 };
 
-/// Who belongs to the cluster, by the strongest evidence there is.
+/// Marks the expected members, using the strongest evidence available.
 ///
-/// Endpoints that were merely asked count from two on: one endpoint says nothing about who else there is. With a majority of at least
-/// three asked and all well, or all gone, the verdict holds for any five members that they could be of.
+/// Endpoints that were only queried count if there are at least two, since one endpoint reveals nothing about the others. If at least three were queried and all are healthy or all are down, the verdict also holds for a cluster of five.
 pub(super) fn note_membership(
     facts: &mut Facts,
     listed: [Vec<(Ref, Quote)>; 4],
@@ -50,8 +49,7 @@ pub(super) fn note_membership(
     }
 }
 
-/// Of answers about one member that one host got in one text the last ones count: a later good answer replaces bad ones, and the other way round. Gives
-/// those that a good one replaced.
+/// Keeps only the health answers that agree with the latest one for each member, querying host and text. Returns the bad answers that a good one replaced.
 pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
     let key = |a: &HealthAnswer| (a.member, a.asked_by, a.quote.citation().path().to_owned());
     let mut last: BTreeMap<(MemberAt, Option<MemberAt>, String), (u64, bool)> = BTreeMap::new();
@@ -62,8 +60,7 @@ pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
     let is_latest =
         |answer: &HealthAnswer| last.get(&key(answer)).is_none_or(|(_, good)| *good == (answer.health == Health::Healthy));
     let mut replaced: Vec<HealthAnswer> = health.extract_if(.., |answer| !is_latest(answer)).collect();
-    // While somebody collects, a member can come back from a restart: its answer to the next command tells. That it stopped answering is not known so
-    // surely, for another command can have the wrong certificate.
+    // A member can finish restarting during collection, which its answer to a later command shows. The reverse is less certain, because the later command may use the wrong certificate.
     let key = |a: &HealthAnswer| (a.member, a.asked_by);
     let mut good: BTreeMap<(MemberAt, Option<MemberAt>), When> = BTreeMap::new();
     for answer in health.iter().filter(|answer| answer.health == Health::Healthy) {
@@ -80,18 +77,16 @@ pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
     replaced
 }
 
-/// What etcdctl says of a member that answered its read, and not the write behind it: `endpoint health` of 3.5 and later lists the alarms, on which raft has
-/// to agree (`Alarm`, `v3_server.go`).
+/// etcdctl's errors for a member that served the read but not the write after it. Since 3.5, `endpoint health` also lists alarms, which goes through raft (`Alarm`, `v3_server.go`).
 const WRITE_FAILED: &[&str] = &["Unable to fetch the alarm list", "etcdserver: request timed out"];
 
-/// Drops what `/health` says of members that etcdctl found unable to write at the same time or later: it only reads, and a disk that is too slow for any write
-/// is fast enough for that.
+/// Drops healthy `/health` answers of members that etcdctl found unable to write at the same time or later. `/health` only reads, so it passes on a disk that is too slow for any write.
 pub(super) fn drop_mere_reads(facts: &mut Facts) {
     let has_timed_out = |bad: &HealthAnswer| {
         let is_well_asked = || {
             let is_other =
                 |good: &HealthAnswer| good.member != bad.member && good.asked_by == bad.asked_by && good.took.is_some();
-            // Without TLS, or where another member answered it, etcdctl was told all that it needs.
+            // The etcdctl options were correct if there is no TLS, or if another member answered.
             let serves_tls =
                 facts.member(bad.member).is_some_and(|m| m.endpoints.iter().any(|url| url.raw().starts_with("https://")));
             !serves_tls && bad.quote.excerpt().raw().contains("http://") || facts.health.iter().any(is_other)
@@ -111,7 +106,7 @@ pub(super) fn drop_mere_reads(facts: &mut Facts) {
     facts.health = facts.health.iter().filter(|good| !is_outdone(good)).cloned().collect();
 }
 
-/// Drops answers that were got at an address of the local host which several members tell their clients: all of them are of one member.
+/// Drops answers from a loopback address that several members advertise, since they all come from the same member.
 pub(super) fn drop_shared(facts: &mut Facts) {
     let Some(shared) = facts.shared_address().map(|(url, _)| url.raw().to_owned()) else { return };
     let is_shared = |answer: &mut HealthAnswer| {
@@ -120,7 +115,7 @@ pub(super) fn drop_shared(facts: &mut Facts) {
     facts.of_whoever.extend(facts.health.extract_if(.., is_shared).map(|answer| answer.quote));
 }
 
-/// Drops bad answers that were asked with TLS of a member that serves there without it: they tell of the asker.
+/// Drops failed checks that used TLS against a plaintext endpoint, since they only show a client error.
 pub(super) fn drop_misasked(facts: &mut Facts) {
     let is_misasked = |answer: &HealthAnswer| {
         answer.health != Health::Healthy && !answer.is_refused() && facts.serves_plainly(answer).is_some()
@@ -130,10 +125,10 @@ pub(super) fn drop_misasked(facts: &mut Facts) {
     facts.outdated.extend(misasked);
 }
 
-/// How etcdctl says that the other side, which speaks TLS, closed its connection.
+/// etcdctl's error when a TLS server closes its connection.
 const CLOSED: &str = "error reading server preface: EOF";
 
-/// Drops all answers where each is one to an etcdctl that was run without certificates, and no command names any.
+/// Drops all health answers if each failed because etcdctl ran without certificates, and no command names any.
 pub(super) fn drop_bare(facts: &mut Facts) {
     if facts.asked.files().iter().any(Option::is_some) {
         return;
@@ -150,8 +145,7 @@ pub(super) fn drop_bare(facts: &mut Facts) {
     }
 }
 
-/// Adds what members told whoever probes them, as they logged it (`/health`, 3.2 to 3.4): it takes a read on which a majority agrees. It has to be the last word
-/// of each member, in the last minute of all logs. The log of one member alone is no answer of the cluster.
+/// Adds the successful `/health` probes that members logged (3.2 to 3.4), which require a quorum read. The probe must come after all of a member's errors and within the last minute of all logs. Every member needs an answer; one log alone does not cover the cluster.
 pub(super) fn add_own_answers(facts: &mut Facts) {
     const ASKED_AGAIN: SignedDuration = SignedDuration::from_mins(1);
     let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
@@ -160,7 +154,7 @@ pub(super) fn add_own_answers(facts: &mut Facts) {
         let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > ASKED_AGAIN);
         let is_fine = |class| matches!(class, Class::Serving | Class::PeerUp | Class::Harmless | Class::Context);
         let trouble = log.log.sightings().filter(|s| !is_fine(s.message.class)).map(|s| &s.last);
-        // Of lines that nobody knows only the first are kept.
+        // Only the first unrecognized lines are kept.
         let is_read = log.log.unknown_count == log.log.unknown.len() as u64;
         let is_last = is_read && trouble.chain(&log.log.unknown).all(|mark| mark.is_before(last)) && !ends().any(is_late);
         let answer = HealthAnswer {
@@ -176,13 +170,13 @@ pub(super) fn add_own_answers(facts: &mut Facts) {
     });
     let told: Vec<HealthAnswer> = told.collect();
     let is_heard = |at| facts.answers_of(at).next().is_some() || told.iter().any(|answer| answer.member == at);
-    // Who was asked in vain since, for whatever reason, is not known to be well.
+    // A failed query, whatever its reason, means that the member is not known to be healthy.
     if facts.asked_bare.is_none() && facts.expected().all(is_heard) {
         facts.health.extend(told);
     }
 }
 
-/// Takes a `df` of which nothing tells where it was typed for that of the only host that is known.
+/// Attributes `df` output without a host to the only known host.
 pub(super) fn place_file_systems(facts: &mut Facts) {
     let known = facts.echoes.iter().map(|echo| &echo.host).chain(facts.logs.iter().map(|log| &log.writer.host));
     let known: BTreeSet<Untrusted> = known.chain(facts.members.iter().map(|member| &member.host)).flatten().cloned().collect();
@@ -191,7 +185,7 @@ pub(super) fn place_file_systems(facts: &mut Facts) {
     }
 }
 
-/// Drops good answers of members whose hosts show them as stopped by a signal, and who answered nobody later: that happened while somebody collected.
+/// Drops healthy answers of members that were stopped by a signal and failed a later check, which means they stopped during collection.
 pub(super) fn drop_last_words(facts: &mut Facts) {
     let newest = |at: MemberAt, is_good: bool| {
         let answers = facts.health.iter().filter(|answer| answer.member == at && (answer.health == Health::Healthy) == is_good);
@@ -205,8 +199,7 @@ pub(super) fn drop_last_words(facts: &mut Facts) {
     facts.health.retain(|answer| answer.health != Health::Healthy || !silent.contains(&answer.member));
 }
 
-/// Forgets that a member ran where another one lost it afterwards, did not find it again, and somebody asked it in vain: who collects on one host after the
-/// other can have its end between them.
+/// Drops the evidence that a member was running if a peer later lost it for good and a later check failed. A member can exit while hosts are collected one after another.
 pub(super) fn drop_before_end(facts: &mut Facts) {
     let has_ended = |at: &MemberAt| {
         let newest = |is_good: bool| {
@@ -231,7 +224,7 @@ pub(super) fn drop_before_end(facts: &mut Facts) {
     }
 }
 
-/// Since when a member has missed a peer that has not come back, where its log tells all of that absence.
+/// Returns when a member lost a peer that has not come back, if its log covers the whole absence.
 fn absent_since(log: &MemberLog, peer: u64) -> Option<When> {
     let of_peer = || log.log.sightings().filter(|sighting| sighting.peer_id() == Some(peer));
     let lost = of_peer().find(|sighting| sighting.message.id == msg::PEER_INACTIVE)?;
@@ -246,7 +239,7 @@ fn later(a: When, b: When) -> When {
     if a.order_within(&b) == Some(Ordering::Less) { b } else { a }
 }
 
-/// One row a member, its samples in order of time; where no time is known, a counter that only rises tells which came first.
+/// Groups metric samples by member, in time order. Undated samples are ordered by a monotonic counter.
 pub(super) fn measured(
     mut samples: Vec<(Option<Ref>, Option<When>, Exposition)>,
     place: &impl Fn(Ref) -> usize,
@@ -255,7 +248,7 @@ pub(super) fn measured(
         let gauge = |metric| sample.gauge(metric).map_or(0, |(value, _)| value as u64);
         (gauge(Metric::ProcessStartTime), gauge(Metric::Applied))
     };
-    // Those of which no time is known stand behind those with a time.
+    // Undated samples come after dated ones.
     samples.sort_by_key(|(_, when, sample)| {
         (when.is_none(), when.map(|when| when.sort_key()), when.is_none().then(|| risen(sample)))
     });
@@ -271,7 +264,7 @@ pub(super) fn measured(
     rows.into_values().map(|(_, row)| row).collect()
 }
 
-/// The same log sent in two forms, as text and as JSON, is one log: the form with the better clock stays, else the first.
+/// Drops duplicates of a log provided in two formats, such as text and JSON. Keeps the one with better timestamps, otherwise the first.
 pub(super) fn drop_copies(logs: &mut Vec<MemberLog>) {
     let is_copy = |a: &MemberLog, b: &MemberLog| {
         let counts =
@@ -291,7 +284,7 @@ pub(super) fn drop_copies(logs: &mut Vec<MemberLog>) {
     *logs = kept;
 }
 
-/// Whose log it is: a member's, or that of a container, whose earlier runs have other ids and may tell nothing of the member.
+/// The owner of a log: a member, or a container, whose earlier runs have other ids and may not identify the member.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Owner {
     Container(Option<Untrusted>, Box<str>),
@@ -305,7 +298,7 @@ impl Owner {
     }
 }
 
-/// Notes with each log until when the logs of its member reach.
+/// Sets `until` on each log to the end of all logs of the same owner.
 pub(super) fn note_reach(logs: &mut [MemberLog]) {
     let end = |log: &MemberLog| log.log.last.as_ref().and_then(|mark| mark.when);
     let mut ends: BTreeMap<Owner, When> = BTreeMap::new();
@@ -319,7 +312,7 @@ pub(super) fn note_reach(logs: &mut [MemberLog]) {
     }
 }
 
-/// Members without a name on a machine that others are on too are called by their ports: the machine's address is everybody's.
+/// Adds the port to the key of unnamed members that share a host address with other members.
 pub(super) fn part_by_ports(members: &mut [Member]) {
     let addresses = |member: &Member| -> Vec<String> {
         member.endpoints.iter().chain(&member.peers).map(|url| address_of(url.raw()).to_owned()).collect()
@@ -334,7 +327,7 @@ pub(super) fn part_by_ports(members: &mut [Member]) {
     }
 }
 
-/// A host without name and id, and a listed member without host, may be the same one; nothing tells which.
+/// Links hosts without a name or id to listed members without a host, since they may be the same member.
 pub(super) fn note_maybe(members: &mut [Member]) {
     let is_host_only = |m: &Member| m.host.is_some() && !m.expected && m.id.is_none() && m.name.is_none();
     let is_without_host = |m: &Member| m.expected && m.host.is_none();

@@ -1,4 +1,4 @@
-//! From what each text said to what is known of the cluster: extracts come in any order and are entered in one that hangs on what they say.
+//! Combines the extracts of all texts into facts about the cluster. The result does not depend on the input order.
 
 mod answers;
 mod close;
@@ -54,20 +54,20 @@ use crate::{
     text::Untrusted,
 };
 
-/// Gathers what texts said.
+/// Builds [`Facts`] from the extracts of all texts.
 #[derive(Default)]
 pub struct Gathering {
     registry: Registry,
     facts: Facts,
     /// Members by the evidence that names them, the strongest first: member lists, health checks of all members, a member's log, `--initial-cluster`.
     listed: [Vec<(Ref, Quote)>; 4],
-    /// Endpoints that were asked, and whether `--cluster` took them from the member list.
+    /// The queried endpoints, and whether `--cluster` took them from the member list.
     endpoints_asked: Vec<(Ref, Quote, bool)>,
     logs: Vec<(Option<Ref>, Writer, Log)>,
-    /// What prose quotes, by text.
+    /// The messages quoted in prose, one log per text.
     quoted: Vec<Log>,
     samples: Vec<(Option<Ref>, Option<When>, Exposition)>,
-    /// Answers and errors, with the host on which the question was asked: whose that is, a later text may tell.
+    /// Health answers with the querying host, which a later text may link to a member.
     health: Vec<(Ref, HealthAnswer, Option<Untrusted>)>,
     statuses: Vec<(Ref, Known<Status>)>,
     alarms: Vec<(Option<Ref>, AlarmSeen)>,
@@ -76,39 +76,38 @@ pub struct Gathering {
     bare_hashes: Vec<(Ref, BareHash)>,
     warnings: Vec<(Option<Ref>, ClientWarning)>,
     about: Vec<(Ref, About)>,
-    /// How members are called: a pod can have such a name.
+    /// The names of members, which pods may share.
     called: Called,
-    /// Whom lists of members name.
+    /// The members named in member lists.
     members: Listed,
-    /// Members whose container is down, or starts again and again.
+    /// Members whose container is down or in a restart loop.
     ended_pods: Vec<(Ref, ())>,
-    /// What members were told where they were set up.
+    /// The cluster configuration of each member.
     setups: Vec<(Option<Ref>, MemberSetup)>,
     /// Command lines of etcd.
     flags: Vec<(Option<Ref>, Known<EtcdFlags>)>,
     times: Times,
-    /// Ids by which logs call peers, with the addresses that were dialled in vain. They are entered last: what a member's own log calls it
-    /// goes before what others do.
+    /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so that a member's own log takes precedence.
     peers: BTreeSet<(u64, Option<Untrusted>)>,
-    /// Hosts on which no etcd runs, by what shows it, and when.
+    /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
     readings: Readings,
     timings: Timings,
     signs: Signs,
     /// Commands of a table, by folder and file name.
     table: BTreeMap<(String, String), commands::Row>,
-    /// Files of hosts that a manifest names: what they are is known, whether or not a rule reads them yet.
+    /// Host files listed in a manifest. They count as recognized even if no rule reads them.
     known: BTreeSet<String>,
 }
 
-/// The address in `dial tcp 10.0.0.2:2380: connect: …`, as a URL.
+/// Extracts the address in `dial tcp 10.0.0.2:2380: connect: …` as a URL.
 fn dialled(error: &Untrusted) -> Option<Untrusted> {
     let (_, behind) = error.raw().split_once("dial tcp ")?;
     let address = behind.split_once(": ").map(|(address, _)| address)?;
     (!address.contains("->") && !address.contains(' ')).then(|| format!("http://{address}").into())
 }
 
-/// Something known of one member, to be entered once it is clear who is who.
+/// A fact about one member, applied once member identities are resolved.
 enum About {
     Started(Known<bool>),
     Learner(Known<bool>),
@@ -119,14 +118,14 @@ enum About {
     StandsStill(Quote),
 }
 
-/// Where a passage came from.
+/// The host, command and time that a passage came from.
 #[derive(Clone, Default)]
 struct Setting {
     host: Option<Untrusted>,
     command: Option<Untrusted>,
     exit_code: Option<i64>,
     started: Option<When>,
-    /// The loopback address at which a member of a host that is not known answers, and its id.
+    /// The loopback address and id of the local member, if the host is unknown.
     here: Option<(Untrusted, u64)>,
 }
 
@@ -135,12 +134,12 @@ impl Setting {
         self.command.as_ref().is_some_and(|command| command.raw().contains(words))
     }
 
-    /// The command took the endpoints from the member list, and shows what it heard of all.
+    /// Whether the command queried all members of the member list and its output is unfiltered.
     fn is_of_cluster(&self) -> bool {
         self.types("--cluster") && !self.is_filtered()
     }
 
-    /// The revision up to which the command had members hash their keys: up to 3.5 no answer tells it.
+    /// Returns the `--rev` of a `hashkv` command. Up to 3.5 the answer does not include it.
     fn hashes_at(&self) -> Option<i64> {
         let (_, question) = self.command.as_ref()?.raw().split_once("hashkv")?;
         let (_, revision) = question.split_once("--rev")?;
@@ -148,15 +147,14 @@ impl Setting {
         digits.parse().ok().filter(|revision| *revision > 0)
     }
 
-    /// The command may have kept a part of the answer from the screen.
+    /// Whether a pipe or redirection may have hidden part of the output.
     fn is_filtered(&self) -> bool {
         self.command.as_ref().is_some_and(|command| hides(command.raw()))
     }
 }
 
 impl Gathering {
-    /// Takes the extracts in, with the node that the layout gives for each path. What several of them say in different words is taken from
-    /// the first, so they come in an order that hangs on what they are and not on the folders they lie in: see [`put_in_order`].
+    /// Builds the facts from each text's path, node and extract. If texts disagree the first one wins, so they are sorted by content rather than by folder: see [`put_in_order`].
     pub fn gather(mut texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
         put_in_order(&mut texts);
         let mut all = Self::default();
@@ -181,7 +179,7 @@ impl Gathering {
             }
             all.registry.allow_local(&logged_members::local_places(extract));
         }
-        // What all members advertise, as `localhost` of a copied example, is nobody's place.
+        // A URL that several members advertise, such as `localhost` from a copied example, identifies none of them.
         all.registry.allow_local(listed.iter().filter(|(_, members)| members.len() == 1).map(|(url, _)| *url));
         for (path, node, extract) in texts {
             all.enter(&path, node.as_deref(), *extract);
@@ -197,7 +195,7 @@ impl Gathering {
         all.close()
     }
 
-    /// The plan of a bundle, and what became of it.
+    /// Records a bundle's manifest: the planned items and their outcomes.
     fn enter_plan(&mut self, path: &str, planned: &Planned) {
         self.enter_table(path, &planned.commands);
         let manifest = &planned.manifest;
@@ -216,7 +214,7 @@ impl Gathering {
             ended_by: manifest.ended_by,
             log_files: log_files(&manifest.rows),
             has_no_journal: is_told(NO_JOURNAL),
-            // Asked from a container, it says so of a host that has one: its journal shows that.
+            // Inside a container, `systemctl` reports this even if the host has systemd; a journal shows that it does.
             has_no_systemd: is_told(NO_SYSTEMD) && with_journal(&manifest.rows).next().is_none(),
         });
     }
@@ -228,11 +226,11 @@ impl Gathering {
             let (below, name) = row.file.raw().rsplit_once('/').unwrap_or(("", row.file.raw()));
             let folder = [top, below].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/");
             self.facts.asked.take_command(&row.command, if row.exit_code == Some(0) { Way::Answered } else { Way::Tried });
-            // So a shell says that there is no such program, or that it may not be run.
+            // The shell exits with 126 or 127 if the program is not executable or not found.
             if row.exit_code.is_some_and(|code| !matches!(code, 126 | 127)) {
                 self.facts.asked.take_program(&row.command);
             }
-            // What was looked for in vain is no sign.
+            // A failed command is no evidence of the platform.
             if row.exit_code == Some(0) {
                 self.signs.take(Sign::Command, row.command.raw(), &row.quote);
             }
@@ -253,7 +251,7 @@ impl Gathering {
         self.facts.understood += extract.understood;
         let is_known = self.known.contains(path) || path.ends_with(STDERR);
         if extract.lines > 0 && extract.understood == 0 && !is_known {
-            // As its lines are cited: within an archive the path that tells whose it is does not lead there.
+            // Use the cited path: for a file in an archive, the path that identifies its node does not locate it.
             let shown = extract.missed.first().map_or(path, |quote| quote.citation().path());
             self.facts.not_understood.push(shown.to_owned());
         }
@@ -274,9 +272,9 @@ impl Gathering {
         {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
-        // Who pastes a log beside answers speaks of both.
+        // A log pasted next to etcdctl answers belongs to the same cluster.
         let is_log_alone = extract.passages.iter().all(|passage| passage.answers.is_empty());
-        // Events tell of their time, and the present stands elsewhere.
+        // Events describe the past, not the current state.
         let is_history = name.starts_with("events");
         for mut passage in extract.passages {
             passage.http.retain(|said| !is_history || !matches!(said.what, Body::Missed { .. }));
@@ -297,7 +295,7 @@ impl Gathering {
         let is_strange = is_log_alone && of_etcd.peek().is_some() && of_etcd.all(|(_, log)| self.members.lacks(node, log));
         for (mut writer, log) in logs {
             if let Some(first) = log.first.as_ref().filter(|_| is_strange && is_etcd(&writer)) {
-                // How etcd is run there the host has kept.
+                // The foreign log still shows how etcd is run on this host.
                 self.signs.take(Sign::Log, first.quote.excerpt().raw(), &first.quote);
                 self.facts.strange_logs.insert(path.to_owned(), first.quote.citation().path().to_owned());
                 continue;
@@ -311,12 +309,12 @@ impl Gathering {
         let mut member = None;
         if is_etcd(&writer) && log.understood > 0 {
             let one = |set: &std::collections::BTreeSet<Untrusted>| if set.len() == 1 { set.first().cloned() } else { None };
-            // Several members can write into one text, without a word of whose a line is.
+            // Several members can write to one text without marking their lines.
             let is_of_many = log.ids.len() > 1 && log.peer_urls.len() > 1;
-            // A host's name is claimed only for what says that it is etcd: a program's name, or etcd's own lines.
+            // Only claim the host for a log that is identifiably etcd's, by program name or content.
             let claim = Claim {
                 name: one(&log.names),
-                // Whom peers mean by another id may run with a copy of somebody's data: then the id in it is that one's.
+                // If peers address the writer by another id, it may run on copied data, and the logged id is the original's.
                 id: one(&log.ids).filter(|id| !is_meant_otherwise(&log, id)).and_then(|id| hex_id(id.raw())),
                 host: writer.host.clone(),
                 peers: log.peer_urls.iter().filter(|_| !is_of_many).cloned().collect(),
@@ -331,7 +329,7 @@ impl Gathering {
                 let pairs: Vec<_> = pairs.map(|(name, url)| (Untrusted::from(name), Untrusted::from(url))).collect();
                 let known = self.listed[3].len();
                 self.enter_initial_cluster(&pairs, quote);
-                // Who is alone in it is the writer, whatever it is called: `default` names nobody.
+                // The only member of the initial cluster is the writer, even with the placeholder name `default`.
                 let is_alone = pairs.len() == 1 && self.listed[3].len() == known;
                 self.listed[3].extend(member.filter(|_| is_alone).map(|member| (member, quote.clone())));
             }
@@ -339,7 +337,7 @@ impl Gathering {
         for sighting in log.sightings() {
             self.signs.take(Sign::Log, sighting.first.quote.excerpt().raw(), &sighting.first.quote);
             if let Some(id) = sighting.peer_id() {
-                // The address that was dialled in vain is the peer's own.
+                // The address that could not be dialled belongs to the peer.
                 let dialled = sighting.error.as_ref().filter(|_| sighting.message.class == Class::PeerDown).and_then(dialled);
                 self.peers.insert((id, dialled.filter(|url| self.registry.is_place(url.raw()))));
             }
@@ -376,7 +374,7 @@ impl Gathering {
         for said in &passage.flags {
             self.enter_flags(said, setting);
         }
-        // A text that sets up several members lies on none of their hosts.
+        // A text that configures several members cannot be attributed to one member's host.
         let own_host = setting.host.clone().filter(|_| passage.setups.len() == 1);
         for setup in passage.setups {
             self.enter_setup(None, own_host.clone(), false, setup);
@@ -423,10 +421,10 @@ impl Gathering {
     }
 }
 
-/// What `journalctl` says where nothing is kept.
+/// The message of `journalctl` on a host without a journal.
 const NO_JOURNAL: &str = "No journal files were found";
 
-/// What `systemctl` says where another program was started first.
+/// The message of `systemctl` on a host with another init system.
 const NO_SYSTEMD: &str = "not been booted with systemd";
 
 /// The nodes whose journal had lines of etcd's unit, as paths in the bundle.
@@ -435,7 +433,7 @@ fn with_journal(rows: &[Row]) -> impl Iterator<Item = &str> {
     kept.filter_map(|row| row.path.split_once("/journal/etcd").map(|(node, _)| node))
 }
 
-/// The files on hosts that were read as etcd's own log, each by its path in the bundle, where the unit had no line in the journal.
+/// Maps bundle paths to the host files read as etcd's log, for nodes without etcd lines in the journal.
 fn log_files(rows: &[Row]) -> BTreeMap<String, Untrusted> {
     let is_alone =
         |row: &&Row| row.path.split_once("/logs/etcd").is_some_and(|(of, _)| with_journal(rows).all(|node| node != of));

@@ -12,24 +12,24 @@ use crate::parse::{
     },
 };
 
-/// Fewest operations between two samples that say anything about the present (`docs/contracts.md`).
+/// Minimum number of operations between two samples for them to describe the present (`docs/contracts.md`).
 const FEWEST_RECENT: u64 = 100;
 
-/// Of so few syncs between two samples every other one has to take longer than this, in seconds, before they count.
+/// As few as this many fsyncs between two samples count if their median exceeds `SLOW_MEDIAN_SECS`.
 const FEWEST_SLOW: u64 = 5;
 const SLOW_MEDIAN: f64 = 0.128;
 
-/// Over which time something was measured.
+/// The period that a measurement covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Window {
-    /// Since the process started: a month of good hides a bad hour.
+    /// Since the process started. A good month can hide a bad hour.
     SinceStart,
     /// Between two samples: the present.
     BetweenSamples,
 }
 
 impl Window {
-    /// As the report prints it.
+    /// Returns the label used in the report.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::SinceStart => "since start",
@@ -41,11 +41,11 @@ impl Window {
 /// The metrics of one member.
 #[derive(Clone, Debug)]
 pub struct Measured {
-    /// Whose; unknown where nothing tells.
+    /// The member, if known.
     pub member: Option<MemberAt>,
     /// Samples in order of time.
     pub samples: Vec<Exposition>,
-    /// Time from the first sample to the last, where it is known of both.
+    /// The time from the first sample to the last, if both are dated.
     pub between: Option<SignedDuration>,
     /// When the last sample was taken.
     pub until: Option<When>,
@@ -57,7 +57,7 @@ impl Measured {
         self.samples.last()
     }
 
-    /// Whether both were measured at some time in which the other was, too.
+    /// Whether the two sampling periods overlap.
     pub fn is_beside(&self, other: &Self) -> bool {
         let apart = self.until.zip(other.until).and_then(|(own, theirs)| own.difference(&theirs));
         let (Some(apart), Some(own), Some(theirs)) = (apart, self.between, other.between) else { return false };
@@ -69,8 +69,7 @@ impl Measured {
         self.samples.iter().rev().find_map(|s| s.gauge(metric)).map(|(value, _)| value)
     }
 
-    /// How much a counter rose between the first and the last sample, all its series together that pass. Nothing is known of a process that
-    /// was started anew in between, or whose count fell.
+    /// Returns a counter's increase from the first sample to the last, summed over the series that match `passes`. Returns `None` if the process restarted or the counter decreased.
     pub fn rise(&self, metric: Metric, passes: &dyn Fn(&Sample) -> bool) -> Option<f64> {
         let (first, last) = (self.samples.first().filter(|_| self.samples.len() > 1)?, self.last()?);
         let start = |s: &Exposition| s.gauge(Metric::ProcessStartTime).map(|(value, _)| value);
@@ -81,13 +80,13 @@ impl Measured {
         (rise >= 0.0).then_some(rise)
     }
 
-    /// What a counter of the newest sample came to since the start of the process, all its series together that pass.
+    /// Returns a counter's value in the newest sample, summed over the series that match `passes`.
     pub fn since_start(&self, metric: Metric, passes: &dyn Fn(&Sample) -> bool) -> Option<f64> {
         let last = self.last().filter(|last| !last.labelled(metric).is_empty())?;
         Some(total(last, metric, passes))
     }
 
-    /// A histogram over a window. Between samples only where the process is the same one and at least 100 operations were done.
+    /// Returns a histogram over a window. Between samples, this requires the same process and at least 100 operations.
     pub fn histogram(&self, metric: Metric, window: Window) -> Option<Histogram> {
         let last = self.last()?.histogram(metric, &[])?;
         match window {
@@ -96,7 +95,7 @@ impl Measured {
         }
     }
 
-    /// The syncs of the write-ahead log between samples: of a disk that is slow few are enough, for it does no more.
+    /// Returns the WAL fsyncs between samples. A few are enough if they are slow, since a slow disk completes few.
     pub fn recent_syncs(&self) -> Option<Histogram> {
         let are_slow = |recent: &Histogram| {
             recent.count() >= FEWEST_SLOW && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN)
@@ -105,7 +104,7 @@ impl Measured {
         recent.or_else(|| self.difference(Metric::WalFsync).filter(are_slow))
     }
 
-    /// What was done between samples, however little it was: for what is slow in itself, as a slow disk does few syncs.
+    /// Returns the observations between samples, however few. A slow disk, for example, completes few fsyncs.
     pub fn difference(&self, metric: Metric) -> Option<Histogram> {
         match self.last()?.histogram(metric, &[])?.since(&self.before(metric)?) {
             Difference::Histogram(recent) => Some(recent),
@@ -113,7 +112,7 @@ impl Measured {
         }
     }
 
-    /// What was done up to the first of several samples of one process: the time before the present.
+    /// Returns the histogram of the first sample, if there are several samples of the same process.
     pub fn before(&self, metric: Metric) -> Option<Histogram> {
         let first = self.samples.first().filter(|_| self.samples.len() > 1)?;
         let start = |s: &Exposition| s.gauge(Metric::ProcessStartTime).map(|(value, _)| value);
@@ -121,36 +120,35 @@ impl Measured {
     }
 }
 
-/// The sum over the series of a counter; of a text that was pasted twice each series counts once, by its last line.
+/// Sums the series of a counter. If a text was pasted twice, only the last line of each series counts.
 fn total(sample: &Exposition, metric: Metric, passes: &dyn Fn(&Sample) -> bool) -> f64 {
     let rows = sample.labelled(metric);
     let is_last = |at: usize, row: &Sample| !rows.iter().skip(at + 1).any(|later| later.labels().eq(row.labels()));
     rows.iter().enumerate().filter(|(at, row)| passes(row) && is_last(*at, row)).map(|(_, row)| row.value()).sum()
 }
 
-/// So many beats tell how many peers send them: one each 1.7 s on each of two streams (`ConnReadTimeout`, `rafthttp` of 2.1 to 3.7).
+/// Minimum time between samples for counting peers by their stream heartbeats: one every 1.7 s on each of two streams (`ConnReadTimeout`, `rafthttp` of 2.1 to 3.7).
 const BEATS: SignedDuration = SignedDuration::from_secs(10);
 
-/// The share of all beats that has to be there for everybody to be heard: of seven members one that is silent takes a sixth.
+/// The share of expected heartbeats that shows every peer is sending. With seven members, one silent peer removes a sixth.
 const ALL_HEARD: f64 = 0.9;
 
-/// Whether a member heard from all of its peers, this one among them. Members keep their streams open by beats at one pace, which count for nobody
-/// (`From="0"`), and between followers nothing else is sent: who gets as many from each as it sends to this one hears all. That the streams are open
-/// (`etcd_network_active_peers`) says nothing: those to a process that hangs stay open.
+/// Whether a member receives traffic from all its peers, including `id`.
+///
+/// Streams carry heartbeats at a fixed rate, counted under `From="0"`, and followers exchange nothing else. So all peers are sending if the bytes received per peer match the bytes sent to `id`. `etcd_network_active_peers` cannot show this, because streams to a hung process stay open.
 fn hears_all(measured: &Measured, id: u64) -> bool {
     let is = |sample: &Sample, label: &str, id: u64| sample.label(label).and_then(|word| hex_id(word.raw())) == Some(id);
     let peers = measured.last().map_or(0, |last| last.label_values(Metric::PeerSentBytes, "To").len());
     let sent = measured.rise(Metric::PeerSentBytes, &|sample| is(sample, "To", id)).filter(|sent| *sent > 0.0);
     let heard = measured.rise(Metric::PeerReceivedBytes, &|sample| is(sample, "From", 0));
     let is_long = measured.between.is_some_and(|between| between >= BEATS);
-    // To a member that died in between less was sent than came from each of the others.
+    // A member that died in between was sent less than each of the others sent.
     let is_equal = |sent: f64, heard: f64| heard >= sent * ALL_HEARD && sent >= heard * ALL_HEARD;
     is_long && sent.zip(heard).is_some_and(|(sent, heard)| is_equal(sent * peers as f64, heard))
 }
 
 impl Facts {
-    /// Whether a member takes part in raft: another one heard from it between its two samples, so that it runs and works. That nobody did says
-    /// nothing, for followers send each other next to nothing: between these the beats of the streams tell it.
+    /// Whether a member is taking part in raft: another member received its messages between two samples. Followers send each other almost nothing, so stream heartbeats count too.
     pub fn takes_part(&self, at: MemberAt) -> bool {
         let Some(id) = self.member(at).and_then(|member| member.id) else { return false };
         let is_it = |sample: &Sample| sample.label("From").and_then(|from| hex_id(from.raw())) == Some(id);

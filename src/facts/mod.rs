@@ -1,4 +1,4 @@
-//! What is known of the cluster, its members and their time, and from where. Nothing here judges.
+//! Facts about the cluster and its members, each with its source. This module makes no diagnoses.
 
 mod defects;
 mod excerpts;
@@ -58,7 +58,7 @@ pub use storage::alarms::AlarmSeen;
 pub use storage::hashes::{BareHash, Dissent};
 pub use timeline::Happening;
 
-/// A value with the line that says it.
+/// A value with the line it came from.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Known<T> {
     /// The value.
@@ -67,24 +67,23 @@ pub struct Known<T> {
     pub quote: Quote,
 }
 
-/// A member's place in [`Facts::members`].
+/// An index into [`Facts::members`].
 pub type MemberAt = usize;
 
-/// What a member's key space hashed to.
+/// The hash of a member's key space.
 #[derive(Clone, Debug)]
 pub struct HashOf {
-    /// Whose.
+    /// The member that returned the hash.
     pub member: MemberAt,
-    /// The cluster that the answer names, which tables do not.
+    /// The cluster id in the answer. Table output does not include it.
     pub cluster: Option<u64>,
     /// CRC-32 over the keys.
     pub hash: u32,
     /// The revision up to which it was computed.
     pub revision: i64,
-    /// Whether that is sure: the command named it, or the answer does, which it does from 3.6 on. Else it is the one of the answer's header,
-    /// which is read after hashing.
+    /// Whether the revision is exact: the command named it, or the answer does (since 3.6). Otherwise it comes from the response header, which is read after hashing.
     pub is_exact: bool,
-    /// Up to where the member has compacted.
+    /// The member's compact revision.
     pub compact_revision: Option<i64>,
     /// The line.
     pub quote: Quote,
@@ -93,7 +92,7 @@ pub struct HashOf {
 /// An error that etcdctl printed.
 #[derive(Clone, Debug)]
 pub struct ClientError {
-    /// Its words.
+    /// The error message.
     pub text: Untrusted,
     /// The host on which the command ran.
     pub host: Option<MemberAt>,
@@ -104,34 +103,33 @@ pub struct ClientError {
 /// A warning of a client library: of etcdctl, an API server or an application.
 #[derive(Clone, Debug)]
 pub struct ClientWarning {
-    /// Its error.
+    /// The error message.
     pub error: Untrusted,
-    /// The member that was asked, where the line tells.
+    /// The queried member, if the line names it.
     pub asked: Option<MemberAt>,
     /// The line.
     pub quote: Quote,
 }
 
-/// A log with the member whose it is.
+/// A log and the member it belongs to.
 #[derive(Clone, Debug)]
 pub struct MemberLog {
-    /// Whose; unknown where neither host nor name nor id is in it.
+    /// The member, or `None` if the log contains no host, name or id.
     pub member: Option<MemberAt>,
-    /// Who wrote it.
+    /// The host and process that wrote the log.
     pub writer: Writer,
-    /// What it says.
+    /// The parsed content.
     pub log: Log,
-    /// Until when the logs of its writer's member reach, whether one text holds them or several: the log of a container's run before the
-    /// present one ends where the next begins.
+    /// The end of all logs of this member, across texts. The log of a container's previous run ends where the next one begins.
     pub until: Option<When>,
-    /// It is no log, but what prose quotes.
+    /// Whether these are messages quoted in prose rather than a real log.
     pub is_prose: bool,
-    /// Whose data the writer runs with, where its machine was cloned from that one's.
+    /// The member whose data the writer uses, if its machine is a clone.
     pub copy_of: Option<MemberAt>,
 }
 
 impl MemberLog {
-    /// Whether a member wrote it, or a program that carries etcd.
+    /// Whether a member or a program that embeds etcd wrote the log.
     pub fn is_of_etcd(&self) -> bool {
         self.member.is_some() || crate::parse::logbook::is_etcd(&self.writer)
     }
@@ -144,16 +142,16 @@ pub struct Echo {
     pub command: Untrusted,
     /// The host on which it was typed.
     pub host: Option<Untrusted>,
-    /// Lines of output in what was sent.
+    /// The number of output lines in the evidence.
     pub output_lines: u64,
     /// The line with the command.
     pub quote: Quote,
 }
 
-/// One member, or somebody who cannot be joined with one.
+/// A member, or a host or endpoint that could not be matched to one.
 #[derive(Clone, Debug, Default)]
 pub struct Member {
-    /// The first known of name, host, host of the endpoint, id.
+    /// The display key: the first known of name, host, endpoint host and id.
     pub key: Untrusted,
     /// etcd's `--name`.
     pub name: Option<Untrusted>,
@@ -165,69 +163,69 @@ pub struct Member {
     pub endpoints: Vec<Untrusted>,
     /// Peer URLs.
     pub peers: Vec<Untrusted>,
-    /// Places of members that may be the same one.
+    /// The indexes of other entries that may be the same member.
     pub maybe: Vec<MemberAt>,
-    /// Whether the cluster counts on it.
+    /// Whether it is part of the cluster's membership.
     pub expected: bool,
     /// Whether it has published its name once.
     pub started: Option<Known<bool>>,
     /// Whether it is a learner.
     pub learner: Option<Known<bool>>,
-    /// Whether it leads.
+    /// Whether it is the leader.
     pub leader: Option<Known<bool>>,
     /// Its version.
     pub version: Option<Untrusted>,
-    /// Evidence of its own host that it runs.
+    /// Evidence from its host that it is running.
     pub runs: Option<Quote>,
-    /// Evidence of its own host that its process is there and was stopped by a signal.
+    /// Evidence from its host that its process exists but was stopped by a signal.
     pub halted: Option<Quote>,
-    /// Evidence of its own host that it does not run.
+    /// Evidence from its host that it is not running.
     pub stands_still: Option<Quote>,
 }
 
-/// What a manifest says of a collection.
+/// A collection, as described by its manifest.
 #[derive(Clone, Debug)]
 pub struct Collection {
     /// The host on which it ran.
     pub host: Untrusted,
-    /// What was planned and not obtained: path, state, and why.
+    /// The planned items that were not obtained: path, state and reason.
     pub missing: Vec<(Untrusted, RowState, Option<Untrusted>)>,
     /// Whether it was sealed; an unfinished bundle was not.
     pub finished: bool,
-    /// What ended it early.
+    /// The reason it ended early, if any.
     pub ended_by: Option<EndedBy>,
-    /// Files into which etcd writes its log, by their paths in the bundle, if its lines are in no journal.
+    /// etcd's log files by their paths in the bundle, if it does not log to the journal.
     pub log_files: BTreeMap<String, Untrusted>,
-    /// Whether `journalctl` said that the host keeps no journal.
+    /// Whether `journalctl` reported that the host has no journal.
     pub has_no_journal: bool,
-    /// Whether `systemctl` said that no systemd runs on the host.
+    /// Whether `systemctl` reported that the host does not run systemd.
     pub has_no_systemd: bool,
 }
 
-/// All that is known.
+/// All facts gathered from the evidence.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
-    /// Members and those who may be members, sorted by key.
+    /// The members and possible members, sorted by key.
     pub members: Vec<Member>,
-    /// The line that says who belongs to the cluster.
+    /// The line that establishes the cluster's membership.
     pub membership: Option<Quote>,
-    /// Nobody listed the members; they are the endpoints that were asked, and there can be more.
+    /// Whether the membership is inferred from the queried endpoints, so there may be more members.
     pub membership_by_asking: bool,
-    /// Evidence that was there and not kept, beyond the limits: lines, passages, samples, members.
+    /// The number of lines, passages, samples and members dropped because of limits.
     pub dropped: u64,
-    /// Whether a member list, or a health check of all members, says who belongs: who is in none of them is a stranger.
+    /// Whether a member list or a cluster-wide health check gives the full membership.
     pub listed: bool,
     /// Member lists, in the order of the texts.
     pub lists: Vec<MemberList>,
     /// Answers about health.
     pub health: Vec<HealthAnswer>,
-    /// Bad answers about health that a later good one in the same text replaced, or that were asked with TLS of a member that serves there without it.
+    /// Failed health checks that a later success replaced, or that used TLS against a plaintext endpoint.
     pub outdated: Vec<HealthAnswer>,
-    /// The first answer, where etcdctl was run without certificates, and etcd closed the connection each time.
+    /// The first answer, if etcdctl ran without certificates and etcd closed every connection.
     pub asked_bare: Option<Quote>,
-    /// Somebody tells that so many members are gone that no majority is left.
+    /// Whether the user reports too many members down for a quorum.
     pub is_headless: bool,
-    /// Answers at an address that several members share: of whom they are, nobody knows.
+    /// Answers from an address that several members share, which cannot be attributed.
     pub of_whoever: Vec<Quote>,
     /// Ports that were asked though etcd listens at others.
     pub wrong_ports: Vec<WrongPort>,
@@ -243,7 +241,7 @@ pub struct Facts {
     pub alarms: Vec<AlarmSeen>,
     /// An alarm list that was read and is empty.
     pub no_alarms: Option<Quote>,
-    /// The last alarm of a full quota that somebody took back by hand.
+    /// The last NOSPACE alarm that was disarmed by hand.
     pub disarmed: Option<Quote>,
     /// Errors of etcdctl.
     pub errors: Vec<ClientError>,
@@ -253,15 +251,15 @@ pub struct Facts {
     pub logs: Vec<MemberLog>,
     /// Metrics, one row a member.
     pub measured: Vec<Measured>,
-    /// How full file systems are, with the host on which that was asked.
+    /// File system usage, with the host it was measured on.
     pub file_systems: Vec<(Option<Untrusted>, FileSystem)>,
-    /// What screens of other tools said, in the order of the texts.
+    /// The output of other tools, in the order of the texts.
     pub screens: Vec<Shown>,
-    /// What the kernel counts, one row a host.
+    /// Kernel counters, one entry per host.
     pub machines: Vec<Machine>,
-    /// Raft's clock, by member.
+    /// The heartbeat interval and election timeout of each member.
     pub timings: BTreeMap<Option<MemberAt>, Timing>,
-    /// What `ping` said, with the host on which it ran.
+    /// The results of `ping`, with the host on which it ran.
     pub pings: Vec<(Option<Untrusted>, Ping)>,
     /// The smallest `--max-wals` of the command lines.
     pub max_wals: Option<usize>,
@@ -271,46 +269,46 @@ pub struct Facts {
     pub echoes: Vec<Echo>,
     /// Command lines of etcd, each with the member that runs with it.
     pub flags: Vec<(Option<MemberAt>, Known<EtcdFlags>)>,
-    /// What each member was told of the others where it was set up.
+    /// The cluster configuration of each member.
     pub setups: Vec<MemberSetup>,
-    /// How the cluster is asked.
+    /// The options for connecting to the cluster with etcdctl.
     pub asked: Asked,
     /// On which platform etcd runs, where the evidence shows it.
     pub platform: Option<Known<&'static Platform>>,
-    /// The program of etcd, where its user may not execute it.
+    /// The path of the etcd binary, if its user is not allowed to execute it.
     pub refused_program: Option<Untrusted>,
-    /// Where k3s or RKE2 keeps its data, if that is no usual place.
+    /// The data directory of k3s or RKE2, if it is not the default.
     pub data_root: Option<Untrusted>,
-    /// The version that the members have agreed on, by one that runs: no older program may join them.
+    /// The cluster version reported by a running member. Older binaries cannot join.
     pub cluster_version: Option<Known<Untrusted>>,
-    /// When the commands were run, where a table of commands says so.
+    /// When the commands were run, if a table of commands records it.
     pub collected: Option<(When, Untrusted)>,
     /// Collections whose manifests were read.
     pub collections: Vec<Collection>,
-    /// Lines of metrics that were torn: mended, and given up.
+    /// The number of broken metric lines: repaired and discarded.
     pub torn_metrics: (u64, u64),
-    /// Metrics in a form that is known, and tells too little to be read.
+    /// Metrics in a recognized format that has too little information to use.
     pub unread_metrics: Vec<(Unread, Quote)>,
-    /// What Kubernetes' API server measured of its requests to etcd.
+    /// The Kubernetes API server's metrics about its requests to etcd.
     pub client_metrics: Option<Quote>,
-    /// A fault that a sentence quotes, and of which nothing else tells: what it means, and the line.
+    /// A fault quoted in prose that no other evidence confirms: its meaning and the line.
     pub unheard: Option<(&'static str, Quote)>,
     /// Published defects, and the lines that they print.
     pub defects: Defects,
     /// Entries in which nothing was understood.
     pub not_understood: Vec<String>,
-    /// Logs that are of another cluster, and were left out: the path that tells whose they are, and the one by which they are cited.
+    /// Ignored logs from another cluster. Maps the path that identifies their node to the cited path.
     pub strange_logs: BTreeMap<String, String>,
     /// Entries that were read.
     pub entries: u64,
-    /// Lines, blank ones aside.
+    /// The number of non-blank lines.
     pub lines: u64,
     /// Lines that were understood.
     pub understood: u64,
 }
 
 impl Facts {
-    /// A member.
+    /// Returns a member by index.
     pub fn member(&self, at: MemberAt) -> Option<&Member> {
         self.members.get(at)
     }
@@ -321,7 +319,7 @@ impl Facts {
         self.members.iter().position(|m| m.id == Some(id))
     }
 
-    /// The member whom a peer's id means, be it one that it had before its data was made anew, or was brought back.
+    /// Returns the member that has this id, or had it before its data was recreated or restored.
     pub fn member_once(&self, id: u64) -> Option<MemberAt> {
         let of_id = || self.members.iter().position(|m| m.id == Some(id));
         let is_own = |log: &&MemberLog| log.log.ids.iter().any(|own| hex_id(own.raw()) == Some(id));
@@ -334,13 +332,13 @@ impl Facts {
         self.members.get(at).map(|m| m.key.clone()).unwrap_or_default()
     }
 
-    /// The member that runs on a host, or is called after it.
+    /// Returns the member that runs on a host or is named after it.
     pub fn member_on(&self, host: &Untrusted) -> Option<MemberAt> {
         let is = |name: &Option<Untrusted>| name.as_ref() == Some(host);
         self.members.iter().position(|m| is(&m.host)).or_else(|| self.members.iter().position(|m| is(&m.name)))
     }
 
-    /// Places of the members that the cluster counts on; empty where no evidence says who they are.
+    /// Yields the indexes of the cluster's members, or nothing if the membership is unknown.
     pub fn expected(&self) -> impl Iterator<Item = MemberAt> {
         self.members.iter().enumerate().filter(|(_, m)| m.expected).map(|(at, _)| at)
     }
@@ -351,7 +349,7 @@ impl Facts {
         (voters > 0).then_some(voters)
     }
 
-    /// The line by which its own host shows the process as stopped by a signal, where nobody got a good answer from it since.
+    /// Returns the line showing that a member's process was stopped by a signal, unless it has a healthy answer.
     pub fn halted(&self, at: MemberAt) -> Option<&Quote> {
         self.member(at)?.halted.as_ref().filter(|_| self.healthy_answer(at).is_none())
     }
@@ -369,22 +367,22 @@ impl Facts {
         self.members.iter().filter(move |member| member.endpoints.iter().chain(&member.peers).any(&is_at))
     }
 
-    /// The word of its own host that the member at an address runs.
+    /// Returns evidence from the host at `address` that its member is running.
     pub fn runs_at(&self, address: &str) -> Option<&Quote> {
         self.members_at(address).next()?.runs.as_ref()
     }
 
-    /// Whether the cluster's own list of members is known, and this one is surely not in it.
+    /// Whether the full membership is known and this member is definitely not part of it.
     pub fn is_stranger(&self, at: MemberAt) -> bool {
         self.listed && self.member(at).is_some_and(|m| !m.expected && m.maybe.is_empty())
     }
 
-    /// Where a message was seen.
+    /// Yields the sightings of a message, each with its log.
     pub fn sightings(&self, id: MessageId) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
         self.logs.iter().flat_map(|log| log.log.sightings().map(move |s| (log, s))).filter(move |(_, s)| s.message.id == id)
     }
 
-    /// Whether a log tells that a member was removed, by its id or by its URLs for peers, and nothing counts it since.
+    /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no longer in the membership.
     pub fn is_removed(&self, member: &Member) -> bool {
         let is_it = |log: &MemberLog| {
             let told = &log.log.membership;
@@ -394,7 +392,7 @@ impl Facts {
         !member.expected && self.logs.iter().any(is_it)
     }
 
-    /// Whether a log of etcd is there, of whatever length.
+    /// Whether the evidence contains an etcd log of any length.
     pub fn has_logs(&self) -> bool {
         self.logs.iter().any(|log| log.log.understood > 0 && log.log.first.is_some())
     }

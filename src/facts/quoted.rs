@@ -1,9 +1,6 @@
-//! What prose quotes, beside what was seen: heard only where no evidence speaks for itself.
+//! Decides whether error messages quoted in the user's prose count as evidence.
 //!
-//! "We get `etcdserver: mvcc: database space exceeded`" is somebody's word for it, without time, member and context. So it is taken
-//! for a fault only while nothing that was sent contradicts it: no member answered healthy, no alarm list is empty, no log tells of a
-//! fault of its own, and where a log or an answer shows that etcd serves, no quotation of something that would have ended it counts.
-//! A finding that rests on quotations alone has low confidence and an unknown impact, and says so beside its lines.
+//! "We get `etcdserver: mvcc: database space exceeded`" has no time, member or context. It only counts as a fault if nothing contradicts it: no member answered healthy, no alarm list is empty, and no log shows a fault of its own. If a log or an answer shows that etcd serves, quoted fatal errors are ignored. A finding based only on quotations has low confidence and unknown impact, and the report notes this next to its evidence.
 
 use super::{Facts, Health, MemberLog};
 use crate::{
@@ -12,7 +9,7 @@ use crate::{
     parse::logbook::{Log, Writer},
 };
 
-/// Lets quotations count where nothing contradicts them.
+/// Adds the quoted messages to the facts unless other evidence contradicts them.
 pub(super) fn admit(facts: &mut Facts, quoted: Vec<Log>) {
     let is_well = facts.no_alarms.is_some() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
     let has = |class: Class| facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| s.message.class == class);

@@ -1,4 +1,4 @@
-//! What happened, in order: starts, stops, faults, symptoms, and the first and last sign of trouble with each peer.
+//! Builds the timeline: starts, stops, faults, symptoms, and the first and last error for each peer.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -11,48 +11,47 @@ use crate::{
     },
 };
 
-/// Most happenings that are told; the first and last of each message make few.
+/// Maximum number of events in the timeline. Only the first and last line of each message count, so there are usually few.
 const MOST_HAPPENINGS: usize = 300;
 
-/// Something that a log tells.
+/// An event from a log.
 #[derive(Clone, Debug)]
 pub struct Happening {
     /// The line.
     pub mark: Mark,
-    /// Whose log.
+    /// The member that the log belongs to.
     pub member: Option<MemberAt>,
-    /// What was said.
+    /// The logged message.
     pub message: &'static Message,
-    /// How often, for the first of several.
+    /// The number of occurrences, if this is the first of several.
     pub count: u64,
-    /// How far the clock is off by which the line is dated, in microseconds, positive where it is ahead.
+    /// The offset of the writer's clock in microseconds, positive if it is ahead.
     pub clock_offset_us: Option<i64>,
-    /// How long it went on, from the first of several to the last, where their dates tell.
+    /// The time from the first occurrence to the last, if known.
     pub lasted: Option<SignedDuration>,
-    /// When the line before it was written, where its own date tells no more than the second, and that is the same one.
+    /// The time of the previous line, if this line has a whole-second timestamp within the same second.
     pub behind: Option<Timestamp>,
 }
 
 impl Happening {
-    /// When it was by the clocks of the other members.
+    /// Returns the time of the event, corrected to the other members' clocks.
     pub fn instant(&self) -> Option<Timestamp> {
         let at = self.dated()?.max(self.behind.unwrap_or(Timestamp::MIN));
         let offset = SignedDuration::from_micros(self.clock_offset_us.unwrap_or_default());
-        // A time at the edge of the calendar stays as it is.
+        // Keep the time unchanged if the correction overflows.
         Some(at.checked_sub(offset).unwrap_or(at))
     }
 
-    /// When it was by its own date.
+    /// Returns the uncorrected time of the event.
     fn dated(&self) -> Option<Timestamp> {
         self.mark.when.and_then(|when| when.instant())
     }
 }
 
-/// How far beyond the others' logs a line may lie that belongs among them: members start and are asked one after the other.
+/// How far outside the other logs' period a line may plausibly be, since members start and are collected one after another.
 const SLACK: SignedDuration = SignedDuration::from_secs(60);
 
-/// Whether a line was written before its clock was set: as it stands it lies in the time that the others' logs cover, and set right by what
-/// was measured later it would lie well outside.
+/// Whether a line was written before its clock went wrong: it falls within the other logs' period as is, but far outside once corrected by the later offset.
 fn was_right(mark: &Mark, offset_us: i64, (first, last): (Timestamp, Timestamp)) -> bool {
     let Some(at) = mark.when.and_then(|when| when.instant()) else { return false };
     let Ok(set_right) = at.checked_sub(SignedDuration::from_micros(offset_us)) else { return true };
@@ -69,8 +68,7 @@ impl Facts {
         Some((instants.iter().min().copied()?, instants.iter().max().copied()?))
     }
 
-    /// What happened: by time where it is known, else in the order of the files. Where members measured that one clock is off, what that member
-    /// tells stands where it belongs by the others' clocks.
+    /// Returns the events in time order, or in file order if undated. Events of a member with a measured clock offset are placed by the other members' clocks.
     pub fn happenings(&self) -> Vec<Happening> {
         let (mut out, offsets) = (Vec::new(), self.clock_offsets());
         for log in &self.logs {
@@ -100,21 +98,20 @@ impl Facts {
         }
         out.sort_by(|a, b| a.mark.quote.citation().cmp(b.mark.quote.citation()));
         out.chunk_by_mut(|a, b| a.mark.quote.citation().path() == b.mark.quote.citation().path()).for_each(in_order_of_the_file);
-        // Stable: what was at one time stays in the order of the file.
+        // The sort is stable, so simultaneous events keep their file order.
         out.sort_by_key(|h| (h.instant().is_none(), h.instant()));
         out.truncate(MOST_HAPPENINGS);
         out
     }
 
-    /// The member on whose host systemd or the kernel writes: what they tell of etcd is told of that one.
+    /// Returns the member on the host of a systemd or kernel log. Such a log's lines about etcd refer to that member.
     fn host_of(&self, log: &MemberLog) -> Option<MemberAt> {
         let is_of_host = log.writer.process.as_ref().is_some_and(|process| ["systemd", "kernel"].contains(&process.raw()));
         log.writer.host.as_ref().filter(|_| is_of_host).and_then(|host| self.member_on(host))
     }
 }
 
-/// journald dates lines by the second, and etcd its own more finely: within a second the order of the file counts. One with its newest line first is
-/// read from its end.
+/// Keeps the file order within each second, since journald has whole-second timestamps and etcd has finer ones. A newest-first file is reversed.
 fn in_order_of_the_file(happenings: &mut [Happening]) {
     let pairs = || happenings.iter().zip(happenings.iter().skip(1)).filter_map(|(a, b)| Some((a.dated()?, b.dated()?)));
     if pairs().filter(|(a, b)| a > b).count() > pairs().filter(|(a, b)| a < b).count() {

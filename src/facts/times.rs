@@ -6,24 +6,24 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::parse::extract::Extract;
 
-/// Collections that began so long after another one's end are of another time: by hand, a run on each member takes minutes.
+/// The gap after which a collection belongs to a new round. Collecting by hand on each member takes minutes.
 pub(super) const APART: SignedDuration = SignedDuration::from_mins(5);
 
-/// Collections that are of one time.
+/// A group of collections made at about the same time.
 #[derive(Debug)]
 pub struct Time<'t> {
-    /// When the first of them began.
+    /// The start of the first collection.
     pub began: Timestamp,
-    /// When the last of them ended.
+    /// The end of the last collection.
     pub until: Timestamp,
-    /// Their folders.
+    /// The folders of the collections.
     pub folders: Vec<&'t str>,
 }
 
 /// A text with its path and its node.
 pub type Text = (String, Option<String>, Box<Extract>);
 
-/// Parts the collections by time, the oldest first. Who asks a node again wants to know how it is now, however soon that is.
+/// Groups the collections into rounds, oldest first. Collecting from the same node again starts a new round, however soon.
 pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
     let nodes_of = |folder: &str| -> BTreeSet<&str> {
         texts.iter().filter(|(path, ..)| is_below(path, folder)).filter_map(|(_, node, _)| node.as_deref()).collect()
@@ -42,7 +42,7 @@ pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
     for (began, until, folder) in made {
         let nodes = nodes_of(folder);
         let is_same = |(time, known): &&mut (Time<'_>, BTreeSet<&str>)| {
-            // Both at once are one collection that asked twice, under two names.
+            // Overlapping collections of one node are a single round that reached it under two names.
             began.duration_since(time.until) < APART && (began < time.until || known.is_disjoint(&nodes))
         };
         match times.last_mut().filter(is_same) {
@@ -57,7 +57,7 @@ pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
     times.into_iter().map(|(time, _)| time).collect()
 }
 
-/// Whether a file lies in a folder.
+/// Whether `path` is inside `folder`.
 pub fn is_below(path: &str, folder: &str) -> bool {
     path.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/'))
 }

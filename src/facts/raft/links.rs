@@ -1,4 +1,4 @@
-//! Who cannot reach whom: the links between members by what their logs say, since when and why, and whether they came up again.
+//! Finds lost links between members in their logs: when and why each failed, and whether it recovered.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,22 +13,22 @@ use crate::{
     parse::logbook::{Mark, Sighting},
 };
 
-/// What one member's log says of its way to another.
+/// One member's lost connection to a peer, according to its log.
 #[derive(Clone, Debug)]
 pub struct LostLink {
-    /// Whose log.
+    /// The member that logged the errors.
     pub from: MemberAt,
-    /// Whom it does not reach.
+    /// The unreachable peer.
     pub to: MemberAt,
-    /// Why, where the lines say it.
+    /// The reasons given in the lines.
     pub reasons: BTreeSet<Reason>,
-    /// How many lines.
+    /// The number of lines.
     pub count: u64,
     /// The first line.
     pub first: Mark,
     /// The last line.
     pub last: Mark,
-    /// The later line that says that it is there again.
+    /// The later line that shows the peer is reachable again.
     pub up_again: Option<Mark>,
 }
 
@@ -48,11 +48,10 @@ impl LostLink {
     }
 }
 
-/// The prober says at the same time that a peer does not answer and by how much its clock differed before; where it speaks of the clock alone, and
-/// a whole look later than the last complaint, the peer answered.
+/// Minimum gap after the last probe failure for a clock warning to prove that the peer answered. The prober also repeats the old clock difference together with each failure.
 const NEXT_LOOK: SignedDuration = SignedDuration::from_secs(1);
 
-/// The last line of a log, if this sighting is one, that is written of a peer only while it answers.
+/// Returns the last line of `sighting` if it shows that the peer was reachable after the error `last`.
 pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) -> Option<&'a Mark> {
     let mark = &sighting.last;
     let is_sign = match sighting.message.class {
@@ -67,10 +66,10 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
     (is_sign && (last.is_before(mark) || (is_up && is_stale(log, sighting, mark, last)))).then_some(mark)
 }
 
-/// How old what the prober tells may be: it probes every 4 s and tells every 5 s (`proberInterval` and `statusErrorInterval`, 3.1 to 3.6).
+/// Maximum age of the prober's result: it probes every 4 s and reports every 5 s (`proberInterval` and `statusErrorInterval`, 3.1 to 3.6).
 const PROBED_BEFORE: SignedDuration = SignedDuration::from_secs(5);
 
-/// Whether a complaint is the prober's of a probe from before the peer came up: nothing but the prober has complained since.
+/// Whether an error reports a probe from before the peer came up, and only the prober has logged errors since.
 fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
     let of_peer = || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
     let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
@@ -98,7 +97,7 @@ impl Facts {
     fn lost_link(&self, log: &MemberLog, sighting: &Sighting) -> Option<LostLink> {
         let from = log.member?;
         let id = sighting.peer_id()?;
-        // Who was added to the list and never started has lost no link.
+        // A member that was added but never started has no link to lose.
         let is_there = |member: &Member| member.id == Some(id) && member.started.as_ref().is_none_or(|started| started.value);
         let to = self.members.iter().position(is_there).filter(|to| *to != from)?;
         let (first, last) = (sighting.first.clone(), sighting.last.clone());

@@ -1,4 +1,4 @@
-//! Times in which a member found no leader and that are over: whose outage each was.
+//! Finds past periods without a leader, and whether each affected one member or the whole cluster.
 
 use jiff::SignedDuration;
 
@@ -14,35 +14,35 @@ use crate::{
 /// A time without a leader that ended.
 #[derive(Clone, Debug)]
 pub struct WithoutLeader<'a> {
-    /// The log that tells it.
+    /// The log that shows the period.
     pub log: &'a MemberLog,
-    /// The first election in vain.
+    /// The first failed election.
     pub from: &'a Mark,
-    /// When somebody was elected.
+    /// The election that ended the period.
     pub until: &'a Mark,
     /// How many elections were called.
     pub elections: u64,
-    /// Whether the others had no leader either: else the member may have been cut off.
+    /// Whether the other members had no leader either. Otherwise this member may have been isolated.
     pub of_all: bool,
-    /// Lines that show it of the others.
+    /// The lines that show the outage for the other members.
     pub shown: Vec<(&'a MemberLog, &'a Mark)>,
 }
 
-/// What is shorter is a change of leaders that took some tries.
+/// Minimum length of an outage. A shorter period is just a leader change that took several attempts.
 const SHORTEST: SignedDuration = SignedDuration::from_secs(10);
 
-/// Entries that the first start of a cluster writes: one for each member and its settings. Before them there was no leader that could be lost.
+/// The entries written when a cluster is bootstrapped: one per member, plus settings. Before them there was no leader to lose.
 const FIRST_ENTRIES: u64 = 16;
 
-/// So far apart two members notice the same change.
+/// How far apart two members may notice the same change.
 const TOGETHER: SignedDuration = SignedDuration::from_secs(5);
 
 impl Facts {
-    /// The times without a leader that are over, the longest one of those that several logs tell, in the order of time.
+    /// Returns the past periods without a leader, in time order. Of overlapping periods from several logs, only the most informative is kept.
     pub fn times_without_leader(&self) -> Vec<WithoutLeader<'_>> {
         let told = |log| self.told_by(log);
         let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(told).collect();
-        // Who tells most of an outage comes first; the others tell of the same.
+        // Put the most informative account of each outage first.
         times.sort_by_key(|time| (std::cmp::Reverse(time.of_all), std::cmp::Reverse(time.elections), time.from.quote.clone()));
         let mut kept: Vec<WithoutLeader<'_>> = Vec::new();
         for time in times {
@@ -66,7 +66,7 @@ impl Facts {
             return None;
         }
         let others = || self.logs.iter().filter(|other| other.member.is_some() && other.member != log.member);
-        // The election that ends it is noticed by all, by some a moment earlier.
+        // All members see the election that ends the period, some slightly earlier.
         let is_within = |mark: &Mark| between(mark, from, until) && until.since(mark).is_some_and(|left| left >= TOGETHER);
         let has_leader = others().any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
         let shown: Vec<(&MemberLog, &Mark)> = others()
@@ -74,7 +74,7 @@ impl Facts {
             .chain(self.refusals(log, from, until).into_iter().map(|(_, mark)| (log, mark)))
             .collect();
         let of_all = !has_leader && !shown.is_empty();
-        // Their logs tell of that time too, and nothing of an outage: this one was cut off, which is another matter.
+        // Other logs cover the period without an outage, so this member was isolated, which is a different diagnosis.
         let is_covered = |other: &MemberLog| {
             [&other.log.first, &other.log.last]
                 .into_iter()
@@ -94,7 +94,7 @@ impl Facts {
         })
     }
 
-    /// Members at whose addresses nobody listened meanwhile.
+    /// Returns the members that refused connections during the period.
     fn refusals<'a>(&self, log: &'a MemberLog, from: &Mark, until: &Mark) -> Vec<(Option<MemberAt>, &'a Mark)> {
         let down = log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let met = down.filter_map(|s| {
@@ -112,7 +112,7 @@ fn is_after_a_leader(log: &MemberLog, time: &Leaderless) -> bool {
     time.before.is_some() || starts().next().is_none() || has_data()
 }
 
-/// A line of another member which shows that it had no leader in that time: it found none itself, or was started then.
+/// Returns a line showing that another member had no leader in the period: it failed an election or was started then.
 fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&'a Mark> {
     let mut times = log.log.elections.leaderless();
     let vain = times.find(|time| time.until.as_ref().is_some_and(|end| overlap((&time.from, end), (from, until))));
@@ -120,7 +120,7 @@ fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&
     vain.map(|time| &time.from).or_else(|| starts.into_iter().find(|mark| between(mark, from, until)))
 }
 
-/// Whether a line was written in a time, and not at its bounds: the end of it is noticed by all.
+/// Whether a line was written within a period, excluding its first seconds.
 fn between(mark: &Mark, from: &Mark, until: &Mark) -> bool {
     mark.since(from).is_some_and(|since| since >= TOGETHER) && until.since(mark).is_some_and(|left| left >= SignedDuration::ZERO)
 }

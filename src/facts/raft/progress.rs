@@ -1,4 +1,4 @@
-//! How far each member's log reaches, by all that tells it: what decides from whom a cluster is recovered.
+//! Determines how far each member's raft log reaches, which decides the member to recover from.
 
 use std::collections::BTreeMap;
 
@@ -12,34 +12,33 @@ use crate::{
     },
 };
 
-/// What tells how far a log reaches.
+/// The source of a member's raft index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ToldBy {
     /// The first index in the name of the newest write-ahead log: entries follow it.
     WalName,
     /// The index in the name of the newest snapshot: entries may follow it.
     SnapName,
-    /// Raft's own line at the newest start.
+    /// The line that raft logged at the latest start.
     Start,
     /// The answer of `endpoint status`: applied up to etcd 3.3, committed from 3.4 on.
     Status,
 }
 
-/// How far a member's log reaches, at least: what it wrote after that was said, nobody knows.
+/// A lower bound on the end of a member's raft log. The member may have written more since.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Progress {
-    /// Whose log.
+    /// The member.
     pub member: MemberAt,
     /// The raft index.
     pub index: u64,
-    /// The term in which that entry was written, where it is known. The term of `endpoint status` is another one: that of a member that is
-    /// cut off can rise without a single entry.
+    /// The term of that entry, if known. This is not the term in `endpoint status`, which can rise on an isolated member without any new entry.
     pub last_term: Option<u64>,
-    /// The member's revision, where the same answer says it.
+    /// The member's revision, if the same answer includes it.
     pub revision: Option<i64>,
-    /// What tells it.
+    /// The source of the index.
     pub told_by: ToldBy,
-    /// Whether the member wrote nothing after that, as far as the evidence shows: it answered at the end, or ended at that start.
+    /// Whether the member appears to have written nothing later: the index is from its status answer, or from a start after which it never served.
     pub is_end: bool,
     /// The line.
     pub quote: Quote,
@@ -48,24 +47,23 @@ pub struct Progress {
 /// The revision that a member had when it had applied its log up to an index.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RevisionAt {
-    /// Whose.
+    /// The member.
     pub member: MemberAt,
-    /// The raft index up to which it had applied.
+    /// The applied raft index.
     pub index: u64,
-    /// Its own revision.
+    /// The revision at that index.
     pub revision: i64,
     /// The line.
     pub quote: Quote,
 }
 
-/// By how much revisions at one index may differ while writes come in: a member tells its index and its revision one after the other, and each
-/// entry that is applied between the two adds one.
+/// The allowed revision difference at one index under write load. A member reads its index and revision separately, and each entry applied in between adds one.
 const BETWEEN_TWO_READS: u64 = 10;
 
-/// Within how many entries two members must be for their metrics to be compared: further apart they are of different times, or one lags.
+/// Maximum index distance for comparing two members' metrics. Beyond it, the samples are from different times or one member lags.
 const NEAR: f64 = 10_000.0;
 
-/// Between what bounds a member's index and revision were, by two samples of its metrics.
+/// The bounds on a member's index and revision, from two metric samples.
 struct Span {
     index: (f64, f64),
     revision: (f64, f64),
@@ -73,7 +71,7 @@ struct Span {
 }
 
 impl Span {
-    /// How many entries lie between the two at most, where this one has more revisions than they can make: an entry makes one at most.
+    /// Returns the maximum number of entries between the two members, if this one leads by more revisions than that. Each entry adds at most one revision.
     fn outruns(&self, other: &Self) -> Option<f64> {
         let entries = self.index.1 - other.index.0;
         let revisions = self.revision.0 - other.revision.1;
@@ -82,13 +80,12 @@ impl Span {
 }
 
 impl Facts {
-    /// Revisions of two or more members at one and the same applied index that contradict each other: all members apply the same entries, so
-    /// at one index they have one revision. Of each member its first answer of that kind.
+    /// Returns the revisions of members that disagree at the same applied index, using each member's first such answer. All members apply the same entries, so their revisions must match.
     pub fn contradicting_revisions(&self) -> Vec<RevisionAt> {
         let mut by_index: BTreeMap<(Option<u64>, u64), Vec<RevisionAt>> = BTreeMap::new();
         for (member, status) in &self.statuses {
             let value = &status.value;
-            // Up to 3.3 the index is the applied one; where entries wait to be applied, what is told is on its way.
+            // Up to 3.3 the index is the applied index. Skip answers with unapplied entries, whose revision is still changing.
             let index =
                 if value.applied.is_some() { value.applied.filter(|applied| value.index == Some(*applied)) } else { value.index };
             let (Some(index), Some(revision)) = (index.filter(|index| *index > 0), value.revision) else { continue };
@@ -103,9 +100,7 @@ impl Facts {
         by_index.into_values().rev().find(differ).unwrap_or_default()
     }
 
-    /// What [`Self::contradicting_revisions`] is by metrics, and how many entries lie between the indexes at most. A sample tells the revision
-    /// at once, and the index when a batch of entries is applied: so the revision of one time is held against the index of another, that of
-    /// the sample before or after it. Members of a list only, since metrics tell no cluster.
+    /// Like [`Self::contradicting_revisions`], but from metrics; also returns the maximum number of entries between the indexes. The revision metric updates immediately and the index only after each batch, so revisions are compared with the index of the previous or next sample. Only listed members count, since metrics do not identify the cluster.
     pub fn outrunning_revisions(&self) -> Option<(Vec<RevisionAt>, u64)> {
         self.membership.as_ref()?;
         let spans: Vec<Span> = self.expected().filter_map(|at| self.span_of(at)).collect();
@@ -126,13 +121,12 @@ impl Facts {
         is_settled.then_some(Span { index: (index, after), revision: (revision, later.0), at })
     }
 
-    /// How far the log of each member reaches, sorted by member; those of whom nothing tells are left out.
+    /// Returns the progress of each member for which there is evidence, sorted by member.
     pub fn progress(&self) -> Vec<Progress> {
         (0..self.members.len()).filter_map(|at| self.progress_of(at)).collect()
     }
 
-    /// How far a member's log reaches. An answer counts before all else, then raft's own line at the start: what it held before it was
-    /// wiped, it holds no more. Names of files tell the least.
+    /// Returns how far a member's log reaches. Prefers a status answer, then raft's line at the latest start (earlier data may have been wiped), then file names.
     pub fn progress_of(&self, at: MemberAt) -> Option<Progress> {
         let answered = self.statuses.iter().filter(|(of, _)| *of == at).filter_map(|(_, status)| {
             let value = &status.value;
@@ -142,7 +136,7 @@ impl Facts {
         if let Some(progress) = answered.max_by_key(|progress| progress.index) {
             return Some(progress);
         }
-        // An empty log at a start, after which the member served, says nothing; nor does the name of its first file.
+        // Ignore index 0, whether from a start after which the member served or from the name of its first file.
         let says = |progress: &Progress| progress.is_end || progress.index > 0;
         match (self.newest_start(at).filter(says), self.by_names(at).filter(says)) {
             (Some(start), Some(name)) if name.index > start.index => Some(name),
@@ -150,8 +144,7 @@ impl Facts {
         }
     }
 
-    /// The member of these whose log reaches furthest by what was sent, if it is ahead of all others and nothing speaks for more of them: by
-    /// the term of the last entry where it is known of all, else by the index alone.
+    /// Returns the member whose log is provably ahead of all others in `among`. Compares by last term and index if all terms are known, otherwise by index alone.
     pub fn furthest(&self, among: &[MemberAt]) -> Option<Progress> {
         let mut known: Vec<Progress> = among.iter().filter_map(|at| self.progress_of(*at)).collect();
         if known.len() < among.len() || known.len() < 2 {
@@ -165,7 +158,7 @@ impl Facts {
         known.all(|other| other.is_end && place(&other) < place(&first)).then_some(first)
     }
 
-    /// The end of the log at the newest start of all logs of the member.
+    /// Returns the end of the raft log at the member's latest start.
     fn newest_start(&self, at: MemberAt) -> Option<Progress> {
         let own = || self.logs.iter().filter(|log| log.member == Some(at));
         let ends = own().filter_map(|log| log.log.raft.newest_end());
@@ -178,7 +171,7 @@ impl Facts {
         Some(Progress { member: at, index, last_term, revision: None, told_by: ToldBy::Start, is_end: !served, quote })
     }
 
-    /// The newest names in a listing of the member's data directory.
+    /// Returns the progress shown by the newest file name in the member's data directory.
     fn by_names(&self, at: MemberAt) -> Option<Progress> {
         let member = self.member(at)?;
         let is_its = |host: &Option<crate::text::Untrusted>| host.is_some() && (*host == member.host || *host == member.name);
@@ -188,7 +181,7 @@ impl Facts {
                 File::Snap { term, index } => (*index, Some(*term), ToldBy::SnapName),
                 File::SnapDb { index } => (*index, None, ToldBy::SnapName),
                 File::Wal { index, .. } => (*index, None, ToldBy::WalName),
-                // What was put aside as broken holds nothing that is left.
+                // Files set aside as broken hold no usable entries.
                 File::Broken { .. } | File::Db => return None,
             };
             Some(Progress { member: at, index, last_term, revision: None, told_by, is_end: false, quote: quote.clone() })

@@ -1,4 +1,4 @@
-//! Who led when: the elections of all logs by term, and what members' clocks differ by.
+//! The leader of each term according to all logs, and the clock differences between members.
 
 use std::collections::BTreeMap;
 
@@ -23,18 +23,18 @@ pub struct Term {
     pub leader: Untrusted,
     /// The member of that id, where it is known.
     pub member: Option<MemberAt>,
-    /// The line that says so: of the leader itself where its log is there, else the earliest.
+    /// The line that shows the election: the leader's own if available, otherwise the first found.
     pub mark: Mark,
 }
 
-/// A peer's clock that is behind, by the member that measured it.
+/// A measurement that a peer's clock is behind.
 #[derive(Clone, Debug)]
 pub struct ClockBehind {
-    /// Who measured.
+    /// The member that measured the difference.
     pub by: MemberAt,
-    /// Whose clock is behind that one's.
+    /// The member whose clock is behind.
     pub of: MemberAt,
-    /// By how much at most, in microseconds.
+    /// The largest difference, in microseconds.
     pub most_us: u64,
     /// The line.
     pub mark: Mark,
@@ -44,13 +44,12 @@ pub struct ClockBehind {
 const REPORTED: SignedDuration = SignedDuration::from_secs(30);
 
 impl MemberLog {
-    /// Whether a peer answered no probe while the log told of its clock, from the first line to the last. A failed probe measures nothing: etcd repeats the
-    /// difference of the last answer, which may have been late.
+    /// Whether a peer failed every probe between the first and last clock warning. A failed probe measures nothing: etcd repeats the difference from the last answer, which may have been delayed.
     pub fn repeats_difference(&self, peer: Option<&Untrusted>, [first, last]: [&Mark; 2]) -> bool {
         let since =
             |later: &Mark, earlier: &Mark| later.when.zip(earlier.when).and_then(|(later, earlier)| later.difference(&earlier));
         self.log.sightings().any(|probe| {
-            // Where nobody listened no answer came late: the first one of a new process is measured anew.
+            // Refused connections produce no delayed answers, and a new process's first answer is measured afresh.
             let told_for = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { REPORTED };
             probe.message.id == msg::PEER_UNREACHABLE
                 && probe.peer.as_ref() == peer
@@ -61,7 +60,7 @@ impl MemberLog {
 }
 
 impl Facts {
-    /// The terms in which somebody was elected, the oldest first.
+    /// Returns the terms with an elected leader, oldest first.
     pub fn terms(&self) -> Vec<Term> {
         let mut terms: BTreeMap<u64, Term> = BTreeMap::new();
         for log in &self.logs {
@@ -78,7 +77,7 @@ impl Facts {
         terms.into_values().collect()
     }
 
-    /// Differences between members' clocks that etcd measured: only a member that sees a peer behind itself tells.
+    /// Returns the clock differences that etcd measured. Only the member whose clock is ahead logs one.
     pub fn clocks_behind(&self) -> Vec<ClockBehind> {
         let measured = self.sightings(msg::PEER_CLOCK_DIFFERENCE);
         let measured = measured.filter(|(log, s)| !log.repeats_difference(s.peer.as_ref(), [&s.first, &s.last]));
@@ -93,8 +92,7 @@ impl Facts {
         told
     }
 
-    /// How far each member's clock is off, in microseconds, positive where it is ahead: only where one member of three or more is the odd one
-    /// in all that was measured. Of two members nothing tells which clock is right, and then no time is corrected.
+    /// Returns the clock offset in microseconds (positive if ahead) of the one member, of three or more, that is part of every measured difference. With two members either clock could be right, so nothing is corrected.
     pub fn clock_offsets(&self) -> BTreeMap<MemberAt, i64> {
         let told = self.clocks_behind();
         let is_in_all = |at: &MemberAt| told.iter().all(|clock| clock.by == *at || clock.of == *at);
@@ -103,7 +101,7 @@ impl Facts {
         let signed = |clock: &ClockBehind| i64::try_from(clock.most_us).ok().map(|us| if clock.of == *at { -us } else { us });
         let offsets: Option<Vec<i64>> = told.iter().map(signed).collect();
         let Some(offsets) = offsets else { return BTreeMap::new() };
-        // Ahead by one and behind by another: a clock that was set meanwhile.
+        // Mixed signs mean that the clock was adjusted in between.
         let is_of_one_sign = offsets.iter().all(|us| *us > 0) || offsets.iter().all(|us| *us < 0);
         let most = offsets.into_iter().max_by_key(|us| us.unsigned_abs());
         most.filter(|_| is_of_one_sign).map(|us| (*at, us)).into_iter().collect()

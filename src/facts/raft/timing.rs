@@ -1,4 +1,4 @@
-//! The clock of raft as members were told it: heartbeat interval and election timeout, by flags, settings and logs.
+//! Each member's heartbeat interval and election timeout, from flags, configuration and logs.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -12,7 +12,7 @@ pub const DEFAULT_HEARTBEAT: Duration = Duration::from_millis(100);
 /// See [`DEFAULT_HEARTBEAT`].
 pub const DEFAULT_ELECTION: Duration = Duration::from_millis(1000);
 
-/// What one member was told.
+/// The raft timing configured for one member.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Timing {
     /// The heartbeat interval.
@@ -27,7 +27,7 @@ impl Timing {
         self.heartbeat.is_none() && self.election.is_none()
     }
 
-    /// Takes what is not known yet from another source.
+    /// Sets the values that are still unknown.
     fn fill(&mut self, heartbeat: Option<(Duration, Quote)>, election: Option<(Duration, Quote)>) {
         let known = |(value, quote)| Known { value, quote };
         self.heartbeat = self.heartbeat.take().or(heartbeat.map(known));
@@ -35,11 +35,11 @@ impl Timing {
     }
 }
 
-/// Gathers timings; the first source that says something about a member wins: its running process before its log.
+/// Collects timings. The first source for a member wins, and its running process takes precedence over its log.
 #[derive(Debug, Default)]
 pub(in crate::facts) struct Timings {
     by_flags: BTreeMap<Option<Ref>, Timing>,
-    /// By the command line that a log has of a start, with the log's path.
+    /// The timings from command lines logged at startup, with the log's path.
     by_starts: BTreeMap<Option<Ref>, (String, Timing)>,
 }
 
@@ -58,8 +58,7 @@ impl Timings {
         self.by_flags.entry(member).or_default().fill(with(heartbeat), with(election));
     }
 
-    /// The same of a start that a log tells of: the next start may bring other flags, so the last one of a log counts; of several logs the
-    /// newest one is entered first.
+    /// Records the timing of a logged start. Flags can change between starts, so the last start in a log wins. The newest log must be entered first.
     pub(in crate::facts) fn enter_start(
         &mut self,
         member: Option<Ref>,
@@ -76,7 +75,7 @@ impl Timings {
         }
     }
 
-    /// Timings by member, with what the logs say where flags do not.
+    /// Returns the timings by member, falling back to logs where flags are missing.
     pub(in crate::facts) fn close(self, facts: &Facts, place: impl Fn(Ref) -> MemberAt) -> BTreeMap<Option<MemberAt>, Timing> {
         let mut all: BTreeMap<Option<MemberAt>, Timing> = BTreeMap::new();
         let both = |known: Option<Known<Duration>>| known.map(|known| (known.value, known.quote));
@@ -96,12 +95,12 @@ impl Timings {
 }
 
 impl Facts {
-    /// What a member was told; nothing is known of one whose flags, settings and start were not sent.
+    /// Returns a member's timing, or `None` if the evidence lacks its flags, configuration and startup lines.
     pub fn timing_of(&self, member: Option<MemberAt>) -> Option<&Timing> {
         self.timings.get(&member)
     }
 
-    /// The election timeout of a member, or the default where nothing says otherwise.
+    /// Returns a member's election timeout, or the default if it is unknown.
     pub fn election_of(&self, member: Option<MemberAt>) -> Duration {
         self.timing_of(member).and_then(|timing| timing.election.as_ref()).map_or(DEFAULT_ELECTION, |known| known.value)
     }

@@ -1,4 +1,4 @@
-//! What members answered when they were asked how they are, and whether they serve.
+//! The results of health checks, and whether the members serve requests.
 
 use std::time::Duration;
 
@@ -10,43 +10,43 @@ use crate::{
     text::Untrusted,
 };
 
-/// What a health check found.
+/// The result of a health check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Health {
-    /// It answered that it is well.
+    /// The member answered healthy.
     Healthy,
-    /// It answered that it is not well, or did not answer in time.
+    /// The member answered unhealthy or timed out.
     Unhealthy,
-    /// Nobody could be reached there.
+    /// The endpoint could not be reached.
     Unreachable,
 }
 
 /// An answer about one member's health.
 #[derive(Clone, Debug)]
 pub struct HealthAnswer {
-    /// Whose health.
+    /// The checked member.
     pub member: MemberAt,
-    /// What was found.
+    /// The result.
     pub health: Health,
-    /// The error in its words.
+    /// The error message.
     pub error: Option<Untrusted>,
-    /// Who asked: the host on which the command ran.
+    /// The member on whose host the command ran.
     pub asked_by: Option<MemberAt>,
     /// When it was asked, where that is known.
     pub when: Option<When>,
-    /// How long the answer took, where it says so.
+    /// The response time, if reported.
     pub took: Option<Duration>,
     /// The line.
     pub quote: Quote,
 }
 
 impl HealthAnswer {
-    /// Whether the host answered that nobody listens: the process does not run, or a firewall rejects with a reset.
+    /// Whether the connection was refused: the process is not running, or a firewall rejects with a reset.
     pub fn is_refused(&self) -> bool {
         self.error.as_ref().is_some_and(|e| e.raw().contains("refused") || e.raw().contains("Couldn't connect"))
     }
 
-    /// The port at which a name led back to the host that asked, which refused: that tells of how names are resolved there. A member's own name may do so.
+    /// Returns the port if a host name resolved to loopback and the connection was refused. This points to name resolution on the querying host, although a member's own name may resolve that way.
     pub fn led_back_to(&self) -> Option<&str> {
         const HOME: &[&str] = &["dial tcp [::1]:", "dial tcp 127.0.0.1:"];
         let error = self.error.as_ref().filter(|_| self.is_refused())?.raw();
@@ -56,12 +56,12 @@ impl HealthAnswer {
         (!asked.is_empty() && !is_local(asked)).then_some(port)
     }
 
-    /// Whether etcd itself answered, if only with a refusal: then it runs and can be reached, whatever is wrong with the request.
+    /// Whether etcd itself responded, even with an error. If so, it is running and reachable.
     pub fn is_answer(&self) -> bool {
         const BY_ETCD: &[&str] = &[
             "etcdserver: ",
             "Active Alarm",
-            // The request itself went well; what etcdctl of 3.5 asks afterwards did not.
+            // The health request succeeded; the follow-up request of etcdctl 3.5 failed.
             "Unable to fetch the alarm list",
             "ALARM ",
             "RAFT NO LEADER",
@@ -73,7 +73,7 @@ impl HealthAnswer {
         self.health == Health::Healthy || self.error.as_ref().is_some_and(|e| BY_ETCD.iter().any(|words| e.raw().contains(words)))
     }
 
-    /// Whether it is the answer of `/health`, for which a member only reads.
+    /// Whether this is a healthy answer from `/health`, which only performs a read.
     pub fn is_mere_read(&self) -> bool {
         self.health == Health::Healthy && self.quote.excerpt().raw().trim_start().starts_with("{\"health\"")
     }
@@ -95,7 +95,7 @@ impl Facts {
         self.answers_of(at).find(|answer| answer.health == Health::Healthy)
     }
 
-    /// The line in which a member says that it serves clients without TLS at the address at which it was asked with TLS.
+    /// Returns the line showing that a member serves plaintext at the address that was queried with TLS.
     pub fn serves_plainly(&self, asked: &HealthAnswer) -> Option<&Quote> {
         let (_, asked_at) = asked.quote.excerpt().raw().split_once("https://")?;
         let asked_at = asked_at.split(|c: char| c.is_whitespace() || "/,;\"".contains(c)).next()?;
@@ -116,7 +116,7 @@ impl Facts {
         lines.find(|line| line.excerpt().raw().split([' ', ',', '"']).any(is_it))
     }
 
-    /// Whether any member served somebody who asked: a healthy answer, or the word of one that it knows a leader.
+    /// Whether any member gave a healthy answer or reported that it has a leader.
     pub fn is_served(&self) -> bool {
         let leads = |measured: &Measured| measured.gauge(Metric::HasLeader).is_some_and(|leader| leader > 0.0);
         self.health.iter().any(|answer| answer.health == Health::Healthy)
@@ -124,13 +124,13 @@ impl Facts {
             || self.measured.iter().any(leads)
     }
 
-    /// Whether a member committed something for somebody who asked: that takes a majority, whoever else was asked.
+    /// Whether a health check committed a proposal, which proves that a quorum exists.
     pub fn has_committed(&self) -> bool {
         let commits = |answer: &HealthAnswer| answer.quote.excerpt().raw().contains("successfully committed proposal");
         self.health.iter().any(|answer| answer.health == Health::Healthy && commits(answer))
     }
 
-    /// Whether members were asked, and something came of it: then the evidence does not rest on single lines of a log.
+    /// Whether any query to a member produced a result, so that the evidence is more than log lines.
     pub fn has_answers(&self) -> bool {
         !self.health.is_empty() || !self.statuses.is_empty() || self.asked_bare.is_some()
     }
@@ -143,7 +143,7 @@ impl Facts {
         answers.filter(|answers| !answers.is_empty())
     }
 
-    /// Whether every voter answered healthy, of whom it is known that there are no others: two endpoints that were asked can be two of five.
+    /// Whether every voter answered healthy and no voters can be missing. Two queried endpoints could be two of five.
     pub fn is_all_healthy(&self) -> bool {
         self.all_healthy().is_some() && !(self.membership_by_asking && self.expected().count() < 3)
     }

@@ -1,10 +1,10 @@
-//! What a command line lets through of what was asked: behind a filter, what does not show may still be there.
+//! Detects pipes and redirections that may hide part of a command's output.
 
-/// Programs behind a pipe that let only some lines through. `sort`, `cat`, `tee`, `column` and `jq .` hide nothing.
+/// Programs that filter their input. `sort`, `cat`, `tee`, `column` and `jq .` hide nothing.
 const FILTERS: &[&str] =
     &["grep", "egrep", "fgrep", "zgrep", "rg", "awk", "gawk", "sed", "head", "tail", "cut", "wc", "findstr", "Select-String"];
 
-/// Whether a part of the answer, or of its errors, may have been kept from the screen.
+/// Whether part of the command's output or errors may be hidden.
 pub(in crate::facts) fn hides(command: &str) -> bool {
     let first_of = |part: &str| part.split_whitespace().find(|word| *word != "sudo").map(str::to_owned);
     let is_filtered = command
@@ -12,7 +12,7 @@ pub(in crate::facts) fn hides(command: &str) -> bool {
         .skip(1)
         .filter_map(first_of)
         .any(|program| program.rsplit('/').next().is_some_and(|name| FILTERS.contains(&name)));
-    // `2>&1` shows more, not less. A `>` in a word is somebody's query.
+    // `2>&1` hides nothing. A `>` inside a word is part of a query, not a redirection.
     let is_elsewhere = command.split_whitespace().any(|word| {
         let target = word.trim_start_matches(['1', '2', '&']);
         target.starts_with('>') && target != ">&1" && target != ">&2"

@@ -1,4 +1,4 @@
-//! Alarms that members raised: which a text names, and on whom it is.
+//! Extracts alarms and the members that raised them.
 
 use crate::{
     bundle::Quote,
@@ -9,16 +9,16 @@ use crate::{
 /// An alarm that a member raised.
 #[derive(Clone, Debug)]
 pub struct AlarmSeen {
-    /// Which.
+    /// The type of alarm.
     pub kind: AlarmKind,
-    /// On whom; unknown where the text does not say.
+    /// The affected member, if the text names it.
     pub member: Option<MemberAt>,
     /// The line.
     pub quote: Quote,
 }
 
 impl Facts {
-    /// The member on whom a line says that an alarm is.
+    /// Returns the member that an alarm line refers to.
     pub fn alarmed_by(&self, line: &Quote) -> Option<MemberAt> {
         let id = alarmed_in(line.excerpt().raw())?;
         self.members.iter().position(|member| member.id == Some(id))
@@ -36,7 +36,7 @@ pub(in crate::facts) fn alarm_in(text: &str) -> Option<AlarmKind> {
     text.contains("CORRUPT").then_some(AlarmKind::Corrupt)
 }
 
-/// The id of the member whose alarm a text tells: answers and the logs of 3.0 to 3.2 have it in decimal, later logs as members are called.
+/// Parses the member id of an alarm. It is decimal in answers and in the logs of 3.0 to 3.2, and hexadecimal in later logs.
 pub(in crate::facts) fn alarmed_in(text: &str) -> Option<u64> {
     const BEFORE: [(&str, u32); 3] = [("memberID:", 10), ("raised by peer ", 16), ("\"from\":\"", 16)];
     BEFORE.iter().find_map(|(before, radix)| {

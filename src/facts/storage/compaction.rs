@@ -1,12 +1,12 @@
-//! What fills a database: old revisions that nobody compacts, or data that a defragmentation does not free.
+//! Determines why a database is full: uncompacted revisions, or live data that defragmentation cannot free.
 
 use crate::{catalog::msg, facts::Facts};
 
-/// The share of a file from which on what it holds leaves nothing to free.
+/// The in-use share of the database file above which there is little to free.
 const MOST: f64 = 0.8;
 
 impl Facts {
-    /// Whether members tell that nobody ever compacted their history: -1 and 0 mean that.
+    /// Whether members report that their history was never compacted (compact revision -1 or 0).
     pub fn was_never_compacted(&self) -> bool {
         let mut told = self.hashes.iter().filter_map(|hash| hash.compact_revision).peekable();
         told.peek().is_some() && told.all(|revision| revision <= 0)
@@ -23,12 +23,12 @@ impl Facts {
     }
 }
 
-/// A size in a line about a defragmentation.
+/// Parses a size field from a defragmentation log line.
 fn size(line: &str, of: &str) -> Option<f64> {
     let name =
         if of == "-in-use" { "\"current-db-size-in-use-bytes\":".to_owned() } else { format!("\"current-db-size-bytes{of}\":") };
     let (_, behind) = line.split_once(&name)?;
-    // A quote may end within the number.
+    // The excerpt may be truncated in the middle of the number.
     let (number, _) = behind.split_once([',', '}'])?;
     number.parse().ok()
 }

@@ -1,13 +1,12 @@
-//! What listings of data directories lack.
+//! Detects missing files in listings of data directories.
 
 use crate::{bundle::Quote, facts::Facts, parse::host::listing::Listing, text::Untrusted};
 
-/// Write-ahead logs that a purge leaves, at least, where no command line tells: `--max-wals`, 5 by default since 2.0.
+/// The number of WAL files that a purge keeps by default (`--max-wals`, 5 since 2.0).
 const PURGE_LEAVES: usize = 5;
 
 impl Facts {
-    /// A listing of a host's data directory in which the older write-ahead logs were purged, and without any snapshot: etcd purges them only
-    /// when a snapshot holds what they said. Fewer logs than a purge leaves mean that somebody took them away.
+    /// Returns a listing of the host with purged WAL files but no snapshot; etcd only purges files that a snapshot covers. Fewer files than a purge keeps mean that they were deleted by hand instead.
     pub fn lacks_snapshots(&self, host: &Untrusted) -> Option<&Quote> {
         let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
         let without = of_host.filter(|listing| listing.snap_folder.is_some() && !listing.has_snap());
@@ -18,13 +17,12 @@ impl Facts {
             .map(|(_, quote)| quote)
     }
 
-    /// Whether a host's data directory has a write-ahead log: then etcd goes on with the cluster of which that is.
+    /// Whether a host's data directory has a WAL. If so, etcd resumes the cluster recorded in it.
     pub fn has_wal(&self, host: &Untrusted) -> bool {
         self.listings.iter().any(|(of, listing)| of.as_ref() == Some(host) && listing.wals() > 0)
     }
 
-    /// A listing of a host's data directory whose first write-ahead log is not there: no snapshot holds what it said, and there are too few others for a
-    /// purge to have taken it.
+    /// Returns a listing of the host whose first WAL file is missing, although no snapshot covers it and too few files remain for a purge.
     pub fn lacks_first_wal(&self, host: &Untrusted) -> Option<&Quote> {
         let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
         let is_whole = |listing: &&Listing| listing.snap_folder.is_some() && !listing.has_snap();
@@ -37,28 +35,27 @@ impl Facts {
             .map(|(_, quote)| quote)
     }
 
-    /// A listing of a host's data directory in which a file within the sequence of write-ahead logs is not there.
+    /// Returns a listing of the host with a gap in the sequence of WAL files.
     pub fn lacks_wal(&self, host: &Untrusted) -> Option<&Quote> {
         self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.behind_hole())
     }
 
-    /// The average size in bytes of what clients write, by a listing of write-ahead logs, where that is large.
+    /// Returns the average entry size in bytes, estimated from a listing of WAL files, if it is large.
     pub fn large_entries(&self) -> Option<(u64, &Quote)> {
-        /// etcd begins a new file once one has so many bytes (`SegmentSizeBytes`, since 2.2).
+        /// The size at which etcd starts a new WAL file (`SegmentSizeBytes`, since 2.2).
         const SEGMENT: u64 = 64_000_000;
-        /// An object of Kubernetes has some kilobytes.
+        /// The threshold for a large entry. A typical Kubernetes object has a few kilobytes.
         const LARGE: u64 = 32_000;
         let entries = self.listings.iter().filter_map(|(_, listing)| listing.entries_per_wal());
         entries.map(|(entries, quote)| (SEGMENT / entries.max(1), quote)).find(|(size, _)| *size >= LARGE)
     }
 
-    /// A listing of a host's data directory whose folder for the write-ahead log was emptied.
+    /// Returns a listing of the host whose WAL directory was emptied.
     pub fn has_emptied_wal(&self, host: &Untrusted) -> Option<&Quote> {
         self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.emptied_wal())
     }
 
-    /// A listing in which every snapshot was put aside as broken, though the log no longer reaches back to its first entry. It is of that
-    /// host, or of nobody whose name is known.
+    /// Returns a listing in which every snapshot is marked broken and the WAL no longer starts at the first entry. The listing is from `host` or from an unknown host.
     pub fn has_only_broken_snapshots(&self, host: Option<&Untrusted>) -> Option<&Quote> {
         let is_its = |of: &Option<Untrusted>| of.is_none() || host.is_none() || of.as_ref() == host;
         let listings = self.listings.iter().filter(|(of, _)| is_its(of)).map(|(_, listing)| listing);

@@ -8,10 +8,10 @@ use crate::{
     facts::{Facts, HashOf, MemberAt},
 };
 
-/// A hash of which neither the answer nor the command tells the revision.
+/// A hash whose revision appears in neither the answer nor the command.
 #[derive(Clone, Debug)]
 pub struct BareHash {
-    /// Whose.
+    /// The member that returned the hash.
     pub member: MemberAt,
     /// CRC-32 over the keys.
     pub hash: u32,
@@ -19,22 +19,21 @@ pub struct BareHash {
     pub quote: Quote,
 }
 
-/// One member whose hash is not that of the others, which agree.
+/// A member whose hash differs from the one that all others agree on.
 #[derive(Clone, Debug)]
 pub struct Dissent<'a> {
     /// The member.
     pub member: MemberAt,
-    /// What all were told to have, in the order in which they were asked.
+    /// The hashes of all members, in query order.
     pub hashes: Vec<&'a BareHash>,
-    /// Whether a write that came in between cannot be the reason: the others had one hash before and after it, or it was alone twice.
+    /// Whether a concurrent write is ruled out: the members queried before and after agree, or this member differed twice.
     pub is_sure: bool,
 }
 
 impl Facts {
-    /// Hashes that can be compared: of one revision and one compact revision, the newest first. Where the revision is not exact and writes
-    /// come in, which shows where such revisions differ, only a hash that its member gave twice for one revision counts; and where it
-    /// gave two hashes for one revision, nothing follows from that revision. Members that refuse each other as of different clusters have different data
-    /// as a matter of course.
+    /// Returns groups of hashes with the same revision and compact revision, newest first.
+    ///
+    /// If revisions are inexact and vary because of writes, a hash only counts if its member returned it twice. A group in which one member returned two different hashes is dropped. After a cluster id mismatch, hashes are only compared within each cluster.
     pub fn comparable_hashes(&self) -> Vec<Vec<&HashOf>> {
         let is_split = self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).next().is_some();
         let mut groups = BTreeMap::<_, Vec<&HashOf>>::new();
@@ -62,12 +61,12 @@ impl Facts {
             .find_map(|group| group.iter().copied().find_map(|a| group.iter().copied().find(|b| differ(a, b)).map(|b| (a, b))))
     }
 
-    /// The member that stands alone with its hash, where the last answers show one. Where all differ, writes came in between.
+    /// Returns the one member whose hash differs in the last round of answers. If all hashes differ, writes happened in between.
     pub fn dissent(&self) -> Option<Dissent<'_>> {
         let mut rounds: Vec<Vec<&BareHash>> = Vec::new();
         for hash in &self.bare_hashes {
             let path = |hash: &BareHash| hash.quote.citation().path().to_owned();
-            // Who is asked a second time begins the next round.
+            // A member queried for the second time starts a new round.
             match rounds.last_mut().filter(|round| round.iter().all(|h| h.member != hash.member && path(h) == path(hash))) {
                 Some(round) => round.push(hash),
                 None => rounds.push(vec![hash]),
@@ -84,7 +83,7 @@ impl Facts {
     }
 }
 
-/// The place of the one hash that differs from all others, of three or more.
+/// Returns the index of the only hash that differs from the rest, given three or more.
 fn alone(round: &[&BareHash]) -> Option<usize> {
     let same = |hash: &BareHash| round.iter().filter(|other| other.hash == hash.hash).count();
     let odd = round.iter().position(|hash| same(hash) == 1)?;

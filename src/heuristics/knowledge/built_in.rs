@@ -1,5 +1,4 @@
-//! The program's own tables as constants, which the build makes of `texts.tsv` and `classifier.tsv` (`build/texts.rs`). To read them at each start took
-//! more than half of the instructions for a short log.
+//! The built-in tables as constants, generated from `texts.tsv` and `classifier.tsv` by `build/texts.rs`. Parsing them at startup would take more than half of the instructions for a short log.
 
 use std::borrow::Cow;
 
@@ -11,7 +10,7 @@ use crate::{
     heuristics::classifier::model::{Feature, Likeness},
 };
 
-/// The table of signs, and behind it those of the rows' own texts.
+/// The sign definitions, followed by the generated ones for patterns that belong to a single rule.
 pub(crate) const SIGNS: &str =
     concat!(include_str!("../../catalog/signs/signs.toml"), include_str!(concat!(env!("OUT_DIR"), "/signs.toml")));
 

@@ -1,4 +1,4 @@
-//! What is known of etcd's troubles, as tables: which text shows which sign, and what people say.
+//! The knowledge tables: which patterns indicate which signs, and which phrases users write.
 //!
 //! A further text is a row of `texts.tsv` or a message's `sign` line, which the build reads; a test reads the other tables. Both name the file and line of a
 //! mistake. What a site knows of its own is read by the same readers.
@@ -20,27 +20,27 @@ use crate::catalog::{
 
 use crate::catalog::signs::index::{Index, Texts, choose_words};
 
-/// The tables.
+/// The tables of signs, patterns, phrases, known bugs and classifier weights.
 #[derive(Clone, Debug)]
 pub struct Knowledge {
     /// Kinds of signs.
     pub kinds: Vec<Kind>,
-    /// Read when it is first needed: most of a report on a log would be spent on it.
+    /// The phrase table. Parsed on first use, because parsing would dominate the time to analyze a log.
     speech: OnceLock<Speech>,
-    /// Published defects. What they print are signs behind those of the table, one for each.
+    /// The known bugs. Each has one sign, numbered after those in `kinds`.
     pub defects: Arc<[Defect]>,
-    /// What speaks for each cause in earlier reports.
+    /// The classifier trained on earlier reports.
     pub likeness: Arc<Likeness>,
-    /// The same ideas of people's speech there, by their places here; sought when a report is compared.
+    /// The classifier feature of each idea in the phrase table, computed on first use.
     ideas: OnceLock<Arc<[Option<FeatureAt>]>>,
-    /// The texts behind those of the program's own table: of defects, and of a site.
+    /// The patterns of known bugs and site tables, numbered after the built-in ones.
     added: Vec<Text>,
     index: Index,
 }
 
 static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::nothing())));
 
-/// The program's own tables.
+/// Loads the built-in tables.
 fn read() -> Result<Knowledge, Mistake> {
     let kinds = definition::read("signs.toml", built_in::SIGNS)?;
     let mut known = Knowledge { kinds, ..Knowledge::nothing() };
@@ -55,7 +55,7 @@ fn read_speech(kinds: &[Kind]) -> Result<Speech, Mistake> {
 }
 
 impl Knowledge {
-    /// What the program knows by itself.
+    /// Returns the built-in tables.
     pub fn built_in() -> Arc<Self> {
         BUILT_IN.clone()
     }
@@ -72,16 +72,15 @@ impl Knowledge {
         }
     }
 
-    /// What people say.
+    /// Returns the phrase table.
     pub fn speech(&self) -> &Speech {
         self.speech.get_or_init(|| read_speech(&self.kinds).unwrap_or_else(|_| Speech::silent()))
     }
 
-    /// The same, with a table of a site: texts, with the columns `sign`, `degree` and `text`, defects, with those of `defects.tsv`, or what its own reports
-    /// teach, with those of `classifier.tsv`.
+    /// Returns a copy extended with a site-specific table. The columns determine its type: `sign`, `degree` and `text` for patterns, those of `defects.tsv` for bugs, or those of `classifier.tsv` for classifier weights.
     ///
     /// # Errors
-    /// Where a row cannot be read, with its line.
+    /// Returns the line of the first invalid row.
     pub fn with(&self, file: &str, table: &str) -> Result<Self, Mistake> {
         let mut known = self.clone();
         if model::is_table(table) {
@@ -97,7 +96,7 @@ impl Knowledge {
         Ok(known)
     }
 
-    /// Adds defects, and their texts, which are not in the index yet. One with a known name takes the place of the known one.
+    /// Adds bugs and their patterns without updating the index. A bug with an existing id replaces the old one.
     fn add_defects(&mut self, file: &str, table: &str) -> Result<(), Mistake> {
         let (mut defects, mut texts) = (self.defects.to_vec(), Vec::new());
         let (first, columns) = (self.kinds.len(), table::columns(table));
@@ -126,30 +125,30 @@ impl Knowledge {
         Ok(())
     }
 
-    /// What a line that is spelt plainly has of the table of likeness: words, and the ideas in them.
+    /// Yields the classifier features (words and ideas) of a normalized line.
     pub fn features<'a>(&'a self, line: &'a str) -> impl Iterator<Item = FeatureAt> + 'a {
         let known = self.ideas.get_or_init(|| self.ideas().map(|name| self.likeness.feature(&name)).collect());
         let ideas = self.speech().ideas_in(line).filter_map(|at| known.get(at).copied().flatten());
         words(line).filter_map(|word| self.likeness.feature(word)).chain(ideas)
     }
 
-    /// All names of ideas, as the table of likeness has them.
+    /// Yields the names of all ideas as they appear in the classifier table.
     pub fn ideas(&self) -> impl Iterator<Item = String> {
         self.speech().ideas.iter().map(|name| format!("<{name}>"))
     }
 
-    /// The place of the defect that a sign is of.
+    /// Returns the index of the bug that a sign belongs to.
     pub fn defect_of(&self, sign: SignAt) -> Option<usize> {
         usize::from(sign).checked_sub(self.kinds.len()).filter(|at| *at < self.defects.len())
     }
 
-    /// A kind of sign by its name.
+    /// Looks up a sign by name.
     pub fn sign(&self, name: &str) -> Option<SignAt> {
         let at = self.kinds.iter().position(|kind| &*kind.name == name);
         at.and_then(|at| SignAt::try_from(at).ok())
     }
 
-    /// A kind of sign.
+    /// Returns the definition of a sign.
     pub fn kind(&self, sign: SignAt) -> Option<&Kind> {
         self.kinds.get(usize::from(sign))
     }
@@ -158,12 +157,12 @@ impl Knowledge {
         Texts(built_in::TEXTS, &self.added)
     }
 
-    /// A text.
+    /// Returns a pattern by its index.
     pub fn text(&self, at: TextAt) -> Option<&Text> {
         self.texts().get(at)
     }
 
-    /// The texts in a line that is spelt plainly, and whether a line that differs from it in digits alone could have others.
+    /// Returns the patterns in a normalized line, and whether a line that differs only in digits could match others.
     pub fn find(&self, line: &str) -> (Vec<TextAt>, bool) {
         let (mut found, mut varies) = (Vec::new(), false);
         self.index.near(line, |at, near| {
@@ -181,7 +180,7 @@ impl Knowledge {
         (found, varies)
     }
 
-    /// Texts that the end of the evidence breaks off, if what is there can be but one sign.
+    /// Returns the patterns cut off by the end of `line`, provided they all belong to the same sign.
     pub fn broken_off(&self, line: &str) -> Vec<TextAt> {
         let found = self.index.broken_off(line, self.texts());
         let is_one = found.iter().all(|(_, text)| Some(text.sign) == found.first().map(|(_, first)| first.sign));

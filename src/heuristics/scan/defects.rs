@@ -1,4 +1,4 @@
-//! Lines that published defects print. Whether one of them is the cause says a rule: it knows which releases are there.
+//! Collects the lines that known etcd bugs print. A rule decides whether a bug is the cause, based on the releases in use.
 
 use super::observed::{Heard, Sign};
 use crate::{
@@ -10,11 +10,11 @@ use crate::{
 };
 
 impl Heard {
-    /// The lines by defect, and the releases that are named anywhere.
+    /// Returns the matching lines of each known bug, and all releases mentioned in the evidence.
     pub fn defects(&self, knowledge: &Knowledge) -> Defects {
         let line = |(sign, heard): (&SignAt, &Sign)| {
             let is_its_own = heard.degree == Degree::Proves;
-            // What etcd merely reports has reasons without a defect.
+            // An ordinary error message can also have causes other than a bug.
             let first = heard.quotes.first()?;
             let is_panic = first.excerpt().raw().contains("panic");
             let is_unlike_others = is_its_own && is_panic && !self.shows_a_cause(first);
@@ -30,7 +30,7 @@ impl Heard {
         Defects { all: knowledge.defects.clone(), lines, releases: self.releases.iter().copied().collect() }
     }
 
-    /// Whether a line shows a cause that needs no defect. That something ended, or does not answer, is none.
+    /// Whether a line shows a cause other than a bug. An exit or an unresponsive member is not a cause.
     fn shows_a_cause(&self, quote: &Quote) -> bool {
         let is_cause = |sign: &SignAt| RULES.iter().any(|rule| !rule.is(Trait::State) && rule.signs.proved_by.contains(sign));
         let is_it = |(sign, heard): (&SignAt, &Sign)| {
@@ -42,9 +42,9 @@ impl Heard {
     }
 }
 
-/// Where no release is named, a line that a defect prints is a lead and no more.
+/// Adds a weak sign for a line that a known bug prints, if the evidence mentions no release.
 pub(crate) fn unplaced(heard: &mut Heard, knowledge: &Knowledge) {
-    // What is known to be harmless by its whole line needs no defect either.
+    // A line that is known to be harmless needs no bug to explain it.
     let is_harmless = |line: &Sign| {
         let same = |sign: &Sign| sign.quotes.first().zip(line.quotes.first()).is_some_and(|(a, b)| a.citation() == b.citation());
         heard.signs.values().any(|sign| sign.degree == Degree::Harmless && !sign.is_told && same(sign))

@@ -1,36 +1,36 @@
-//! Lines that say what an earlier one says: most of a long log is looked at once.
+//! Caches the signs of similar lines, so that each kind of line in a long log is analyzed once.
 
 use std::{collections::BTreeMap, rc::Rc};
 
 use super::scanner::Said;
 
-/// Most lines that are remembered.
+/// Maximum number of cached lines.
 const MOST_SHAPES: usize = 4096;
 
-/// What is known of a line before it is read.
+/// The result of looking up a line in the cache.
 pub(crate) enum Known {
-    /// Nothing.
+    /// The line is not cached.
     Not,
-    /// It differs from an earlier one in figures, and these do not matter.
+    /// The line differs from a cached one only in digits that do not affect its signs.
     Alike(Rc<Said>),
-    /// It is an earlier one over again, at another time.
+    /// The line differs from a cached one only in its timestamp or process id.
     Again(Rc<Said>),
 }
 
-/// A line without its figures, and what all that differ in those alone say; nothing where a figure decides.
+/// A line without its digits, and the signs of all such lines (`None` if the digits matter).
 type Alike = (Box<[u8]>, Option<Rc<Said>>);
 
-/// What lines say, by a number for what they look like.
+/// The signs of earlier lines, keyed by a hash of the stripped line.
 #[derive(Debug, Default)]
 pub(crate) struct Shapes {
     alike: BTreeMap<u64, Alike>,
-    /// Those, without their times alone.
+    /// The lines whose digits matter, with only their timestamps stripped.
     again: BTreeMap<u64, (Box<[u8]>, Rc<Said>)>,
     shape: Vec<u8>,
 }
 
 impl Shapes {
-    /// What is known of a line, and a number that is the same for lines that differ in figures alone.
+    /// Looks up a line. Also returns a hash that is equal for lines that differ only in digits.
     pub(crate) fn find(&mut self, line: &str) -> (u64, Known) {
         but_for_figures(line, &mut self.shape);
         let number = number_of(&self.shape);
@@ -46,7 +46,7 @@ impl Shapes {
         (number, known)
     }
 
-    /// Remembers what a line says, and whether one with other figures could say something else.
+    /// Caches the signs of a line. `varies` is whether other digits could produce other signs.
     pub(crate) fn keep(&mut self, line: &str, said: Said, varies: bool) -> Rc<Said> {
         let said = Rc::new(said);
         but_for_figures(line, &mut self.shape);
@@ -66,7 +66,7 @@ impl Shapes {
     }
 }
 
-/// Puts a line without its digits into `shape`. One right behind a letter belongs to a name: `k3s`, `v2`, `x509`.
+/// Writes the line to `shape` without its digits. A digit directly after a letter is kept as part of a name: `k3s`, `v2`, `x509`.
 fn but_for_figures(line: &str, shape: &mut Vec<u8>) {
     shape.clear();
     shape.resize(line.len() + size_of::<u64>(), 0);
@@ -82,7 +82,7 @@ fn but_for_figures(line: &str, shape: &mut Vec<u8>) {
         }
         let mut kept = 0;
         for byte in word {
-            // A digit is written, too, and the next byte takes its place: that costs less than to ask.
+            // Write digits too and let the next byte overwrite them; that is faster than branching.
             if let Some(place) = room.get_mut(kept % 8) {
                 *place = *byte;
             }
@@ -101,13 +101,12 @@ fn has_digit(word: [u8; 8]) -> bool {
     above_zero.wrapping_sub(ONES * 10) & !above_zero & (ONES * 0x80) != 0
 }
 
-/// Puts a line without its times into `shape`: `2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`, `E0828 09:36:01`, `2026/08/28 09:36:01`, and without the number of its process
-/// behind such a one: `etcd[812]:`.
+/// Writes the line to `shape` without its timestamps (`2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`, `E0828 09:36:01`, `2026/08/28 09:36:01`) and process id (`etcd[812]:`).
 fn but_for_times(line: &str, shape: &mut Vec<u8>) {
     let is_of_time = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b':' | b'.' | b'-' | b'/' | b'+' | b'T' | b'Z' | b',');
     let line = line.as_bytes();
     shape.clear();
-    // Up to here the line is in the shape. Both a time and the number of a process have a colon.
+    // The bytes before `done` have been handled. Both timestamps and process ids come with a colon.
     let mut done = 0;
     for colon in memchr::memchr_iter(b':', line) {
         let (Some(before), Some(behind)) = (line.get(done..colon), line.get(colon..)) else { continue };
@@ -120,7 +119,7 @@ fn but_for_times(line: &str, shape: &mut Vec<u8>) {
             let figures = before.get(without_end(before, is_of_time).len()..).unwrap_or_default();
             let first = figures.iter().position(u8::is_ascii_digit).unwrap_or(figures.len());
             let before = before.get(..before.len() - figures.len() + first).unwrap_or_default();
-            // The day, where a blank stands behind it.
+            // Also strip a date that is separated from the time by a space.
             let is_of_day = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b'-' | b'/');
             let undated = before.strip_suffix(b" ").map(|dated| (dated, without_end(dated, is_of_day)));
             let undated = undated.filter(|(dated, undated)| matches!(dated.len() - undated.len(), 1..=4 | 10));
@@ -131,17 +130,17 @@ fn but_for_times(line: &str, shape: &mut Vec<u8>) {
     shape.extend_from_slice(line.get(done..).unwrap_or_default());
 }
 
-/// A text without the bytes of some kind at its end.
+/// Trims the trailing bytes that match a predicate.
 fn without_end(text: &[u8], is_of_end: impl Fn(&u8) -> bool) -> &[u8] {
     text.get(..text.iter().rposition(|byte| !is_of_end(byte)).map_or(0, |at| at + 1)).unwrap_or_default()
 }
 
-/// Whether it is a time of day: `09:36:01`.
+/// Whether `text` is a time of day: `09:36:01`.
 fn is_time(text: &[u8]) -> bool {
     matches!(text, [b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9'])
 }
 
-/// A number that hardly two shapes have in common.
+/// Hashes a stripped line.
 fn number_of(shape: &[u8]) -> u64 {
     const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
     let (words, rest) = shape.as_chunks();

@@ -1,4 +1,4 @@
-//! What was heard in texts: signs, each with how far, how often, when and about whom its lines show it.
+//! The signs observed in texts, each with its strength, count, times and hosts.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,69 +14,69 @@ use crate::{
     rules::Rule,
 };
 
-/// A place in the order of lines: the time, and the number of the line.
+/// The position of a line: its time and its line number.
 pub(crate) type Place = (LineTime, u64);
 
-/// After all lines: what somebody tells, and what was measured.
+/// The position after all lines, used for signs from prose and from measurements.
 pub(crate) const LAST: Place = (LineTime::NOW, u64::MAX);
 
-/// Most lines that are quoted for a sign.
+/// Maximum number of lines quoted for a sign.
 const MOST_QUOTES: usize = 4;
-/// Most addresses that are kept for a sign.
+/// Maximum number of addresses kept for a sign.
 pub(crate) const MOST_ADDRESSES: usize = 20;
 
-/// One sign, as lines show it.
+/// The occurrences of one sign.
 #[derive(Clone, Debug)]
 pub struct Sign {
-    /// How far its best line shows it.
+    /// The strength of the strongest matching line.
     pub degree: Degree,
-    /// How many lines.
+    /// The number of matching lines.
     pub count: u64,
-    /// Hosts that its lines name.
+    /// The hosts named in the matching lines.
     pub about: BTreeSet<Box<str>>,
-    /// The first lines, one for each text.
+    /// The first matching line of each pattern.
     pub quotes: Vec<Quote>,
-    /// It stands in nobody's log, but in a sentence.
+    /// Whether the sign comes from the user's prose rather than from program output.
     pub is_told: bool,
-    /// No line of it names etcd.
+    /// Whether none of the matching lines mentions etcd.
     pub is_others: bool,
     pub(crate) texts: BTreeSet<TextAt>,
     pub(crate) first: Place,
     pub(crate) last: Place,
     /// The longest time between two of its lines, in seconds.
     pub(crate) pause: u64,
-    /// For how long the program that printed its last line went on without another one, in seconds.
+    /// How long the program kept logging after the last matching line, in seconds.
     pub(crate) silence: u64,
 }
 
-/// What texts say.
+/// The signs and related observations from one or more texts.
 #[derive(Clone, Debug, Default)]
 pub struct Heard {
     pub(crate) signs: BTreeMap<SignAt, Sign>,
-    /// Releases of etcd that are named.
+    /// The etcd releases mentioned.
     pub(crate) releases: BTreeSet<[u8; 3]>,
-    /// Minor releases that stand behind etcd's name, each with the first line that has it.
+    /// The minor releases that follow the word "etcd", each with the first line that mentions it.
     pub(crate) minors: BTreeMap<[u8; 2], Quote>,
-    /// Something names etcd, or a port of its own.
+    /// Whether any line mentions etcd or one of its ports.
     pub is_about_etcd: bool,
-    /// Members that somebody speaks of, and those of them that are gone.
+    /// The number of members according to the user, and how many of them are down.
     pub(crate) members: (u8, u8),
-    /// Somebody stopped them himself.
+    /// Whether the user stopped those members on purpose.
     pub is_stopped: bool,
-    /// Signs that a whole text shows, by ideas that no other trouble has together.
+    /// The signs recognized from a whole text, by a combination of ideas unique to one problem.
     pub(crate) recognised: BTreeSet<SignAt>,
-    /// The line in which somebody says so.
+    /// The line cited for the user's statement that members are down.
     pub(crate) said_gone: Option<Quote>,
-    /// Somebody tells something in sentences.
+    /// Whether the user describes the situation in sentences.
     pub has_speech: bool,
-    /// What of it earlier reports had.
+    /// The classifier features of the texts.
     pub(crate) common: Common,
-    /// The latest time in it.
+    /// The latest timestamp in the text.
     pub(crate) end: Option<LineTime>,
 }
 
 impl Heard {
-    /// Adds what another text says.
+    /// Merges the signs of another text.
     pub fn add(&mut self, other: Self) {
         for (kind, sign) in other.signs {
             self.note(kind, sign);
@@ -94,7 +94,7 @@ impl Heard {
         self.common.add(other.common);
     }
 
-    /// Whether etcd needs about half a second or more for a read, and not only as its host booted.
+    /// Whether reads take about half a second or more, and not only while the host was booting.
     pub fn reads_late(&self, knowledge: &Knowledge) -> bool {
         let late = knowledge.kind(sign::READ_LATE).zip(self.signs.get(&sign::READ_LATE));
         late.is_some_and(|(kind, sign)| !fell_silent(kind, sign))
@@ -110,35 +110,35 @@ impl Heard {
         Rule::of(code).is_some_and(|rule| rule.signs.own().any(|at| self.recognised.contains(at)))
     }
 
-    /// Whether the alert was sent that takes ended watches for failed requests.
+    /// Whether the evidence contains the alert that counts closed watches as failed requests.
     pub fn has_alert_of_watches(&self) -> bool {
         [sign::FAILED_CALLS_ALERT, sign::WATCH_ALERT].iter().all(|at| self.signs.contains_key(at))
     }
 
-    /// Whether somebody tells that so many members are gone that no majority is left. A cluster has three where nobody says how many.
+    /// Whether the user reports too many members down for a quorum. Assumes three members if the size is not given.
     pub fn lacks_majority(&self) -> bool {
         let (members, gone) = self.members;
         gone > 0 && 2 * gone >= if members > 1 { members } else { 3 }
     }
 
-    /// The same, where the number of members is told too.
+    /// Like [`Self::lacks_majority`], but only if the user also gives the cluster size.
     pub fn tells_of_no_majority(&self) -> bool {
         self.members.0 > 1 && self.lacks_majority()
     }
 
-    /// Whether somebody tells that the trouble comes and goes.
+    /// Whether the user reports that the problem is intermittent.
     pub fn comes_and_goes(&self) -> bool {
         self.signs.contains_key(&sign::COMES_AND_GOES)
     }
 
-    /// A later log of the same program shows how it went on.
+    /// Extends each dated sign's silence to the end of a later log of the same program.
     pub fn goes_on_in(&mut self, later: &Self) {
         let Some((end, until)) = self.end.zip(later.end) else { return };
         let more = until.seconds_since(end);
         self.signs.values_mut().filter(|sign| sign.last.0 != LineTime::NOW).for_each(|sign| sign.silence += more);
     }
 
-    /// Forgets the signs that nothing but these lines show.
+    /// Removes the signs that occur only in these line ranges.
     pub(crate) fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
         let is_said = |quote: &Quote| !is_within(measured, quote);
         self.signs.retain(|_, sign| {
@@ -155,7 +155,7 @@ impl Heard {
             self.signs.insert(kind, sign);
             return;
         };
-        // What a program says counts more than what somebody tells of it.
+        // Program output takes precedence over the user's description.
         match (known.is_told, sign.is_told) {
             (true, false) => return *known = sign,
             (false, true) => return,
@@ -167,7 +167,7 @@ impl Heard {
         known.count = known.count.saturating_add(sign.count);
         known.first = known.first.min(sign.first);
         known.last = known.last.max(sign.last);
-        // Of several programs one that was told so at its end is enough.
+        // With several programs, the sign is ongoing if any one of them printed it recently.
         (known.pause, known.silence) = (known.pause.max(sign.pause), known.silence.min(sign.silence));
         if sign.texts.iter().any(|text| !known.texts.contains(text)) || known.quotes.is_empty() {
             known.quotes.extend(sign.quotes);
@@ -181,13 +181,13 @@ impl Heard {
     }
 }
 
-/// Whether a line is one of those, which come by rising number.
+/// Whether a line number is in one of the ranges, which must be sorted.
 fn covers(lines: &[RangeInclusive<u64>], number: u64) -> bool {
     let next = lines.partition_point(|range| *range.start() <= number);
     next.checked_sub(1).and_then(|at| lines.get(at)).is_some_and(|range| range.contains(&number))
 }
 
-/// Whether what is quoted stands in one of those lines.
+/// Whether the quoted line is in one of the ranges.
 pub(crate) fn is_within(lines: &[RangeInclusive<u64>], quote: &Quote) -> bool {
     covers(lines, quote.citation().line())
 }
