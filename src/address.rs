@@ -2,7 +2,7 @@
 
 use std::net::Ipv6Addr;
 
-/// `host:port` of a URL, or of an endpoint without scheme; who logs in there is no part of it.
+/// Returns the `host:port` of a URL or of an endpoint without a scheme, excluding any credentials.
 pub fn address_of(url: &str) -> &str {
     let behind = url.split_once("://").map_or(url, |(_, rest)| rest);
     let at = behind.split('/').next().unwrap_or_default();
@@ -23,14 +23,14 @@ pub fn host_of(address: &str) -> &str {
 /// Whether a host, with or without a port, is on the loopback interface.
 pub fn is_loopback(address: &str) -> bool {
     let host = host_of(address);
-    // Not parsed as IPv4, because people mask digits: `127.0.x.x`. Three dots tell it from a duration such as `127.5ms`.
+    // Not parsed as IPv4, because users mask digits: `127.0.x.x`. Three dots distinguish it from a duration such as `127.5ms`.
     let is_ipv4 = host.starts_with("127.") && host.matches('.').count() >= 3;
     is_ipv4
         || ["localhost", "localhost.localdomain"].iter().any(|name| host.eq_ignore_ascii_case(name))
         || host.parse::<Ipv6Addr>().is_ok_and(|ip| ip.to_canonical().is_loopback())
 }
 
-/// Whether an address says nothing about which machine it is: loopback, all interfaces, or no host at all.
+/// Whether an address does not identify a machine: loopback, all interfaces, or no host at all.
 pub fn is_local(address: &str) -> bool {
     is_loopback(address) || matches!(host_of(address), "" | "0.0.0.0" | "::")
 }

@@ -1,25 +1,25 @@
-//! Later good signs: what a fault would have prevented, and happened after it.
+//! Finds evidence of recovery: later events that a fault would have prevented.
 
 use std::cmp::Ordering;
 
 use super::{Facts, HealthAnswer, MemberLog};
 use crate::{bundle::Quote, catalog::messages::Class, parse::logbook::Mark};
 
-/// A good sign that came after a fault.
+/// Evidence that a member recovered from a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Cure {
     /// The member answered healthy when the evidence was gathered.
     Healthy(Quote),
-    /// The member's own log goes on: it opened its data and took part again.
+    /// The member's log shows that it opened its data and served again.
     Serving(Mark),
-    /// All members of the cluster answered healthy. Cures also what cannot be joined with one of them.
+    /// All members answered healthy. This also covers a log that cannot be matched to a member.
     AllHealthy(Vec<Quote>),
 }
 
 impl Facts {
-    /// A good sign after a failure to start, to be reached or to serve.
+    /// Returns evidence of recovery after a member failed to start, be reached or serve.
     ///
-    /// Answers of commands are later than log lines gathered before them, unless dates contradict.
+    /// Command output is assumed to be later than log lines, unless timestamps show otherwise.
     pub fn cure_of_start(&self, log: &MemberLog, fault: &Mark) -> Option<Cure> {
         let own =
             log.member.and_then(|at| self.answers_of(at).find(|a| a.health == super::Health::Healthy && !is_before(a, fault)));
@@ -29,7 +29,7 @@ impl Facts {
         if let Some(mark) = self.serving_after(log, fault) {
             return Some(Cure::Serving(mark));
         }
-        // Somebody who may be one of the members; a stranger with a name and an id of its own is none.
+        // Only applies to a writer that may be one of the members, not to one with its own name and id.
         let is_apart = log.member.is_none_or(|at| self.member(at).is_none_or(|m| !m.maybe.is_empty()));
         let all = self.all_healthy().filter(|answers| is_apart && answers.iter().all(|a| !is_before(a, fault)))?;
         let mut quotes: Vec<Quote> = all.into_iter().map(|a| a.quote.clone()).collect();

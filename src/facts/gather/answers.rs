@@ -1,4 +1,4 @@
-//! What etcd answered to etcdctl and curl: whom an answer is about, and what it says of that one.
+//! Records etcd's answers to etcdctl and curl, and attributes each to a member.
 
 use super::{About, Gathering, Setting};
 use crate::{
@@ -17,17 +17,17 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most warnings of client libraries that are kept: a client that fails says the same for hours.
+/// Maximum number of client library warnings kept. A failing client repeats the same one for hours.
 const MOST_WARNINGS: usize = 1_000;
 
 /// etcd's port for clients.
 const CLIENT_PORT: &str = ":2379";
 
-/// How curl ends where it asked nobody: a certificate, a key or an authority's file that it may not read, a URL that is none.
+/// curl exit codes for errors before any request: an invalid URL, or an unreadable certificate, key or CA file.
 const NEVER_ASKED: &[u8] = &[1, 2, 3, 58, 77];
 
 impl Gathering {
-    /// Whom a command that asks one etcd is about: the address in it, or the host on which it ran.
+    /// Returns the member that a command queried: the one at its URL, otherwise the one on the host where it ran.
     pub(super) fn subject(&mut self, setting: &Setting, id: Option<u64>) -> Option<Ref> {
         let url = setting.command.as_ref().and_then(|command| url_in(command.raw()));
         let claim = match url {
@@ -39,8 +39,7 @@ impl Gathering {
         self.registry.claim(claim)
     }
 
-    /// Whose metrics these are, by the name under which they were gathered: an address, a pod's name, a host's. Where nobody else is in a text that is of
-    /// a known host, they are that host's.
+    /// Returns the member for a metrics instance name, which is an address, pod or host. The only instance in a text from a known host belongs to that host.
     pub(super) fn instance(&mut self, instance: &Instance, setting: &Setting, id: Option<u64>) -> Option<Ref> {
         let name = instance.name.raw();
         let is_of_host = instance.is_only && setting.host.is_some();
@@ -50,7 +49,7 @@ impl Gathering {
         let claim = if name.ends_with(CLIENT_PORT) {
             Claim { endpoints: vec![format!("http://{}", address_of(name)).into()], id, ..Claim::default() }
         } else {
-            // Metrics have ports of their own, and kubelet calls a node's pod `etcd-NODE`.
+            // Metrics can use a separate port, and the kubelet names a node's pod `etcd-NODE`.
             let host = host_of(address_of(name));
             let node = host.strip_prefix("etcd-").filter(|node| !node.bytes().all(|b| b.is_ascii_digit()));
             Claim { host: Some(node.unwrap_or(host).into()), id, ..Claim::default() }
@@ -152,7 +151,7 @@ impl Gathering {
                     self.push_health(member, Health::Unreachable, Some(error), quote, setting);
                 }
             }
-            // Without a port the client asks that of HTTPS, where etcd does not listen: that says nothing of a member.
+            // Without a port the client uses the HTTPS default, where etcd does not listen, so this shows nothing about a member.
             Answer::EndpointHealth { endpoint, healthy: false, error: Some(text), .. }
             | Answer::StatusFailed { endpoint, error: text }
                 if is_without_port(endpoint.raw()) =>
@@ -192,7 +191,7 @@ impl Gathering {
                 self.about.extend(known(is_learner).map(|k| (member, About::Learner(k))));
                 self.about.extend(known(is_leader).map(|k| (member, About::Leader(k))));
             }
-            // `alarm disarm` prints the alarms that it took back.
+            // `alarm disarm` prints the alarms that it cleared.
             Answer::Alarm { kind, .. } if setting.types("alarm disarm") => {
                 self.facts.disarmed = Some(quote).filter(|_| kind == AlarmKind::NoSpace).or(self.facts.disarmed.take());
             }
@@ -232,7 +231,7 @@ impl Gathering {
                 let asked = endpoint.and_then(|url| self.registry.claim(Claim { endpoints: vec![url], ..Claim::default() }));
                 self.warnings.push((asked, ClientWarning { error, asked: None, quote }));
             }
-            // A good verdict counts only some of the members; that nobody could be asked counts as it is.
+            // A healthy verdict covers only some members and is ignored. "May be unhealthy" means no member could be queried.
             Answer::ClusterVerdict(Verdict::MayBeUnhealthy) => {
                 let text = quote.excerpt().clone();
                 self.errors.push((setting.host.clone(), ClientError { text, host: None, quote }));
@@ -241,12 +240,12 @@ impl Gathering {
         }
     }
 
-    /// Enters endpoints that a command asked, and of which its output tells nothing: a table may be copied in part. `told` are those that it tells of.
+    /// Records endpoints that a command queried but its output lacks, since a table may be pasted only in part. `shown` are the endpoints in the output.
     pub(super) fn enter_unshown(&mut self, told: &[(Untrusted, Quote)], setting: &Setting) {
         let Some(command) = setting.command.as_ref().filter(|_| !told.is_empty() && !setting.is_of_cluster()) else { return };
         let is_told = |asked: &Untrusted| told.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
         let asked = asked_endpoints(command);
-        // Who masks addresses may do so in the output alone.
+        // Require one match, since the user may have masked addresses in the output only.
         let Some((_, line)) = asked.iter().find_map(is_told) else { return };
         for endpoint in asked.iter().filter(|asked| is_told(asked).is_none()) {
             let is_wrong = host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong((host, Some(port)), setting));
@@ -260,7 +259,7 @@ impl Gathering {
 
     pub(super) fn enter_status(&mut self, status: Status, quote: Quote, setting: &Setting) {
         let mut claim = Claim { id: status.member_id, ..Claim::default() };
-        // A word that somebody wrote in its place is no address, and two members can have the same.
+        // A placeholder written by the user is not an address, and two members can share it.
         let is_masked = !status.endpoint.raw().contains("://") && host_port(status.endpoint.raw()).is_none();
         if !is_masked && self.registry.is_place(status.endpoint.raw()) {
             claim.endpoints.push(status.endpoint.clone());
@@ -283,8 +282,7 @@ impl Gathering {
         self.statuses.push((member, Known { value: status, quote }));
     }
 
-    /// Whether nobody listens at a port on the host that asks, and etcd does at another one: a refusal there says nothing of a member, nor does that of
-    /// another member at the same port. Of a URL that cannot answer the others are no wrong ones.
+    /// Whether a request went to a wrong port or URL, so that its failure shows nothing about a member. A wrong port applies to all requests from that host, a wrong URL only to itself.
     fn is_wrong(&self, (host, port): (&str, Option<u16>), setting: &Setting) -> bool {
         let by = setting.host.as_ref();
         self.facts.wrong_ports.iter().any(|wrong| Some(wrong.asked) == port && by == Some(&wrong.host))
@@ -302,7 +300,7 @@ impl Gathering {
     }
 }
 
-/// The endpoints of which answers tell how they are, each with its line.
+/// Returns the endpoints with a status or health answer, each with its line.
 pub(super) fn told_endpoints(answers: &[Said<Answer>]) -> Vec<(Untrusted, Quote)> {
     let told = answers.iter().filter_map(|said| match &said.what {
         Answer::EndpointStatus(status) => Some((status.endpoint.clone(), said.quote.clone())),

@@ -1,4 +1,4 @@
-//! Closes the books: once all texts are in it is clear who is who, and what was entered of somebody is that member's.
+//! Finishes gathering: resolves member identities once all texts are read, and assigns the recorded facts to members.
 
 use super::{About, Gathering, zones};
 use crate::facts::{
@@ -129,7 +129,7 @@ fn enter_about(member: &mut Member, about: About) {
         About::Started(known) => drop(member.started.get_or_insert(known)),
         About::Learner(known) => drop(member.learner.get_or_insert(known)),
         About::Leader(known) => {
-            // Members that are asked one after the other can name different leaders; who once said "I lead" is shown.
+            // Members queried in turn can name different leaders. Mark any member that was reported as leader once.
             if member.leader.as_ref().is_none_or(|old| known.value && !old.value) {
                 member.leader = Some(known);
             }

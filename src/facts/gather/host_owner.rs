@@ -1,5 +1,4 @@
-//! Whose host it is of which only a log or a prompt is known: of the member at whose address it serves or was asked, of the one that it does not call a
-//! peer, or of the only one that does not answer.
+//! Matches a host known only from a log or prompt to a member: by the address it serves or was queried at, by the one member it does not list as a peer, or by the only member that does not answer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +17,7 @@ use crate::{
 };
 
 impl Gathering {
-    /// Joins such hosts with members of which only addresses and ids are known: else one failure is told as two.
+    /// Merges such hosts with members known only by address and id. Otherwise one failure would be reported as two.
     pub(super) fn join_hosts(&mut self) {
         let whose = |(host, log): (Ref, &Log)| {
             let other = self.at_its_address(log).or_else(|| self.removed_itself(log)).or_else(|| self.not_its_peer(log))?;
@@ -32,7 +31,7 @@ impl Gathering {
         same.into_iter().for_each(|(host, member)| self.registry.join(host, member));
     }
 
-    /// Hosts that were each asked for the metrics of another member, of which none was asked for from two: people ask a member on its own host.
+    /// Pairs hosts with members if each host fetched the metrics of exactly one distinct member. Users usually query a member on its own host.
     fn asked_at_home(&mut self) -> Vec<(Ref, Ref)> {
         let mut asked: BTreeMap<&Untrusted, BTreeSet<&str>> = BTreeMap::new();
         for echo in &self.facts.echoes {
@@ -61,7 +60,7 @@ impl Gathering {
         lines.flat_map(|line| line.split([' ', ',', '"'])).find_map(|word| self.registry.serving_at(word))
     }
 
-    /// Who ends because it was removed, and tells of one removal, tells of its own.
+    /// Returns the removed member if the log shows a single removal and exits because the writer was removed.
     fn removed_itself(&self, log: &Log) -> Option<Ref> {
         const ENDS: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
         let mut removed = log.membership.removed().filter(|_| log.sightings().any(|seen| ENDS.contains(&seen.message.id)));
@@ -69,7 +68,7 @@ impl Gathering {
         self.registry.of_id(hex_id(id.raw())?)
     }
 
-    /// Who names all members but one is that one. Where nobody lists them, it has to lead: a leader is late with all of its followers at once.
+    /// Returns the only member that a log does not name as a peer. Without a member list it must be the leader, whose late heartbeats name all followers.
     fn not_its_peer(&self, log: &Log) -> Option<Ref> {
         let peers: BTreeSet<u64> = log.sightings().filter_map(Sighting::peer_id).collect();
         let (other, is_listed) = self.registry.only_other(&peers)?;
@@ -80,7 +79,7 @@ impl Gathering {
         (is_listed || is_leader()).then_some(other)
     }
 
-    /// The only host whose etcd has ended is the only member that gives no answer while the others are healthy.
+    /// Pairs the only host whose etcd exited with the only member that does not answer, if the others do.
     fn silent_one(&self) -> Option<(Ref, Ref)> {
         let ended: Vec<(Ref, ())> = self.bare_hosts().filter(|(_, log)| has_ended(log)).map(|(host, _)| (host, ())).collect();
         let is_well = |member: Ref| {

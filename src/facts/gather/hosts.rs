@@ -1,4 +1,4 @@
-//! What a host says of the etcd on it: processes, flags, managers of services.
+//! Records a host's evidence about its etcd: processes, flags and service states.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// How logs and lists call members, and the hosts of logs.
+/// The member names in logs and member lists, and the hosts of logs.
 #[derive(Debug, Default)]
 pub(super) struct Called {
     names: BTreeSet<Untrusted>,
@@ -34,7 +34,7 @@ pub(super) struct Called {
 }
 
 impl Called {
-    /// Takes in what one text says. `node` is whose text it is by its place.
+    /// Records the names in one text. `node` is the node that its path indicates.
     pub(super) fn take_in(&mut self, extract: &Extract, node: Option<&str>) {
         for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
             if let Answer::Member { name, .. } = &said.what {
@@ -50,14 +50,14 @@ impl Called {
     }
 }
 
-/// Whether a log's last word is one with which etcd ends.
+/// Whether a log has a fatal message with no sign of serving after it.
 pub(super) fn has_ended(log: &Log) -> bool {
     let last = Mark::latest(log.sightings().filter(|seen| seen.message.fatal).map(|seen| &seen.last));
     let serves = |seen: &Sighting| matches!(seen.message.class, Class::Serving | Class::PeerUp);
     last.is_some_and(|last| !log.sightings().any(|seen| serves(seen) && last.is_before(&seen.last)))
 }
 
-/// Most command lines that are kept.
+/// Maximum number of command lines and configurations kept.
 const MOST_FLAGS: usize = 64;
 
 impl Gathering {
@@ -73,8 +73,7 @@ impl Gathering {
         self.without_etcd.extend(setting.host.clone().zip(none).map(|(host, quote)| (host, quote, setting.started)));
     }
 
-    /// Enters the hosts on which no etcd runs, once all else is known: one that nothing else connects with etcd is a host of operators or of other
-    /// programs, and no member that stands still. Where nobody else is known, etcd was looked for there, so it should run there.
+    /// Records the hosts without a running etcd, once everything else is known. A host with no other link to etcd is not a stopped member, unless no member is known at all: then the user expected etcd there.
     pub(super) fn enter_hosts_without_etcd(&mut self) {
         let nobody_is_known = self.registry.is_empty();
         self.note_times(None);
@@ -83,7 +82,7 @@ impl Gathering {
                 let is_its = |of: &Option<Untrusted>| of.as_ref() == Some(&host);
                 self.facts.listings.iter().any(|(of, _)| is_its(of)) || self.facts.file_systems.iter().any(|(of, _)| is_its(of))
             };
-            // A collection that found no data there either: etcd never ran on it, as far as anybody can see.
+            // The collection found no data directory either, so etcd apparently never ran there.
             let is_bare = |of: &Collection| {
                 let is_data = |path: &Untrusted| path.raw() == "host/data-dir.txt";
                 of.host == host && of.missing.iter().any(|(path, state, _)| is_data(path) && *state == RowState::NotFound)
@@ -101,7 +100,7 @@ impl Gathering {
         }
     }
 
-    /// What a manager says of etcd on a host: on the pod's own, else on that where it was asked.
+    /// Records service states for the pod's node, or else for the host where the command ran.
     pub(super) fn enter_services(&mut self, states: Vec<Service>, setting: &Setting) {
         for state in states {
             let host = state.node.clone().or_else(|| setting.host.clone());
@@ -115,7 +114,7 @@ impl Gathering {
         }
     }
 
-    /// What screens of other tools say: each is kept with its host, and a container's says whether etcd runs there.
+    /// Records the output of other tools with its host. Container states also show whether etcd is running.
     pub(super) fn enter_screens(&mut self, screens: Vec<Said<Screen>>, setting: &Setting) {
         for Said { what: screen, quote } in screens {
             let mut host = setting.host.clone();
@@ -132,9 +131,9 @@ impl Gathering {
         }
     }
 
-    /// Enters how a container is, and gives the host by which its member is known.
+    /// Records a container's state and returns the host that identifies its member.
     fn enter_container(&mut self, container: &Container, node: Option<Untrusted>, quote: &Quote) -> Option<Untrusted> {
-        // Containers of one name run on many hosts, and pods do not.
+        // Container names repeat across hosts; pod names do not.
         let pod = container.name.as_ref().filter(|_| container.namespace.is_some() || container.node.is_some());
         let (member, host) = self.claim_pod(pod, container.member.clone(), node);
         let about = match container.run {
@@ -146,7 +145,7 @@ impl Gathering {
         host
     }
 
-    /// Whose container it is: a pod whose name logs and lists give to a member is that member, on whatever node it runs. Gives the host by which it is known.
+    /// Returns the member of a container and the host that identifies it. A pod with a member's name is that member, on any node.
     fn claim_pod(
         &mut self,
         pod: Option<&Untrusted>,
@@ -162,7 +161,7 @@ impl Gathering {
         (self.registry.claim(Claim { name, host, ..Claim::default() }), known)
     }
 
-    /// A pod that does not stay up, and a log that ends: where there is one of each, and neither says whose it is, they are of one member.
+    /// Merges the only failing pod with the only log that ends in a fatal error.
     pub(super) fn join_ended_pod(&mut self) {
         let Some((pod, _)) = self.ended_pods.first().filter(|_| self.registry.distinct(&self.ended_pods) == 1) else { return };
         let mut ended = self.logs.iter_mut().filter(|(_, writer, log)| is_etcd(writer) && has_ended(log));
@@ -192,11 +191,11 @@ impl Gathering {
             value.iter().for_each(|value| self.signs.take(Sign::Flag, value.raw(), &said.quote));
         }
         let member = self.registry.claim(claim);
-        // A log tells more of the same start, and a line alone is read as a file is.
+        // Only `ps` is used here: a log has more details of the same start, and a standalone line is parsed like a file.
         if flags.origin == Origin::Ps {
             self.enter_setup(member, setting.host.clone(), false, Setup::of(flags, &said.quote));
         }
-        // The log of a member that starts again and again repeats them.
+        // A member in a restart loop logs the same flags repeatedly.
         let is_new = self.flags.iter().all(|(of, known)| *of != member || known.value.all != flags.all);
         if is_new && self.flags.len() < MOST_FLAGS {
             self.flags.push((member, Known { value: flags.clone(), quote: said.quote.clone() }));
@@ -209,18 +208,18 @@ impl Gathering {
         member
     }
 
-    /// What a member was told of the others.
+    /// Records a member's cluster configuration.
     pub(super) fn enter_setup(&mut self, member: Option<Ref>, host: Option<Untrusted>, is_logged: bool, told: Setup) {
         if !told.0.is_empty() && self.setups.len() < MOST_FLAGS {
             self.setups.push((member, MemberSetup { member: None, host, is_logged, told }));
         }
     }
 
-    /// Raft's clock in a file of settings: of the host on which it lies.
+    /// Records the raft timing in a configuration file for the member on that host.
     pub(super) fn enter_settings(&mut self, settings: &[Said<RaftSetting>], setting: &Setting) {
         let by_host = |host| self.registry.claim(Claim { host: Some(host), ..Claim::default() });
         let member = setting.host.clone().filter(|_| !settings.is_empty()).and_then(by_host);
-        // As in etcd's environment, the last line counts; the first source that is entered wins.
+        // As in etcd's environment the last line wins, so enter it first.
         for said in settings.iter().rev() {
             self.timings.enter(member, said.what.heartbeat, said.what.election, &said.quote);
         }

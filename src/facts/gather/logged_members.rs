@@ -1,4 +1,4 @@
-//! Who belongs to the cluster by a member's own log, where nobody could list the members: without a leader no such question is answered.
+//! Infers the membership from a member's log if there is no member list, which cannot be fetched without a leader.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -18,11 +18,10 @@ use crate::{
     text::Untrusted,
 };
 
-/// What a member logs that the cluster removed.
+/// The messages logged by a member that was removed from the cluster.
 const REMOVED: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
 
-/// Loopback addresses that tell members apart: where one initial cluster or one log names several of them, all members share a machine. Where a
-/// single one is named, it is each host's own.
+/// Returns the loopback addresses that identify members. Several of them in one initial cluster or log mean that all members share a machine. A single one could be any host's.
 pub(super) fn local_places(extract: &Extract) -> Vec<Untrusted> {
     let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|said| &said.what);
     let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|said| &said.what));
@@ -51,7 +50,7 @@ fn among_several<'a>(urls: impl Iterator<Item = &'a Untrusted>) -> Vec<Untrusted
     if local.len() > 1 { local } else { Vec::new() }
 }
 
-/// The loopback address at which a member answers, and its id, where answers that tell the id name one of each.
+/// Returns the loopback address and id of the local member, if the status answers show exactly one.
 pub(super) fn answers_here(answers: &[Said<Answer>]) -> Option<(Untrusted, u64)> {
     let told = answers.iter().filter_map(|said| match &said.what {
         Answer::EndpointStatus(status) => Some((address_of(status.endpoint.raw()), status.member_id?)),
@@ -62,7 +61,7 @@ pub(super) fn answers_here(answers: &[Said<Answer>]) -> Option<(Untrusted, u64)>
 }
 
 impl Gathering {
-    /// Enters the members that the newest log of a member counts, where no list and no answer of the cluster names them.
+    /// Records the members in the newest log, unless a member list or a cluster-wide query names them.
     pub(super) fn enter_told_members(&mut self) {
         let is_listed =
             self.listed.iter().take(2).any(|list| !list.is_empty()) || self.endpoints_asked.iter().any(|(.., of_all)| *of_all);
@@ -74,7 +73,7 @@ impl Gathering {
             Some((Reverse(vague), date))
         };
         let tells = self.logs.iter().filter_map(|(member, _, log)| Some(((*member)?, log)));
-        // Whoever was removed counts itself and others as they were before.
+        // A removed member has an outdated view of the membership.
         let is_removed = |log: &Log| log.sightings().any(|sighting| REMOVED.contains(&sighting.message.id));
         let tells = tells.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
         let Some((own, log)) = tells.max_by_key(|(_, log)| end(log)) else { return };
@@ -92,8 +91,7 @@ impl Gathering {
             awaited.extend(member.zip(never.iter().find(|(of, _)| *of == id).map(|(_, added)| added.clone())));
             list.extend(member.map(|member| (member, quote)));
         }
-        // As many endpoints were asked: what they answered counts, whether or not an id tells whose it is. The members of the first start would count
-        // before them, and one that came since is none of those.
+        // If at least as many endpoints were queried, use their answers even without ids. The exception is a cluster that has grown: its initial members would take precedence and omit the new one.
         let asked: Vec<(Ref, ())> = self.endpoints_asked.iter().map(|(member, ..)| (*member, ())).collect();
         let has_grown = (1..list.len()).contains(&self.registry.distinct(&self.listed[3]));
         // A single endpoint says nothing about other members. A log that counts only its own member and ends with a crash is the last word on them.
@@ -101,7 +99,7 @@ impl Gathering {
         if self.registry.distinct(&asked) >= list.len() && !has_grown && !is_alone {
             return;
         }
-        // One that came later than the first members, has no log, and was never reached, has not started yet.
+        // A member that was added later, has no log and was never reached has not started yet.
         let first = self.registry.distinct(&self.listed[3]);
         for (member, quote) in awaited.into_iter().filter(|_| has_grown) {
             let with_it: Vec<(Ref, Quote)> = self.listed[3].iter().cloned().chain([(member, quote.clone())]).collect();
@@ -109,7 +107,7 @@ impl Gathering {
                 self.about.push((member, About::Started(Known { value: false, quote })));
             }
         }
-        // Ids alone say no more than the names of as many members at the start.
+        // Bare ids add nothing to an initial cluster of the same size, which has names.
         let has_names = list.iter().all(|(member, _)| self.registry.has_place(*member));
         if has_names || self.registry.distinct(&list) != self.registry.distinct(&self.listed[3]) {
             self.listed[2] = list;
@@ -117,7 +115,7 @@ impl Gathering {
     }
 }
 
-/// A member as a log counts it.
+/// A member as recorded in a log.
 struct Counted {
     id: Untrusted,
     urls: Vec<Untrusted>,
@@ -137,7 +135,7 @@ fn never_there(log: &Log) -> Vec<(Untrusted, Quote)> {
     members.map(|(id, _, mark)| (id.clone(), mark.quote.clone())).collect()
 }
 
-/// The voters by a log's last elections, itself among them; else the members that it tells of.
+/// Returns the voters in a log's last elections, including the writer, or else all members that the log mentions.
 fn members_of(log: &Log) -> Vec<Counted> {
     let urls = |id: &Untrusted| log.membership.urls_of(id).to_vec();
     let mut voters: Vec<Counted> =

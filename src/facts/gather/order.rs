@@ -1,5 +1,4 @@
-//! In which order texts are entered. Where two say something different of one member, the first one counts; and which one that is must hang on
-//! what they are, and not on the folders into which somebody put them.
+//! Sorts texts before gathering. If two texts disagree about a member the first one wins, so the order must depend on their content and not on their folders.
 
 use std::cmp::Reverse;
 
@@ -7,20 +6,19 @@ use jiff::civil::DateTime;
 
 use crate::{parse::extract::Extract, text::Untrusted};
 
-/// By node, or by the name that a log gives itself; of one node what was asked, which is of the end, before its logs; of logs the newest
-/// first; then by the name below the node's folder. The whole path decides only between texts that are alike in all that.
+/// The sort key of a text: its node (or the member name in its log), then command output before logs because it is more recent, then the newest log first. Ties are broken by the path below the node's folder, then by the full path.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Order {
     node: Option<Untrusted>,
     is_log: bool,
-    /// How little is known of the end's date, then the later first.
+    /// The vagueness of the last timestamp, then that timestamp, latest first.
     end: (u8, Reverse<DateTime>),
 }
 
 /// A text with its path and its node.
 type Text = (String, Option<String>, Box<Extract>);
 
-/// Puts texts into their order. There may be many, with long paths: neither is copied.
+/// Sorts texts in place. There may be many with long paths, so neither texts nor paths are copied.
 pub(super) fn put_in_order(texts: &mut [Text]) {
     let mut keyed: Vec<(Order, &str, &str, usize)> = texts
         .iter()
@@ -29,7 +27,7 @@ pub(super) fn put_in_order(texts: &mut [Text]) {
         .collect();
     keyed.sort_unstable();
     let mut places: Vec<usize> = keyed.into_iter().map(|(.., at)| at).collect();
-    // What belongs here may have been swapped away, to where what stood there before belongs.
+    // The text that belongs here may have been swapped away already; follow the chain to find it.
     for here in 0..texts.len() {
         let mut from = places.get(here).copied().unwrap_or(here);
         while from < here {
@@ -42,13 +40,13 @@ pub(super) fn put_in_order(texts: &mut [Text]) {
     }
 }
 
-/// What in a path stands below the node's folder; without one, the file's name.
+/// Returns the part of a path below the node's folder, or the file name if there is no node.
 fn below<'p>(path: &'p str, node: Option<&str>) -> &'p str {
     let behind = |node: &str| path.rfind(node).and_then(|at| path.get(at + node.len()..));
     node.and_then(behind).unwrap_or_else(|| path.rsplit('/').next().unwrap_or_default())
 }
 
-/// The place of a text, but for its path.
+/// Returns the sort key of a text, excluding its path.
 fn order(node: Option<&str>, extract: &Extract) -> Order {
     let logs = || extract.logbook.logs().map(|(_, log)| log).filter(|log| log.understood > 0);
     let named = || {

@@ -1,4 +1,4 @@
-//! Logs of another cluster: a host that was set up again can still have the old one's.
+//! Detects logs of another cluster. A reinstalled host can still have logs of the old one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,12 @@ use crate::{
     text::Untrusted,
 };
 
-/// The members that lists name, by id and by host.
+/// The ids and hosts in all member lists.
 #[derive(Default)]
 pub(super) struct Listed {
     ids: BTreeSet<u64>,
     hosts: BTreeSet<String>,
-    /// By node, the release of etcdctl, which comes with etcd.
+    /// The etcdctl version on each node, which is installed together with etcd.
     installed: BTreeMap<String, Untrusted>,
 }
 
@@ -37,8 +37,7 @@ impl Listed {
         }
     }
 
-    /// Whether a log is of none of these members, nor of anybody who knows one: neither its own id is listed, nor any address that it names for a member.
-    /// Who was refused, replaced or moved still names the others. Where the release that wrote it is still installed, the log tells what starts there.
+    /// Whether a log belongs to another cluster: neither its own id nor any member address in it is listed. A rejected, replaced or moved member still names the others. A log of the release that is still installed is kept, since it shows what starts on that node.
     pub(super) fn lacks(&self, node: Option<&str>, log: &Log) -> bool {
         if log.start.version.is_some() && node.and_then(|node| self.installed.get(node)) == log.start.version.as_ref() {
             return false;

@@ -1,17 +1,17 @@
-//! Other programs in a host's journal: a port that is taken, a certificate that has expired and a flag that is unknown are theirs, though in etcd's words.
+//! Drops other programs' errors from a host's journal. A port in use, an expired certificate or an unknown flag is worded the same as in etcd.
 
 use crate::{
     catalog::{is_of_etcd, messages::Class, plain},
     parse::logbook::{Log, Sighting, Writer, is_etcd},
 };
 
-/// Most lines that somebody chooses to send: of these each is there for a reason.
+/// Maximum number of lines in a hand-picked excerpt, where every line matters.
 const MOST_CHOSEN: u64 = 100;
 
-/// The same around a start of etcd that went well.
+/// Maximum number of lines in a hand-picked excerpt of a successful etcd start.
 const MOST_PICKED: u64 = 60;
 
-/// What Go and the kernel tell any program.
+/// Errors that Go and the kernel produce for any program.
 const ANYBODYS: [&str; 9] = [
     "address already in use",
     "cannot assign requested address",
@@ -24,7 +24,7 @@ const ANYBODYS: [&str; 9] = [
     "tls: ",
 ];
 
-/// Takes out of the logs of a text of so many lines what other programs say of themselves.
+/// Removes other programs' generic errors from the logs of a text with `lines` lines.
 pub(super) fn leave_out(logs: &mut [(Writer, Log)], lines: u64) {
     let serves =
         |(writer, log): &(Writer, Log)| is_etcd(writer) && log.sightings().any(|seen| seen.message.class == Class::Serving);
@@ -33,16 +33,16 @@ pub(super) fn leave_out(logs: &mut [(Writer, Log)], lines: u64) {
     }
     for (writer, log) in logs {
         let Some(program) = &writer.process else { continue };
-        // etcd may write under any name, such as the id of its container: then it says more than that.
+        // etcd may log under any name, such as its container id, but then it logs more than generic errors.
         let is_stranger = !is_etcd(writer) && log.sightings().filter(|seen| is_worded_as_etcd(seen)).all(is_anybodys);
-        // A container's runtime passes on etcd's lines, and writes its own with a level in front.
+        // A container runtime forwards etcd's lines, and marks its own with `level=`.
         let is_runtime = ["containerd", "dockerd"].contains(&program.raw());
         let is_its_own = |seen: &Sighting| is_stranger || is_runtime && both(seen).all(|line| line.contains(" level="));
         log.retain(|seen| !(is_worded_as_etcd(seen) && is_anybodys(seen) && is_its_own(seen)));
     }
 }
 
-/// The first and the last line of a message, spelt plainly.
+/// Yields the normalized first and last line of a message.
 fn both(seen: &Sighting) -> impl Iterator<Item = String> {
     [&seen.first, &seen.last].into_iter().map(|mark| plain(mark.quote.excerpt().raw()))
 }
@@ -51,7 +51,7 @@ fn is_anybodys(seen: &Sighting) -> bool {
     both(seen).all(|line| !is_of_etcd(&line) && ANYBODYS.iter().any(|words| line.contains(words)))
 }
 
-/// The catalogue knows lines of the kernel, of systemd and of the kubelet as theirs.
+/// Whether the catalog attributes the message to etcd rather than to the kernel, systemd or the kubelet.
 fn is_worded_as_etcd(seen: &Sighting) -> bool {
     seen.message.wordings.iter().all(|wording| wording.since.starts_with(|c: char| c.is_ascii_digit()))
 }

@@ -1,4 +1,4 @@
-//! Answers of several collections: what was told of a member later replaces what was told before, where the two are of different times.
+//! Keeps the current state when there are several collections: later answers about a member replace those of an earlier round.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +10,13 @@ use crate::{
     parse::log::When,
 };
 
-/// When what was gathered last was asked: one entry for each in the lists of the same name.
+/// The query time of each gathered item, parallel to the lists of the same name in `FactsBuilder`.
 #[derive(Default)]
 pub(super) struct Times {
     about: Vec<Option<When>>,
     statuses: Vec<Option<When>>,
     alarms: Vec<Option<When>>,
-    /// When collections of a later time began.
+    /// The start of each collection round after the first.
     pub(super) began: Vec<Timestamp>,
     /// When alarms were listed last.
     alarms_read: Option<When>,
@@ -31,14 +31,14 @@ impl Times {
 }
 
 impl Gathering {
-    /// Notes when all was asked that was entered since the last call.
+    /// Sets the query time of all items recorded since the last call.
     pub(super) fn note_times(&mut self, asked: Option<When>) {
         self.times.about.resize(self.about.len(), asked);
         self.times.statuses.resize(self.statuses.len(), asked);
         self.times.alarms.resize(self.alarms.len(), asked);
     }
 
-    /// Leaves out what a later collection replaced. Of a member's health the bad answers are kept apart: they tell how it was.
+    /// Drops the answers, alarms and process states that a later collection replaced.
     pub(super) fn keep_present(&mut self, place: &impl Fn(Ref) -> usize) {
         let times = std::mem::take(&mut self.times);
         let is_of_one_time = |when: Option<When>, newest: &When| {
@@ -71,7 +71,7 @@ impl Gathering {
 }
 
 impl About {
-    /// Whether it says if the process runs.
+    /// Whether the fact is about the state of the process.
     fn is_of_process(&self) -> bool {
         matches!(self, About::Runs(_) | About::Halted(_) | About::StandsStill(_))
     }
@@ -89,7 +89,7 @@ fn newest(asked: impl Iterator<Item = (usize, Option<When>)>) -> BTreeMap<usize,
     newest
 }
 
-/// Whether something was asked at about the newest time; where no time is known, it may have been.
+/// Whether `when` is close to `newest`. An unknown time counts as close.
 fn is_of_one_time(when: Option<When>, newest: &When) -> bool {
     when.and_then(|when| newest.difference(&when)).is_none_or(|before| before <= APART)
 }

@@ -1,4 +1,4 @@
-//! Hosts' zones: what `date` showed at an instant that the collection knows tells the zone of a log that names none.
+//! Infers each host's time zone from `date` output at a known time, for logs whose timestamps have no zone.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,10 @@ use crate::{
     text::Untrusted,
 };
 
-/// Zones differ by quarters of an hour.
+/// Time zone offsets are multiples of a quarter of an hour.
 const QUARTER: i64 = 15 * 60;
 
-/// What a clock shows may be so much off, and the answer a moment old.
+/// The allowance for clock error and command delay.
 const CLOSE: SignedDuration = SignedDuration::from_mins(2);
 
 /// The zone of each host whose clock was read.
@@ -35,8 +35,7 @@ pub(super) fn of_hosts(screens: &[Shown]) -> BTreeMap<Untrusted, (Offset, When)>
     screens.iter().filter_map(of).collect()
 }
 
-/// Places a log whose dates name no zone in that of its host; etcd may have been told another one, as in a container, and then its last line would be of
-/// the future, or UTC fits better.
+/// Assigns the host's zone to a log without one. etcd may use another zone, as in a container, so UTC is used if it fits better or the host's zone would put the last line in the future.
 pub(super) fn place(log: &mut Log, writer: &Writer, zones: &BTreeMap<Untrusted, (Offset, When)>) {
     let Some((zone, asked)) = writer.host.as_ref().and_then(|host| zones.get(host)) else { return };
     let Some(end) = log.last.as_ref().and_then(|mark| mark.when).filter(|when| when.offset().is_none()) else { return };

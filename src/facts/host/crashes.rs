@@ -1,4 +1,4 @@
-//! Ends of etcd without a word of its own: it was killed, or its host failed. The lines of its next start show it.
+//! Detects exits that etcd did not log, because it was killed or its host failed. The next start reveals them.
 
 use jiff::SignedDuration;
 
@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// A member that ended without a word, and was started again.
+/// A member that exited without logging a reason and was restarted.
 #[derive(Clone, Debug)]
 pub struct Crash<'a> {
     /// The member.
@@ -22,21 +22,21 @@ pub struct Crash<'a> {
     pub start: &'a Mark,
 }
 
-/// What each start says once: zap's line, and that of older releases.
+/// The messages logged once per start: by zap, and by older releases.
 const STARTS: &[MessageId] = &[msg::START_SERVER, msg::START_VERSION];
 
 impl Facts {
-    /// The last start of each member, where it served before and nothing says why that ended.
+    /// Yields the last start of each member that served before and logged no reason for its exit.
     pub fn crashes(&self) -> impl Iterator<Item = Crash<'_>> {
         self.logs.iter().filter_map(|log| Some(Crash { member: log.member?, log, start: start_after_crash(log)? }))
     }
 }
 
-/// So long before the end of a collection a start belongs to what people ask about.
+/// How long before the collection a restart is still relevant.
 const LATELY: SignedDuration = SignedDuration::from_mins(10);
 
 impl Facts {
-    /// The last start of all, where every member was told to stop and was started again just before the evidence was collected.
+    /// Returns the last start, if every member was stopped by a signal and restarted shortly before the collection.
     pub fn restart_of_all(&self) -> Option<&Mark> {
         let again = |at: MemberAt| {
             let own = || self.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| log.log.sightings());
@@ -52,7 +52,7 @@ impl Facts {
 }
 
 fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
-    // What has etcd within it ends otherwise, and members that write into one log end each for itself.
+    // Programs that embed etcd exit differently, and members that share a log exit independently.
     let is_etcd = log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"));
     if !is_etcd || log.is_prose || log.log.ids.len() > 1 || log.log.names.len() > 1 {
         return None;

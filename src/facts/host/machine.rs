@@ -1,4 +1,4 @@
-//! What a host's kernel says of the time that etcd was denied: quotas, stolen time, pressure, the run queue.
+//! Kernel counters that show etcd being starved: CPU throttling, steal time, pressure and the run queue.
 
 use std::time::Duration;
 
@@ -12,34 +12,34 @@ use crate::{
     text::Untrusted,
 };
 
-/// One host.
+/// The kernel counters of one host.
 #[derive(Clone, Debug, Default)]
 pub struct Machine {
-    /// Its name, where the evidence says whose it is.
+    /// The host name, if known.
     pub host: Option<Untrusted>,
     /// Readings in order of time.
     readings: Vec<Kernel>,
-    /// Words of the commands whose output the readings are: `cat /proc/pressure/cpu` names what the file does not.
+    /// The command behind each reading. `cat /proc/pressure/cpu` names the resource, which the file itself does not.
     commands: Vec<Option<Untrusted>>,
 }
 
-/// What a control group's quota denied it.
+/// The CPU throttling of a control group.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Throttling {
-    /// Periods in which it wanted to run.
+    /// The number of periods in which the group was runnable.
     pub periods: u64,
-    /// Those in which it ran into the quota.
+    /// The number of periods in which it was throttled.
     pub throttled: u64,
-    /// Microseconds that it stood still.
+    /// The total throttled time, in microseconds.
     pub stood_us: Option<u64>,
-    /// Counted between two readings, else since the group was made.
+    /// Whether the counts are between two readings rather than since the group was created.
     pub is_recent: bool,
     /// The lines.
     pub quotes: Vec<Quote>,
 }
 
 impl Throttling {
-    /// The share of periods in which it ran into the quota.
+    /// Returns the share of periods in which the group was throttled.
     pub fn share(&self) -> f64 {
         if self.periods == 0 { 0.0 } else { self.throttled as f64 / self.periods as f64 }
     }
@@ -48,18 +48,18 @@ impl Throttling {
 /// Time that the hypervisor gave to others, between two readings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Steal {
-    /// Of all time, 0 to 1.
+    /// The share of total CPU time, from 0 to 1.
     pub share: f64,
     /// The lines.
     pub quotes: Vec<Quote>,
 }
 
-/// Segments of TCP that were sent again, between two readings.
+/// TCP retransmissions between two readings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Retransmission {
     /// Segments sent.
     pub sent: u64,
-    /// Segments sent again.
+    /// Segments retransmitted.
     pub again: u64,
     /// The lines.
     pub quotes: Vec<Quote>,
@@ -68,23 +68,23 @@ pub struct Retransmission {
 /// How long tasks of a host waited for a resource, between two readings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Waited {
-    /// Time in which at least one task did.
+    /// The time during which at least one task was waiting.
     pub time: Duration,
     /// The lines.
     pub quotes: Vec<Quote>,
 }
 
-/// Fewest segments between two readings of which a share says anything.
+/// Minimum number of segments between two readings for a meaningful retransmission rate.
 const FEWEST_SEGMENTS: u64 = 500;
 
-/// Fewest periods between two readings that say anything about the present: one second at the usual 100 ms.
+/// Minimum number of periods between two readings: one second at the usual 100 ms.
 const FEWEST_PERIODS: u64 = 10;
 
-/// Fewest ticks between two readings of all processors: one second of one processor at 100 Hz.
+/// Minimum number of CPU ticks between two readings: one second of one processor at 100 Hz.
 const FEWEST_TICKS: u64 = 100;
 
 impl Machine {
-    /// What etcd's group was denied: between two readings, else since it was made.
+    /// Returns the throttling of etcd's control group: between two readings if possible, otherwise since its creation.
     pub fn throttling(&self) -> Option<Throttling> {
         let groups: Vec<&Throttle> = self.readings.iter().flat_map(Kernel::groups_of_etcd).collect();
         let newest = groups.last()?;
@@ -132,7 +132,7 @@ impl Machine {
         })
     }
 
-    /// For how long somebody waited for a resource, between the first and the last reading.
+    /// Returns how long tasks waited for a resource between the first and the last reading.
     pub fn waited(&self, resource: Resource) -> Option<Waited> {
         let mut lines = self.pressures(resource, Amount::Some);
         let (first, last) = (lines.next()?, lines.next_back()?);
@@ -173,7 +173,7 @@ pub(in crate::facts) struct Readings {
     all: Vec<Reading>,
 }
 
-/// What one text or one command told of a host.
+/// The kernel counters of a host from one text or command.
 #[derive(Debug)]
 struct Reading {
     host: Option<Untrusted>,
@@ -195,7 +195,7 @@ impl Readings {
         }
     }
 
-    /// One row a host; a text without time keeps its place in the order of paths.
+    /// Groups the readings by host, in time order. Undated readings come last and keep their order.
     pub(in crate::facts) fn machines(mut self) -> Vec<Machine> {
         self.all.sort_by_key(|reading| (reading.when.is_none(), reading.when.map(|when| when.sort_key())));
         let mut machines: Vec<Machine> = Vec::new();
@@ -228,7 +228,7 @@ impl Facts {
         of_member().or_else(of_host).or_else(|| self.lone_machine().filter(|_| self.logs.len() == 1))
     }
 
-    /// One host's counters without its name: whose they are only a lone log or a lone member tells.
+    /// Returns the only host's counters if its name is unknown. They can only be attributed if there is a single log or member.
     fn lone_machine(&self) -> Option<&Machine> {
         let [machine] = self.machines.as_slice() else { return None };
         Some(machine).filter(|machine| machine.host.is_none())

@@ -1,4 +1,4 @@
-//! On which platform etcd runs, with the line that shows it, and with which flags and data one member does.
+//! Detects the platform that etcd runs on, and each member's flags and data directory.
 
 use crate::{
     bundle::Quote,
@@ -12,7 +12,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// How a sign was seen: the first is the surest.
+/// The source of a platform hint, most reliable first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::facts) enum Sign {
     /// In a flag of etcd.
@@ -25,7 +25,7 @@ pub(in crate::facts) enum Sign {
     Log,
 }
 
-/// How little a sign of a platform says: a plain service is what stays where no other is seen, and the folders of a package are taken over by others.
+/// How unspecific a hint is. A plain service is the fallback, and other platforms reuse a package's directories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Doubt {
     None,
@@ -33,12 +33,12 @@ enum Doubt {
     Plain,
 }
 
-/// The best sign so far.
+/// The best platform hint so far.
 #[derive(Default)]
 pub(in crate::facts) struct Signs(Option<((Doubt, Sign, usize), &'static Platform, Quote)>);
 
 impl Signs {
-    /// Takes a text that may hold a sign, and the line that it comes from.
+    /// Checks `text` for a platform hint. `quote` is the line it comes from.
     pub(in crate::facts) fn take(&mut self, sign: Sign, text: &str, quote: &Quote) {
         let Some(platform) = Platform::by_sign(text) else { return };
         let doubt = match platform {
@@ -67,8 +67,7 @@ impl Facts {
             || marks.any(|mark| names_it(mark.quote.excerpt()))
     }
 
-    /// A distribution's package keeps settings in a file of variables. Where the command line has flags that its unit does not pass, somebody wrote a unit
-    /// of his own, and a variable in that file would keep etcd from starting, or be passed over.
+    /// Changes the platform from a distribution package to a plain service if etcd has flags that the package's unit does not pass. With a custom unit, a variable in the package's environment file would be ignored or prevent the start.
     pub(in crate::facts) fn leave_package(&mut self) {
         const OF_UNIT: &[&str] = &["name", "data-dir", "listen-client-urls"];
         let is_own = |flags: &EtcdFlags| flags.all.iter().any(|(name, _)| !OF_UNIT.contains(&name.raw()));
@@ -78,7 +77,7 @@ impl Facts {
         }
     }
 
-    /// Where every collection was told that its host has no systemd, etcd is no service of one, whatever was asked about a unit.
+    /// Changes the platform to unmanaged if every collection found a host without systemd, even if commands mention a unit.
     pub fn leave_systemd(&mut self) {
         let is_refused = !self.collections.is_empty() && self.collections.iter().all(|collection| collection.has_no_systemd);
         let is_service = self.platform.as_ref().is_none_or(|known| known.value.is_plain() || known.value.is_package());
@@ -91,18 +90,18 @@ impl Facts {
         }
     }
 
-    /// Whether all members are known to be of etcd 2, which has no API 3 that is switched on.
+    /// Whether all members are known to run etcd 2, where API 3 is not enabled.
     pub fn is_api_2(&self) -> bool {
         let mut versions = self.members.iter().filter_map(|member| member.version.as_ref()).peekable();
         let is_old = |version: &Untrusted| ["0.", "2."].iter().any(|major| version.raw().starts_with(major));
         match versions.peek() {
-            // Builds between 2.3 and 3.0 still call themselves 2.3. The quota and its alarm are those of API 3.
+            // Builds between 2.3 and 3.0 still report 2.3, but the quota alarm only exists in API 3.
             Some(_) => versions.all(is_old) && self.sightings(msg::QUOTA_ALARM_RAISED).next().is_none(),
             None => self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2"),
         }
     }
 
-    /// Whether a member is of a release with API 3, which came with 2.3, and older than this one.
+    /// Whether a member's release has API 3 (since 2.3) and is older than `than`.
     pub fn has_older(&self, than: Release) -> bool {
         let mut versions = self.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
         versions.any(|version| ([2, 3, 0]..than).contains(&version))
@@ -113,7 +112,7 @@ impl Facts {
         self.has_older([3, 3, 0])
     }
 
-    /// The command line of a member, or of one that is not known: that of its process goes before that of a log, and of starts the last one counts.
+    /// Returns the command line of a member, or of an unidentified one. Prefers the running process, then the last logged start.
     pub fn flags_of(&self, at: Option<MemberAt>) -> Option<&Known<EtcdFlags>> {
         let of_member = || self.flags.iter().rev().filter(|(of, _)| *of == at).map(|(_, known)| known);
         of_member().find(|known| known.value.origin != Origin::Log).or_else(|| of_member().next())
@@ -124,7 +123,7 @@ impl Facts {
         self.flags_of(Some(at))?.value.value(name)
     }
 
-    /// A member's certificate for peers and the authority for it, as its log names them: flags are not told where variables set them.
+    /// Returns the peer certificate or CA file from a member's log. The command line lacks them if they are set by environment variables.
     pub fn peer_file_of(&self, at: MemberAt, flag: &str) -> Option<Untrusted> {
         let before = if flag == "peer-cert-file" { "cert = " } else { "trusted-ca = " };
         let (_, seen) = self.sightings(msg::IDENTITY_PEER_TLS).filter(|(log, _)| log.member == Some(at)).last()?;
@@ -168,7 +167,7 @@ fn start_dir_in(line: &str) -> Option<&str> {
     behind.split(['"', ' ']).next().filter(|path| path.starts_with('/'))
 }
 
-/// The data directory of which a line of a log tells: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
+/// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
 fn named_in(line: &str) -> Option<Untrusted> {
     let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
     let told = || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());

@@ -1,4 +1,4 @@
-//! What all lines say of how etcd is run, for evidence whose flags, commands, paths and logs do not show it.
+//! Collects platform hints from all lines, for evidence whose flags, commands, paths and logs do not identify the platform.
 
 use std::collections::BTreeMap;
 
@@ -9,43 +9,43 @@ use crate::{
     text::Untrusted,
 };
 
-/// Lines of a text that are looked at: how etcd is run stands at the beginning of a log, and in what people paste.
+/// Maximum number of lines scanned per text. Hints appear at the start of a log and in pasted text.
 const MOST_LINES: u32 = 20_000;
 
-/// Lines that say something of how etcd is run.
+/// The lines that hint at how etcd is run.
 #[derive(Clone, Debug, Default)]
 pub struct Mentions {
     lines: u32,
     /// The first line in which etcd is a pod that the kubelet starts.
     pod: Option<Quote>,
-    /// By the rank of a platform the first line with a part that only this one has.
+    /// For each platform, by rank, the first line with a marker unique to it.
     marks: BTreeMap<usize, (&'static Platform, Quote)>,
-    /// By the id of a platform the first line that calls it by its name.
+    /// For each platform, by id, the first line that names it.
     names: BTreeMap<&'static str, Quote>,
-    /// The first line that speaks of a unit called etcd.
+    /// The first line that mentions a unit called etcd.
     unit: Option<Quote>,
-    /// Whether a line names the file by which the kubelet starts etcd.
+    /// Whether a line names etcd's static pod manifest.
     has_manifest: bool,
-    /// The program of etcd, where its user may not execute it.
+    /// The path of the etcd binary, if its user is not allowed to execute it.
     pub program: Option<Untrusted>,
-    /// Where k3s or RKE2 keeps its data, if that is no usual place.
+    /// The data directory of k3s or RKE2, if it is not the default.
     pub data_root: Option<Untrusted>,
 }
 
 impl Mentions {
-    /// Passes a line that says what an earlier one says.
+    /// Counts a repeated line without scanning it.
     pub fn pass(&mut self) {
         self.lines = self.lines.saturating_add(1);
     }
 
-    /// Takes a line in, whatever it is of.
+    /// Scans a line of any kind for hints.
     pub fn line(&mut self, line: Line<'_>) {
         self.lines = self.lines.saturating_add(1);
         if self.lines > MOST_LINES {
             return;
         }
         let text = line.text();
-        // Only kubectl keeps the log of the container before.
+        // Only kubectl provides the log of the previous container.
         let is_kept =
             || line.path().rsplit('/').next().is_some_and(|name| name.starts_with("etcd-") && name.contains("previous"));
         if self.program.is_none() {
@@ -70,7 +70,7 @@ impl Mentions {
         }
     }
 
-    /// Takes in what another text says. In which order they come changes nothing.
+    /// Merges the hints of another text. The order of merging does not matter.
     pub fn add(&mut self, other: Self) {
         self.pod = self.pod.take().into_iter().chain(other.pod).min();
         self.unit = self.unit.take().into_iter().chain(other.unit).min();
@@ -87,20 +87,19 @@ impl Mentions {
         }
     }
 
-    /// The platform, with what surer signs say of it. Certificates in kubeadm's folder can serve an etcd that systemd runs: its journal tells so, and
-    /// kubeadm would reset the node, and leave that etcd as it is.
+    /// Returns the platform, combining these hints with the one `known` from stronger evidence. An etcd under systemd can use certificates in kubeadm's directory; its journal shows this, and a kubeadm reset would not affect it.
     pub fn settle(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
         let settled = self.settle_pod(known);
         settled.map(|known| if is_service && known.value.id == "kubeadm" { Known { value: &PLAIN, ..known } } else { known })
     }
 
-    /// Whether a line of a journal is of a unit called etcd. Who asks for a unit may be told that there is none.
+    /// Whether a journal line belongs to a unit called etcd. A `systemctl` command does not count, since the unit may not exist.
     fn has_journal(&self) -> bool {
         self.unit.as_ref().is_some_and(|line| !line.excerpt().raw().contains("systemctl "))
     }
 
-    /// A package's folder, or a plain service, yields to a pod that is seen.
+    /// Resolves the platform. Evidence of a pod overrides a package directory or a plain service.
     fn settle_pod(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
         let is_sure =
             |known: &Known<&'static Platform>| !known.value.is_plain() && !known.value.is_package() && !known.value.is_any_pod();
@@ -108,7 +107,7 @@ impl Mentions {
             return known;
         }
         let of_name = || {
-            // Who names two speaks of one of them, and nobody knows of which.
+            // If two platforms are named, it is unclear which one applies.
             let mut names = self.names.iter();
             let (id, quote) = names.next().filter(|_| self.names.len() == 1)?;
             Some((Platform::of_id(id)?, quote.clone()))
@@ -123,7 +122,7 @@ impl Mentions {
         let is_any_pod = known.as_ref().is_some_and(|known| known.value.is_any_pod());
         let owner = || marks().find(|(platform, _)| is_any_pod && !platform.is_any_pod());
         let of_unit = || Some((&PLAIN, self.unit.clone()?));
-        // Who asks for a unit where no systemd runs is told so. A journal of etcd's is of a host that has one.
+        // `systemctl` reports a host without systemd, but an etcd journal shows that there is one.
         let is_alone = !self.has_journal() && !is_any_pod && marks().next().is_none() && self.names.is_empty();
         let unmanaged = || self.marks.values().find(|(platform, _)| platform.is_unmanaged() && is_alone).cloned();
         let by_lines = || marks().next().or_else(of_name).or_else(of_unit).map(known_by);

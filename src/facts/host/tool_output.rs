@@ -1,4 +1,4 @@
-//! What screens of other tools said, with the host on which each was asked.
+//! The parsed output of other tools, with the host on which each ran.
 
 use jiff::Timestamp;
 
@@ -16,22 +16,22 @@ use crate::{
     text::Untrusted,
 };
 
-/// What a screen said.
+/// One parsed item of a tool's output, with its origin.
 #[derive(Clone, Debug)]
 pub struct Shown {
-    /// The host on which it was asked, or which it is about.
+    /// The host on which the tool ran, or which the output describes.
     pub host: Option<Untrusted>,
     /// The command, where it is known.
     pub command: Option<Untrusted>,
-    /// When it was asked, where a table of commands says so.
+    /// When the command ran, if a table of commands records it.
     pub asked: Option<When>,
-    /// What it said.
+    /// The parsed output.
     pub screen: Screen,
     /// The line.
     pub quote: Quote,
 }
 
-/// An accessor for one kind of screen.
+/// Defines an accessor for each kind of tool output.
 macro_rules! kinds {
     ($($(#[$doc:meta])* $name:ident: $kind:ident => $what:ty;)+) => {
         impl Facts {
@@ -53,23 +53,23 @@ kinds! {
     loads: Load => Load;
     /// Numbers of CPUs.
     cpus: Cpus => u64;
-    /// CPU shares, in the order of the screens; see [`CpuShares::since_boot`].
+    /// CPU shares, in input order; see [`CpuShares::since_boot`].
     cpu_shares: Cpu => CpuShares;
-    /// How much of the memory programs can still get, in percent.
+    /// Available memory, in percent.
     memory_left: Memory => Option<f64>;
-    /// What processes of etcd use.
+    /// Resource usage of etcd processes.
     usages: Usage => Usage;
-    /// Tails of syncs that fio measured.
+    /// Tail latencies of fsync, measured by fio.
     sync_tails: Sync => SyncTail;
-    /// What `etcdctl check perf` found too slow.
+    /// The checks that failed in `etcdctl check perf`.
     perf_failures: Perf => PerfCheck;
-    /// Who listens.
+    /// Listening sockets.
     listeners: Listener => Listener;
-    /// Who is connected to etcd.
+    /// Connections to etcd.
     connected: Connected => Connected;
-    /// How clocks are kept.
+    /// Clock synchronization states.
     clocks: Clock => Clock;
-    /// What clocks showed.
+    /// Clock readings.
     dates: Date => When;
     /// Certificates.
     certificates: Certificate => Certificate;
@@ -77,9 +77,9 @@ kinds! {
     open_files: Files => OpenFiles;
     /// Containers of etcd.
     containers: Container => Container;
-    /// Containers of etcd that the kubelet starts anew because a probe fails.
+    /// Containers of etcd that the kubelet restarts because a probe fails.
     restarts: Restart => Restart;
-    /// What managers of services say.
+    /// Service states reported by service managers.
     services: Service => Service;
     /// Whether data of API v2 are left.
     old_data_checks: OldData => bool;
@@ -88,7 +88,7 @@ kinds! {
 }
 
 impl Facts {
-    /// The latest instant that the evidence knows of: then, or later, it was gathered.
+    /// Returns the latest time in the evidence. The evidence was gathered then or later.
     pub fn latest_instant(&self) -> Option<Timestamp> {
         let logged = self.logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten().filter_map(|mark| mark.when);
         let asked = self.screens.iter().filter_map(|shown| shown.asked).chain(self.dates().map(|(_, when)| *when));

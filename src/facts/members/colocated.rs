@@ -1,4 +1,4 @@
-//! A second etcd on a member's host, of a cluster of its own, such as a store for events: it is no member of the cluster, and its health says nothing of it.
+//! Detects a second etcd on a member's host that belongs to another cluster, such as an events store. Its health is irrelevant to the main cluster.
 
 use crate::{
     bundle::Quote,
@@ -6,7 +6,7 @@ use crate::{
 };
 
 impl Facts {
-    /// Takes the smaller clusters on members' hosts out of the cluster that is judged.
+    /// Excludes the members of smaller colocated clusters from the diagnosed cluster.
     pub(in crate::facts) fn part_neighbours(&mut self) {
         let beside: Vec<MemberAt> = (0..self.members.len()).filter(|at| self.larger_beside(*at).is_some()).collect();
         for at in &beside {
@@ -19,7 +19,7 @@ impl Facts {
         }
     }
 
-    /// The member on the same host whose cluster is the larger one, if an etcd is of another cluster than that.
+    /// Returns the member on the same host that belongs to a different, larger cluster.
     pub fn larger_beside(&self, at: MemberAt) -> Option<MemberAt> {
         let host = self.member(at)?.host.as_ref()?;
         let own = self.setup_of(at)?;
@@ -31,9 +31,9 @@ impl Facts {
         })
     }
 
-    /// The only etcd that runs on the host of a member, where that is a neighbour of it.
+    /// Returns evidence that a colocated etcd of another cluster is running on a member's host.
     pub fn runs_instead_of(&self, at: MemberAt) -> Option<&Quote> {
-        // A process that has its name from a file could be any.
+        // A process configured by a file cannot be identified from its command line.
         let is_named = self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
         let beside = (0..self.members.len()).filter(|other| self.larger_beside(*other) == Some(at));
         beside.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())

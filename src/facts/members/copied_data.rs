@@ -1,4 +1,4 @@
-//! Members that run with another's identity: a data directory that was copied, as with a cloned machine.
+//! Detects members that run with another member's identity because the data directory was copied, as on a cloned machine.
 
 use super::identity::is_home;
 use crate::{
@@ -8,19 +8,18 @@ use crate::{
     text::Untrusted,
 };
 
-/// What peers say to whoever answers at an address with another id than they mean.
+/// The message logged when peers address a member by an id other than its own.
 const MEANT: MessageId = msg::PEER_ID_MISMATCH;
-/// What etcd says of `--initial-cluster`, which it reads only where it finds no data.
+/// An error about `--initial-cluster`, which etcd only reads if it has no data.
 const WITHOUT_DATA: MessageId = msg::START_NAME_UNKNOWN;
 
-/// Whether peers mean another member than the one of this id, by its own log.
+/// Whether a log shows that peers expect a different id than `id`.
 pub(in crate::facts) fn is_meant_otherwise(log: &Log, id: &Untrusted) -> bool {
     let meant = log.sightings().filter(|s| s.message.id == MEANT);
     meant.flat_map(|s| &s.unequal).any(|(own, meant)| own == id && meant != id)
 }
 
-/// Gives logs back to the hosts that wrote them, where etcd has the name of another member, and that one's own host is known: a machine was cloned with its
-/// data, or the setting was copied.
+/// Reassigns a log to its own host if it uses the name of a member known to run elsewhere. This happens when a machine is cloned with its data or the configuration is copied.
 pub(in crate::facts) fn part_clones(facts: &mut Facts) {
     let is_at_home = |log: &MemberLog| {
         let member = log.member.and_then(|at| facts.members.get(at));
@@ -31,7 +30,7 @@ pub(in crate::facts) fn part_clones(facts: &mut Facts) {
     };
     let homes: Vec<MemberAt> =
         facts.logs.iter().filter(|log| is_etcd(&log.writer) && is_at_home(log)).filter_map(|log| log.member).collect();
-    // One host can have two names, and be asked by both: its log is the same.
+    // A host can be collected under two names, which yields the same log twice.
     let is_seen_at_home =
         |log: &MemberLog| facts.logs.iter().any(|home| home.member == log.member && is_at_home(home) && begins_alike(home, log));
     let clone = |log: &MemberLog| {
@@ -64,21 +63,21 @@ fn begins_alike(a: &MemberLog, b: &MemberLog) -> bool {
     first(a).is_some() && first(a) == first(b)
 }
 
-/// A member that calls itself by the id of another.
+/// A member that uses another member's id.
 #[derive(Clone, Copy, Debug)]
 pub struct CopiedData<'a> {
-    /// Who runs with a copy.
+    /// The member that runs on copied data.
     pub member: MemberAt,
-    /// Whose data it is.
+    /// The member whose data was copied.
     pub of: MemberAt,
-    /// The log that says so, and where.
+    /// The log that shows it.
     pub log: &'a MemberLog,
     /// The message.
     pub sighting: &'a Sighting,
 }
 
 impl Facts {
-    /// Members whose logs show them under the id of another member, while their peers mean them by their own.
+    /// Yields the members whose logs show another member's id, while peers address them by their own.
     pub fn copied_data(&self) -> impl Iterator<Item = CopiedData<'_>> {
         let clones = self.logs.iter().filter_map(|log| {
             let last = log.log.sightings().reduce(|a, b| if a.last.is_before(&b.last) || b.message.fatal { b } else { a })?;

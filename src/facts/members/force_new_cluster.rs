@@ -6,19 +6,19 @@ use crate::{
     text::Untrusted,
 };
 
-/// Such a member.
+/// A member that runs with `--force-new-cluster`.
 #[derive(Clone, Debug)]
 pub struct Forced<'a> {
-    /// Who it is.
+    /// The member.
     pub member: MemberAt,
-    /// How it was started.
+    /// The member's command line.
     pub flags: &'a Known<EtcdFlags>,
-    /// Whom its log shows as removed, with the line.
+    /// The ids that its log shows as removed, each with the log and line.
     pub removed: Vec<(&'a MemberLog, &'a Untrusted, &'a Mark)>,
 }
 
 impl Facts {
-    /// The first member that was started so.
+    /// Returns the first member started with `--force-new-cluster`.
     pub fn forced(&self) -> Option<Forced<'_>> {
         let is_forced = |flags: &Known<EtcdFlags>| flags.value.is_on("force-new-cluster");
         let member = (0..self.members.len()).find(|at| self.flags_of(Some(*at)).is_some_and(is_forced))?;

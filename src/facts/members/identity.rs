@@ -1,4 +1,4 @@
-//! Who is who: names, ids, hosts and addresses that belong to one member are joined; what cannot be joined stays apart.
+//! Resolves member identities by merging the names, ids, hosts and addresses that belong together.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use crate::{
     text::{Untrusted, is_masked},
 };
 
-/// What one piece of evidence says of a member's identity.
+/// The identifying details of a member in one piece of evidence.
 #[derive(Clone, Debug, Default)]
 pub(in crate::facts) struct Claim {
     /// etcd's `--name`.
@@ -24,7 +24,7 @@ pub(in crate::facts) struct Claim {
     pub listed: bool,
 }
 
-/// A member, by all that identifies it.
+/// All known identifying details of a member.
 #[derive(Clone, Debug, Default)]
 pub(in crate::facts) struct Identity {
     /// etcd's `--name`.
@@ -41,10 +41,10 @@ pub(in crate::facts) struct Identity {
     pub listed: bool,
 }
 
-/// Most members, hosts and peers that are told apart. etcd's advice is seven members at most; a wrong file can name thousands.
+/// Maximum number of members, hosts and peers tracked. etcd recommends at most seven members, but a wrong file can name thousands.
 const MOST_MEMBERS: usize = 256;
 
-/// A member's number; stable until the registry is closed.
+/// A handle to a registry entry, valid until the registry is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::facts) struct Ref(usize);
 
@@ -52,7 +52,7 @@ pub(in crate::facts) struct Ref(usize);
 #[derive(Clone, Debug, Default)]
 pub(in crate::facts) struct Registry {
     rows: Vec<Identity>,
-    /// Where a row went when it was joined with another.
+    /// For each row, the row it was merged into.
     joined: Vec<usize>,
     /// Rows that were not joined with an earlier one.
     live: Vec<usize>,
@@ -62,7 +62,7 @@ pub(in crate::facts) struct Registry {
 }
 
 impl Registry {
-    /// Enters a claim, and joins the rows that it connects. `None` where it says nothing.
+    /// Records a claim and merges the rows that it connects. Returns `None` if the claim is empty or the registry is full.
     pub(in crate::facts) fn claim(&mut self, claim: Claim) -> Option<Ref> {
         let new = Identity {
             name: claim.name.filter(|n| !n.is_empty() && *n != "default"),
@@ -76,7 +76,7 @@ impl Registry {
             return None;
         }
         let find = |is_it: &dyn Fn(&Identity) -> bool| self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(is_it));
-        // Who answers at an address tells by its id who it is: a host can have got another one's address.
+        // Match by id first, since a host may have taken over another host's address.
         let is_of_id = |row: &Identity| new.name.is_none() && row.ids.iter().any(|id| new.ids.contains(id));
         let found = find(&is_of_id).or_else(|| find(&|row| matches(row, &new)));
         let at = match found {
@@ -99,7 +99,7 @@ impl Registry {
         Some(Ref(at))
     }
 
-    /// Joins two that are one by more than their names and addresses, unless these contradict.
+    /// Merges two members known to be the same from other evidence, unless their names or hosts differ.
     pub(in crate::facts) fn join(&mut self, a: Ref, b: Ref) {
         let (a, b) = (self.root(a.0), self.root(b.0));
         let rows = || Some((self.rows.get(a)?, self.rows.get(b)?));
@@ -111,38 +111,37 @@ impl Registry {
         }
     }
 
-    /// A member list names these URLs: `127.0.0.1:22379` is a member's place where all members share one machine, and nowhere else.
+    /// Allows these loopback URLs to identify members. `127.0.0.1:22379` only does so if all members share one machine.
     pub(in crate::facts) fn allow_local<'a>(&mut self, urls: impl IntoIterator<Item = &'a Untrusted>) {
         let local = urls.into_iter().map(|url| address_of(url.raw())).filter(|address| is_local(address));
         self.local.extend(local.take(MOST_MEMBERS).map(Untrusted::from));
     }
 
-    /// Whether a URL tells one member from another. OpenShift lists a socket beside each address: `unixs://10.0.0.1:0`. Where somebody masked the end, all
-    /// members have the same one: `10.0.x.x`.
+    /// Whether a URL identifies a single member. OpenShift's socket URLs (`unixs://10.0.0.1:0`) and masked addresses (`10.0.x.x`) do not.
     pub(in crate::facts) fn is_place(&self, url: &str) -> bool {
         let address = address_of(url);
         let is_hidden = || is_masked(address) && !host_of(address).ends_with(|c: char| c.is_ascii_digit());
         !address.ends_with(":0") && !is_hidden() && (!is_local(address) || self.local.contains(&Untrusted::from(address)))
     }
 
-    /// Whether an address or a host of a member is known.
+    /// Whether a member's name, host or address is known.
     pub(in crate::facts) fn has_place(&self, member: Ref) -> bool {
         let row = self.rows.get(self.root(member.0));
         row.is_some_and(|row| row.name.is_some() || row.host.is_some() || !row.endpoints.is_empty() || !row.peers.is_empty())
     }
 
-    /// How many members these are, once all that is the same one is joined.
+    /// Counts the distinct members after merging.
     pub(in crate::facts) fn distinct<T>(&self, members: &[(Ref, T)]) -> usize {
         members.iter().map(|(member, _)| self.root(member.0)).collect::<BTreeSet<_>>().len()
     }
 
-    /// Whether nothing of a member is known but its host.
+    /// Whether only a member's host is known.
     pub(in crate::facts) fn is_bare_host(&self, member: Ref) -> bool {
         let is_bare = |row: &Identity| row.host.is_some() && row.name.is_none() && row.ids.is_empty() && row.endpoints.is_empty();
         self.rows.get(self.root(member.0)).is_some_and(is_bare)
     }
 
-    /// Whether these are one member by now.
+    /// Whether both handles refer to the same member.
     pub(in crate::facts) fn is_same(&self, a: Ref, b: Ref) -> bool {
         self.root(a.0) == self.root(b.0)
     }
@@ -171,7 +170,7 @@ impl Registry {
         found.next().filter(|_| found.next().is_none()).map(Ref)
     }
 
-    /// The only member that has none of these ids, where they are those of all others; and whether a list says that there are no more.
+    /// Returns the only member whose id is not in `ids`, and whether a member list confirms that there are no others.
     pub(in crate::facts) fn only_other(&self, ids: &BTreeSet<u64>) -> Option<(Ref, bool)> {
         let known = self.live.iter().filter_map(|at| Some((*at, self.rows.get(*at)?))).filter(|(_, row)| !row.ids.is_empty());
         let (others, named): (Vec<_>, Vec<_>) = known.partition(|(_, row)| !row.ids.iter().any(|id| ids.contains(id)));
@@ -179,12 +178,12 @@ impl Registry {
         (named.len() > 1).then(|| (Ref(*at), row.listed && named.iter().all(|(_, row)| row.listed)))
     }
 
-    /// Claims that were not entered, beyond the most members that are told apart.
+    /// Returns the number of claims dropped because of `MAX_MEMBERS`.
     pub(in crate::facts) fn dropped(&self) -> u64 {
         self.dropped
     }
 
-    /// Whether nobody is known.
+    /// Whether no member is known.
     pub(in crate::facts) fn is_empty(&self) -> bool {
         self.live.is_empty()
     }
@@ -195,7 +194,7 @@ impl Registry {
         self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| matches(row, &wanted))).map(Ref)
     }
 
-    /// Joins a row with all that it matches, until nothing more matches: two rows can match a third only once they are one.
+    /// Merges a row with matching rows until none is left. A merged row can match rows that its parts did not.
     fn join_with(&mut self, start: usize) {
         let mut at = start;
         loop {
@@ -208,7 +207,7 @@ impl Registry {
         }
     }
 
-    /// Makes one row of two, and gives its place: the earlier one.
+    /// Merges two rows into the earlier one and returns its index.
     fn merge_rows(&mut self, one: usize, other: usize) -> usize {
         let (keep, gone) = (one.min(other), one.max(other));
         let moved = self.rows.get_mut(gone).map(std::mem::take).unwrap_or_default();
@@ -229,7 +228,7 @@ impl Registry {
         at
     }
 
-    /// Ends the joining: the members in order of their keys, and a way from a claim's number to a member's place in that list.
+    /// Returns the members sorted by key, and a function that maps a handle to its index in that list.
     pub(in crate::facts) fn close(self) -> (Vec<Identity>, impl Fn(Ref) -> usize) {
         let mut roots = self.live.clone();
         roots.sort_by_key(|at| self.rows.get(*at).map(|row| (row.key(), row.ids.clone())));
@@ -275,21 +274,20 @@ fn shares(a: &BTreeSet<Untrusted>, b: &BTreeSet<Untrusted>) -> bool {
     a.iter().any(|a| b.iter().any(|b| address_of(a.raw()).eq_ignore_ascii_case(address_of(b.raw()))))
 }
 
-/// Whether a client's and a peer's URL are of one etcd: of one host, with the ports that IANA gave it. Only one process of a host can have these.
+/// Whether a client URL and a peer URL have the same host and etcd's IANA ports, which only one process per host can use.
 fn has_usual_ports(endpoints: &BTreeSet<Untrusted>, peers: &BTreeSet<Untrusted>) -> bool {
     let host = |url: &Untrusted, port: &str| address_of(url.raw()).strip_suffix(port).map(str::to_ascii_lowercase);
     let mut served = endpoints.iter().filter_map(|url| host(url, ":2379"));
     served.any(|served| peers.iter().any(|peer| host(peer, ":2380").is_some_and(|host| host == served)))
 }
 
-/// Whether a host is called like a member, or like the host in its URLs.
+/// Whether `host` matches a member's name or the host in its URLs.
 pub(in crate::facts) fn is_home(host: &Untrusted, name: Option<&Untrusted>, urls: &[Untrusted]) -> bool {
     let named = Identity { name: name.cloned(), endpoints: urls.iter().cloned().collect(), ..Identity::default() };
     is_same_machine(&named, &Identity { host: Some(host.clone()), ..Identity::default() })
 }
 
-/// A host is a member's if it is called like the member, or like the host in its URLs. etcd's `--name` is the host's name, often its
-/// first label, on nearly every platform.
+/// Whether a host name matches a member's name or the host in its URLs. On nearly every platform, `--name` is the host name or its first label.
 fn is_same_machine(named: &Identity, hosted: &Identity) -> bool {
     let Some(host) = hosted.host.as_ref().map(Untrusted::raw) else { return false };
     let short = |name: &str| name.split('.').next().unwrap_or_default().to_ascii_lowercase();
@@ -302,8 +300,7 @@ fn is_same_machine(named: &Identity, hosted: &Identity) -> bool {
         || named.endpoints.iter().chain(&named.peers).any(|url| same(host_of(address_of(url.raw()))))
 }
 
-/// The node in a member's name that k3s or RKE2 made up: the node's name, and behind a hyphen the first eight digits of a UUID (k3s, `pkg/etcd/etcd.go`,
-/// `setName`, from its first release with etcd on). A node that left and joined again has a new one.
+/// Extracts the node from a k3s or RKE2 member name: the node name, a hyphen and the first eight digits of a UUID (k3s, `pkg/etcd/etcd.go`, `setName`, since its first release with etcd). A node that rejoins gets a new suffix.
 fn node_of_k3s(name: &str) -> Option<&str> {
     let (node, digits) = name.rsplit_once('-')?;
     let is_uuid = digits.len() == 8 && digits.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));

@@ -1,4 +1,4 @@
-//! Lists of members, as members gave them: whether two of them, or two rows of one, contradict each other.
+//! Member lists, and contradictions between lists or between the rows of one list.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ struct Row {
     quote: Quote,
 }
 
-/// Lists that were asked for further apart may both have been true.
+/// Maximum time between two lists that should agree. Lists further apart may both have been correct.
 const TOGETHER: SignedDuration = SignedDuration::from_mins(10);
 
 impl MemberList {
@@ -85,7 +85,7 @@ impl MemberList {
             .or_else(|| only(&|row| row.name.is_some() && row.name == member.name))
     }
 
-    /// Whether it was asked for before another one.
+    /// Whether this list was requested before `other`.
     fn is_before(&self, other: &Self) -> bool {
         let (own, its) = (self.quote.citation(), other.quote.citation());
         if own.path() == its.path() {
@@ -98,7 +98,7 @@ impl MemberList {
         self.rows.iter().map(|row| row.id).collect()
     }
 
-    /// The second of two rows with different ids and one name, or one address for peers: a member that was added again, and the old one is still there.
+    /// Returns the name or peer URL shared by two rows with different ids, and the second row. This happens if a member is re-added without removing the old entry.
     fn twin(&self) -> Option<(&Untrusted, &Quote)> {
         self.rows.iter().enumerate().find_map(|(at, row)| {
             let earlier = self.rows.iter().take(at).filter(|other| other.id != row.id);
@@ -119,11 +119,10 @@ impl Facts {
         rows.next().filter(|_| rows.next().is_none()).map(|row| row.id)
     }
 
-    /// An address of the local host that several members of the newest list tell their clients, and its line: who asks there reaches whatever runs beside
-    /// it.
+    /// Returns a loopback client URL that several members of the newest list advertise, with its line. A request to it reaches whichever member is local.
     pub fn shared_address(&self) -> Option<(&Untrusted, &Quote)> {
         let rows = &self.lists.last()?.rows;
-        // On one machine all peers are local as well, and the address leads to whom it names.
+        // If the peer URLs are local too, all members share one machine and the address is valid.
         let is_apart = |row: &Row| !row.peers.iter().any(|url| is_local(address_of(url.raw())));
         let has = |row: &Row, url: &Untrusted| row.clients.contains(url) && is_apart(row);
         rows.iter().enumerate().find_map(|(at, row)| {
@@ -186,12 +185,12 @@ impl Facts {
         self.lists.last().is_some_and(|list| list.rows.iter().any(|row| row.id == id && !row.clients.is_empty()))
     }
 
-    /// Whether members list that all serve their clients without TLS.
+    /// Whether all listed client URLs are plain HTTP.
     pub fn lists_plain_http(&self) -> bool {
         !self.lists.is_empty() && self.lists.iter().all(|list| list.is_plain_http)
     }
 
-    /// The newest lists of two texts that were asked for at one time and do not name the same members.
+    /// Returns two lists from different texts, requested at about the same time, that name different members.
     pub fn contradicting_lists(&self) -> Option<(&MemberList, &MemberList)> {
         let mut newest: BTreeMap<&str, &MemberList> = BTreeMap::new();
         for list in &self.lists {
@@ -206,7 +205,7 @@ impl Facts {
         pairs.into_iter().find(|(a, b)| a.ids() != b.ids() && is_of_one_time(a, b))
     }
 
-    /// The row of a learner that votes in an earlier list. Nobody who votes becomes a learner: the member that was asked has it wrong.
+    /// Returns the row of a learner that was a voter in an earlier list. Voters never become learners, so the queried member's list is wrong.
     pub fn demoted_member(&self) -> Option<&Quote> {
         let votes = |list: &MemberList, id: u64| list.rows.iter().any(|row| row.id == id && row.is_learner == Some(false));
         self.lists.iter().find_map(|list| {
@@ -226,7 +225,7 @@ impl Facts {
         self.lists.last()?.when
     }
 
-    /// Members that each have a list with nobody else in it, by their ids.
+    /// Returns the members that are the only entry of a list, by id.
     pub fn alone(&self) -> BTreeMap<u64, &Quote> {
         let rows = self.lists.iter().filter_map(|list| match &*list.rows {
             [row] => Some((row.id, &row.quote)),
@@ -235,14 +234,14 @@ impl Facts {
         rows.collect()
     }
 
-    /// Two lists that have no member in common: their members are of two clusters.
+    /// Returns two lists with no member in common, which therefore belong to different clusters.
     pub fn lists_of_strangers(&self) -> Option<(&MemberList, &MemberList)> {
         let pairs = self.lists.iter().enumerate().flat_map(|(at, a)| self.lists.iter().skip(at + 1).map(move |b| (a, b)));
         let is_whole = |list: &MemberList| list.rows.iter().all(|row| !row.peers.is_empty());
         pairs.into_iter().find(|(a, b)| is_whole(a) && is_whole(b) && a.ids().is_disjoint(&b.ids()))
     }
 
-    /// What two members of one list share, though no two can: a name, or an address for peers.
+    /// Returns a name or peer URL that two members of the newest list share, although it must be unique.
     pub fn doubled_member(&self) -> Option<(&Untrusted, &Quote)> {
         self.lists.last().and_then(MemberList::twin)
     }

@@ -1,4 +1,4 @@
-//! Facts about who the members are: identities, member lists and settings.
+//! Facts about membership: identities, member lists and settings.
 
 pub(super) mod colocated;
 pub(super) mod copied_data;

@@ -1,4 +1,4 @@
-//! What each member was told of the others where it was set up, joined from its log, its command line and the files of its host.
+//! Each member's cluster configuration, merged from its log, its command line and the files on its host.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,24 +10,24 @@ use crate::{
     text::Untrusted,
 };
 
-/// The token of who is told none (`embed.NewConfig`).
+/// The default cluster token (`embed.NewConfig`).
 const DEFAULT_TOKEN: &str = "etcd-cluster";
 
-/// What one member was told.
+/// The cluster configuration of one member.
 #[derive(Clone, Debug)]
 pub struct MemberSetup {
-    /// Its place among the members, where it is known.
+    /// The member's index, if known.
     pub member: Option<MemberAt>,
     /// Its host.
     pub host: Option<Untrusted>,
-    /// Whether its own log says it: then it took part in forming a cluster with this. Files may have been changed since.
+    /// Whether the configuration comes from the member's log and was therefore actually used. Files may have changed since.
     pub is_logged: bool,
-    /// What it was told.
+    /// The configured values.
     pub told: Setup,
 }
 
 impl MemberSetup {
-    /// Joins what is said of one member, its log first.
+    /// Merges the configurations of each member, preferring its log.
     pub(in crate::facts) fn join(all: impl Iterator<Item = Self>) -> Vec<Self> {
         let (logged, filed): (Vec<Self>, Vec<Self>) = all.partition(|setup| setup.is_logged);
         let mut joined: Vec<Self> = Vec::new();
@@ -44,7 +44,7 @@ impl MemberSetup {
         joined
     }
 
-    /// Two of one name can still be two members: on two hosts, or with two addresses.
+    /// Whether both configure the same member. Equal names on different hosts or addresses are different members.
     fn is_of_same(&self, other: &Self) -> bool {
         let differ = |a: Option<&str>, b: Option<&str>| a.zip(b).is_some_and(|(a, b)| a != b);
         let host = |setup: &Self| setup.host.as_ref().map(|host| host.raw().to_owned());
@@ -58,7 +58,7 @@ impl MemberSetup {
         are_one && !are_apart
     }
 
-    /// The value of a flag; one that a variable or a template fills in later is not known.
+    /// Returns the value of a flag, unless it contains a variable or template placeholder.
     pub fn value(&self, flag: &str) -> Option<&str> {
         self.told.value(flag).filter(|value| !value.contains(['$', '{', '<', '%']))
     }
@@ -68,14 +68,14 @@ impl MemberSetup {
         self.told.0.get(flag).map(|said| &said.quote)
     }
 
-    /// How people call it: by its host, else by its name; of two with one name, by its address.
+    /// Returns a display name: the host, otherwise the member name. If `is_twin` (two members share the name), the address is used instead of the name.
     pub fn called(&self, is_twin: bool) -> Option<Untrusted> {
         let place = || Some(host_of(address_of(self.advertised()?.into_iter().next()?)).into());
         let by_name = || self.value("name").map(Untrusted::from);
         self.host.clone().or_else(|| if is_twin { place() } else { None }).or_else(by_name)
     }
 
-    /// The members that it was told of, with their URLs: out of these etcd makes the ids.
+    /// Returns the names and URLs in `--initial-cluster`, from which etcd derives the member ids.
     pub fn cluster(&self) -> Option<BTreeMap<&str, BTreeSet<&str>>> {
         let mut members: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (name, url) in self.value("initial-cluster")?.split(',').filter_map(|pair| pair.trim().split_once('=')) {
@@ -84,24 +84,24 @@ impl MemberSetup {
         Some(members).filter(|members| !members.is_empty())
     }
 
-    /// Where it tells the others to reach it.
+    /// Returns the advertised peer URLs.
     pub fn advertised(&self) -> Option<BTreeSet<&str>> {
         Some(self.value("initial-advertise-peer-urls")?.split(',').map(str::trim).collect())
     }
 
-    /// The token of its cluster; a log that does not print it tells nothing.
+    /// Returns the cluster token, or `None` for a log that does not print it.
     pub fn token(&self) -> Option<&str> {
         let is_untold = !self.is_logged && self.quote("initial-cluster-token").is_none();
         self.value("initial-cluster-token").or_else(|| is_untold.then_some(DEFAULT_TOKEN))
     }
 
-    /// Whether it is to join a cluster that is there: then its list is longer than those of the others.
+    /// Whether the member joins an existing cluster, in which case its `--initial-cluster` is longer than the others'.
     pub fn joins(&self) -> bool {
         self.value("initial-cluster-state") == Some("existing")
     }
 }
 
-/// A certificate and its private key, as a member was told them.
+/// A certificate and its private key, as configured for a member.
 #[derive(Clone, Debug)]
 pub struct KeyPair {
     /// The certificate's file.
@@ -117,11 +117,11 @@ pub struct KeyPair {
 /// The flags for peers, and those for clients.
 const PAIRS: [[&str; 2]; 2] = [["peer-cert-file", "peer-key-file"], ["cert-file", "key-file"]];
 
-/// Lines in which a member names its certificates, each right before it opens the listener for which they are.
+/// The messages that name a member's certificates, each logged just before the corresponding listener opens.
 const NAMED: [MessageId; 2] = [msg::IDENTITY_PEER_TLS, msg::IDENTITY_CLIENT_TLS];
 
 impl Facts {
-    /// The pair that a member of these logs, or of any where it is not known, read last; without such a line all that it was told.
+    /// Returns the key pair that a member (any member if `at` is `None`) last logged, or all its configured pairs if it logged none.
     pub fn key_pairs_of(&self, at: Option<MemberAt>) -> Vec<KeyPair> {
         let is_its = |of: Option<MemberAt>| at.is_none() || of == at;
         let own = self.logs.iter().filter(|log| is_its(log.member)).flat_map(|log| log.log.sightings());

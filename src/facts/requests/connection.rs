@@ -1,4 +1,4 @@
-//! How this cluster is asked: where etcdctl lies, and the certificates and the URLs that it was given, or that etcd itself was started with.
+//! Works out how to connect to the cluster: the location of etcdctl, and the certificates and URLs passed to it or to etcd.
 
 use std::collections::BTreeSet;
 
@@ -10,70 +10,70 @@ use crate::{
     text::{Untrusted, is_masked},
 };
 
-/// Flags for the authority, the certificate and its key: of API 3, of API 2, and etcd's own.
+/// The flags for the CA, certificate and key: of etcdctl API 3, of etcdctl API 2, and of etcd itself.
 const FILES: [[&str; 3]; 3] =
     [["cacert", "cert", "key"], ["ca-file", "cert-file", "key-file"], ["trusted-ca-file", "cert-file", "key-file"]];
 
-/// Programs that run etcdctl elsewhere: what it is told there holds there alone.
+/// Programs that run etcdctl in a container or on another host, where its options may differ.
 const ELSEWHERE: &[&str] = &["exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter", "chroot"];
 
-/// Folders in which every login's shell looks for programs.
+/// Directories in every login shell's `PATH`.
 const SEARCHED: &[&str] = &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Most folders that are kept: hosts of one cluster are mostly set up alike, but for an upgrade on its way.
+/// Maximum number of etcdctl directories kept. Hosts of one cluster are usually alike, except during an upgrade.
 const MOST_FOLDERS: usize = 3;
 
-/// Where a listening etcd is reached without telling etcdctl a URL.
+/// Listen URLs that etcdctl reaches without `--endpoints`.
 const LOCAL: &[&str] = &["//127.0.0.1:2379", "//localhost:2379", "//0.0.0.0:2379", "//[::]:2379"];
 
-/// What stands in a manifest for the URLs of members that could not be listed.
+/// The manifest's placeholder for the URLs of members that could not be listed.
 const NOBODY: &str = "//MEMBERS";
 
-/// How well it is known that this is a way to ask.
+/// The source of a connection option, most reliable first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Way {
-    /// etcdctl was given it, and an answer came.
+    /// The option was passed to etcdctl, which got an answer.
     Answered,
-    /// etcdctl was given it.
+    /// The option was passed to etcdctl.
     Tried,
-    /// etcd was started with it, which clients may use as well.
+    /// The option is etcd's own, which clients may be able to use too.
     OfServer,
 }
 
-/// How the cluster is asked, as far as the evidence tells.
+/// The etcdctl options for this cluster, as far as the evidence shows them.
 #[derive(Clone, Debug, Default)]
 pub struct Asked {
-    /// Authority, certificate and key.
+    /// The CA, certificate and key files.
     files: Option<(Way, [Option<String>; 3])>,
     /// The URLs.
     endpoints: Option<(Way, String)>,
-    /// The first URL by its letters that an etcd tells its clients and that needs TLS.
+    /// The alphabetically first advertised client URL that uses TLS.
     with_tls: Option<String>,
-    /// Whether etcd also listens where etcdctl asks by itself.
+    /// Whether etcd also listens on etcdctl's default endpoint.
     is_local: bool,
-    /// Folders in which a shell does not find etcdctl by itself.
+    /// The directories of etcdctl that are not in the default `PATH`.
     folders: BTreeSet<String>,
-    /// Ports at which nobody listens.
+    /// Ports on which nothing listens.
     wrong: Vec<u16>,
-    /// How another program runs etcdctl in its container, with what it is told there.
+    /// The command that runs etcdctl in a container, with its options.
     elsewhere: Option<(Way, String)>,
 }
 
 impl Asked {
-    /// Takes no URL with one of these ports.
+    /// Ignores URLs with any of these ports.
     pub(in crate::facts) fn leave_out(&mut self, ports: impl Iterator<Item = u16>) {
         self.wrong.extend(ports);
     }
 
-    /// Paths of the authority, of the certificate and of its key.
+    /// Returns the paths of the CA, certificate and key.
     pub fn files(&self) -> [Option<&str>; 3] {
         self.files.as_ref().map_or([None; 3], |(_, files)| files.each_ref().map(Option::as_deref))
     }
 
-    /// The URLs, where etcdctl has to be told them. A certificate need not be made out to the host's own address.
+    /// Returns the URLs if etcdctl needs `--endpoints`. With TLS it always does, since the certificate may not be valid for the loopback address.
     pub fn endpoints(&self) -> Option<&str> {
         let (way, urls) = self.endpoints.as_ref().map(|(way, urls)| (*way, urls.as_str()))?;
-        // Asked in vain without TLS, and etcd speaks nothing else.
+        // A plaintext URL got no answer, so prefer the TLS URL that etcd advertises.
         let is_in_vain = way != Way::Answered && urls.starts_with("http://");
         let urls = self.with_tls.as_deref().filter(|_| is_in_vain).unwrap_or(urls);
         let has_tls = urls.contains("https://") || self.files.is_some();
@@ -81,12 +81,12 @@ impl Asked {
         (has_tls || !is_default).then_some(urls)
     }
 
-    /// Folders from which etcdctl was run, where a shell has to be told them.
+    /// Yields the directories outside the default `PATH` from which etcdctl was run.
     pub fn folders(&self) -> impl Iterator<Item = &str> {
         self.folders.iter().map(String::as_str)
     }
 
-    /// How another program runs etcdctl where etcd is.
+    /// Returns the command that runs etcdctl in etcd's container.
     pub fn elsewhere(&self) -> Option<&str> {
         self.elsewhere.as_ref().map(|(_, command)| command.as_str())
     }
@@ -102,7 +102,7 @@ impl Asked {
         self.endpoints.as_ref().is_some_and(|(_, urls)| urls.starts_with("http://"))
     }
 
-    /// Takes a command line, which may be one of etcdctl.
+    /// Records the options of a command line, if it runs etcdctl.
     pub(in crate::facts) fn take_command(&mut self, command: &Untrusted, way: Way) {
         let words = words(command);
         let Some(at) = etcdctl(&words) else {
@@ -117,24 +117,24 @@ impl Asked {
         self.take_endpoints(way, value("endpoints"));
     }
 
-    /// Takes from a command line that ran where etcdctl lies.
+    /// Records the directory of etcdctl from a command line that found the program.
     pub(in crate::facts) fn take_program(&mut self, command: &Untrusted) {
         let words = words(command);
         let program = etcdctl(&words).and_then(|at| words.get(at));
-        // Whoever types a path from where he stands says nothing to a shell elsewhere.
+        // A relative path is useless in another shell.
         let Some((folder, _)) = program.and_then(|program| program.rsplit_once('/')).filter(|(it, _)| it.starts_with('/')) else {
             return;
         };
         if is_plain(folder, "/._@+-") && !SEARCHED.contains(&folder) {
             self.folders.insert(folder.to_owned());
-            // By its letters: in which order they were read says nothing.
+            // Drop by alphabetical order, so that the result does not depend on input order.
             if self.folders.len() > MOST_FOLDERS {
                 self.folders.pop_last();
             }
         }
     }
 
-    /// Takes what etcd was started with.
+    /// Records the options implied by etcd's own flags.
     pub(in crate::facts) fn take_flags(&mut self, flags: &EtcdFlags) {
         let value = |name: &str| flags.value(name).map(Untrusted::raw);
         let listens = value("listen-client-urls").unwrap_or_default();
@@ -160,14 +160,14 @@ impl Asked {
         }
     }
 
-    /// Whether somebody can be told to ask this URL.
+    /// Whether the URL is suitable for a suggested command.
     fn is_good(&self, url: &str) -> bool {
         let is_wrong = host_port(url).is_some_and(|(_, port)| self.wrong.contains(&port));
         is_plain(url, ":/._-") && !is_masked(url) && !is_wrong && !url.ends_with(NOBODY)
     }
 }
 
-/// What etcdctl, which stands at `at`, is told by a flag or by its variable.
+/// Returns an option of the etcdctl at `words[at]`, from its flag or environment variable.
 fn told<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
     let (before, behind) = words.split_at_checked(at)?;
     // Another command may follow.
@@ -179,7 +179,7 @@ fn told<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
     joined.or_else(apart).or_else(|| before.iter().find_map(|word| word.strip_prefix(&variable)))
 }
 
-/// The endpoints that a command was to ask how they are, each with its port.
+/// Returns the `--endpoints` of an `endpoint status` or `endpoint health` command that have a port.
 pub(in crate::facts) fn asked_endpoints(command: &Untrusted) -> Vec<Untrusted> {
     let words = words(command);
     let is_question = words.windows(2).any(|pair| matches!(pair, [a, b] if a == "endpoint" && (b == "status" || b == "health")));
@@ -189,26 +189,26 @@ pub(in crate::facts) fn asked_endpoints(command: &Untrusted) -> Vec<Untrusted> {
     all.split(',').filter(is_one).map(Untrusted::from).collect()
 }
 
-/// The words of a command line; none where it does not speak of etcdctl.
+/// Splits a command line into words, or returns none if it does not mention etcdctl.
 fn words(command: &Untrusted) -> Vec<String> {
     if command.raw().contains("etcdctl") { split(command.raw()) } else { Vec::new() }
 }
 
-/// Which word runs etcdctl, wherever.
+/// Returns the index of the word that runs etcdctl, on the host or elsewhere.
 fn place_of_etcdctl(words: &[String]) -> Option<usize> {
     words.iter().position(|word| word.rsplit('/').next() == Some("etcdctl"))
 }
 
-/// Which word runs etcdctl on the host itself.
+/// Returns the index of the word that runs etcdctl directly on the host.
 fn etcdctl(words: &[String]) -> Option<usize> {
     let at = place_of_etcdctl(words)?;
     (!words.iter().take(at).any(|word| ELSEWHERE.contains(&word.as_str()))).then_some(at)
 }
 
-/// Flags of a program that runs another one, for a terminal that a script does not have.
+/// Terminal flags of wrappers such as `kubectl exec`. Scripts have no terminal.
 const OF_TERMINAL: &[&str] = &["-i", "-t", "-it", "-ti", "--stdin", "--tty", "--interactive"];
 
-/// `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list` without its terminal and its question.
+/// Strips the terminal flags and subcommand from a command such as `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list`.
 fn run_elsewhere(words: &[String]) -> Option<String> {
     const RUN: &[&str] = &["kubectl", "oc", "docker", "podman", "nerdctl", "crictl"];
     let at = place_of_etcdctl(words)?;
@@ -216,7 +216,7 @@ fn run_elsewhere(words: &[String]) -> Option<String> {
     let is_run =
         before.first().is_some_and(|program| RUN.contains(&program.as_str())) && before.iter().any(|word| word == "exec");
     let names = ["endpoints"].iter().chain(&FILES[0]);
-    // Where etcdctl asks by itself, with TLS or without it.
+    // Omit etcdctl's default endpoint.
     let is_usual = |value: &&str| matches!(value.trim_start_matches("http://"), "127.0.0.1:2379" | "localhost:2379");
     let value = |name: &str| told(words, at, name).filter(|value| !is_usual(value));
     let flags: Vec<String> = names.filter_map(|name| Some(format!("--{name}={}", value(name)?))).collect();
@@ -226,14 +226,14 @@ fn run_elsewhere(words: &[String]) -> Option<String> {
     (is_run && kept.iter().all(is_safe)).then(|| kept.join(" "))
 }
 
-/// Of two that are known equally well the first by its letters: in which order they were read says nothing.
+/// Keeps the value from the more reliable source. Ties are broken alphabetically, so that input order does not matter.
 fn take_better<T: Ord>(known: &mut Option<(Way, T)>, new: (Way, T)) {
     if known.as_ref().is_none_or(|known| new < *known) {
         *known = Some(new);
     }
 }
 
-/// Whether a shell takes a word as it stands, wherever it comes from.
+/// Whether a word is safe to pass to a shell unquoted.
 fn is_plain(word: &str, marks: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || marks.contains(c);
     !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain)

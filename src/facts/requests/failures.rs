@@ -1,4 +1,4 @@
-//! What clients were told, and by whom: errors of etcdctl and curl, of health checks, of client libraries in API servers and applications.
+//! Errors that clients received: from etcdctl, curl, health checks, and client libraries in API servers and applications.
 
 use crate::{
     bundle::Quote,
@@ -12,28 +12,27 @@ use crate::{
     text::Untrusted,
 };
 
-/// A request that failed, by the client's word.
+/// A failed request, as reported by the client.
 #[derive(Clone, Debug)]
 pub struct Failure<'a> {
-    /// Why, as far as its words tell.
+    /// The reason, if the error message shows one.
     pub reason: Option<Reason>,
-    /// Its words.
+    /// The error message.
     pub words: &'a Untrusted,
-    /// Whom it asked.
+    /// The queried member.
     pub asked: Option<MemberAt>,
     /// Whether it is the answer to a health check.
     pub is_health: bool,
-    /// How often the same was said.
+    /// The number of occurrences.
     pub count: u64,
     /// The line.
     pub quote: &'a Quote,
-    /// The log that has the line, where it is a log.
+    /// The log that contains the line, if any.
     pub log: Option<(&'a MemberLog, &'a Mark)>,
 }
 
 impl Failure<'_> {
-    /// Whether a member could not read its own present data. `etcdctl endpoint health` asks for no revision, so etcd refuses it only where all that the
-    /// member has is older than what it was told to compact (`rangeKeys`, 3.0 to 3.6).
+    /// Whether a member could not read its current data. `etcdctl endpoint health` requests no revision, so it only gets a compaction error if all of the member's data is older than its compact revision (`rangeKeys`, 3.0 to 3.6).
     pub fn lacks_data(&self) -> bool {
         self.is_health && self.reason == Some(Reason::Compacted)
     }
@@ -42,7 +41,7 @@ impl Failure<'_> {
 /// Messages of client libraries in logs, with the error in their capture.
 const CLIENT_MESSAGES: &[MessageId] = &[msg::CLIENT_RETRY_FAILED, msg::GRPC_RECONNECT, msg::CLIENT_TLS_FAILED];
 
-/// An error that stands alone in its line is its own reason.
+/// Returns the failure for a line that consists of the error alone.
 fn bare<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
     let mark = &sighting.last;
     let words = mark.quote.excerpt();
@@ -59,43 +58,41 @@ fn bare<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
 }
 
 impl HealthAnswer {
-    /// Why it failed, where its error is one that is known.
+    /// Returns the reason for the failure, if the error is a known one.
     pub fn reason(&self) -> Option<Reason> {
         self.error.as_ref().and_then(|error| reason_of(error.raw()))
     }
 }
 
-/// What etcd says to a request without a name, where its clients have to log in (`ErrUserEmpty`, 3.0 to 3.7).
+/// etcd's error for an anonymous request when authentication is enabled (`ErrUserEmpty`, 3.0 to 3.7).
 const NO_NAME: &str = "user name is empty";
 
 impl Facts {
-    /// Whether etcdctl has to be told a user: it was turned away without one, or the last word of a log on authentication is that it was switched on.
+    /// Whether etcdctl needs a user: a request without one was rejected, or a log shows that authentication is enabled.
     pub fn asks_for_login(&self) -> bool {
         let said = |id| self.sightings(id).map(|(_, seen)| &seen.last);
         let is_on = said(msg::AUTH_ENABLED).any(|on| !said(msg::AUTH_DISABLED).any(|off| on.is_before(off)));
         is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(NO_NAME))
     }
 
-    /// Whether a member serves: it answered healthy, or asked a health check for its name. It does that only once a majority has agreed on the read
-    /// (`Range`, `v3_server.go` of 3.1 to 3.7).
+    /// Whether a member serves: it answered healthy, or rejected a health check for lack of a user. That rejection only happens after a quorum read (`Range`, `v3_server.go` of 3.1 to 3.7).
     pub fn serves(&self, at: MemberAt) -> bool {
         let asks = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|error| error.raw().contains(NO_NAME));
         self.healthy_answer(at).is_some() || self.answers_of(at).any(|answer| answer.health == Health::Unhealthy && asks(answer))
     }
 
-    /// The answer by which a member turns requests away that the others serve: it is that far behind with applying
-    /// (`maxGapBetweenApplyAndCommitIndex`, `v3_server.go` of 3.1 to 3.7: 5000 entries).
+    /// Returns the "too many requests" error of a member while others serve, which means it is far behind on applying (`maxGapBetweenApplyAndCommitIndex`, `v3_server.go` of 3.1 to 3.7: 5000 entries).
     pub fn turns_away_alone(&self, at: MemberAt) -> Option<&Quote> {
         let serves = |at: &MemberAt| self.healthy_answer(*at).is_some();
         let is_alone = !serves(&at) && self.expected().filter(|other| *other != at).all(|other| serves(&other));
-        // Without the name of the host on which etcdctl ran, it was one of those who do not serve.
+        // If the host of the command is unknown, attribute the error to the only member that does not serve.
         let is_its = |host: Option<MemberAt>| host == Some(at) || host.is_none() && is_alone;
         let refusals = self.errors.iter().filter(|error| error.text.raw().contains("etcdserver: too many requests"));
         let mut own = refusals.filter(|error| is_its(error.host)).map(|error| &error.quote);
         own.next().filter(|_| !serves(&at) && self.expected().any(|other| serves(&other)))
     }
 
-    /// What etcdctl, curl and health checks were told, and client libraries beside them.
+    /// Returns the failures in command output: etcdctl, curl, health checks and client library warnings.
     pub fn answered_failures<'a>(&'a self) -> Vec<Failure<'a>> {
         fn of<'a>(words: &'a Untrusted, asked: Option<MemberAt>, quote: &'a Quote) -> Failure<'a> {
             Failure { reason: reason_of(words.raw()), words, asked, is_health: false, count: 1, quote, log: None }
@@ -110,7 +107,7 @@ impl Facts {
         out
     }
 
-    /// The same, and what logs of clients say.
+    /// Returns the failures in command output and in client logs.
     pub fn failures(&self) -> Vec<Failure<'_>> {
         let mut out = self.answered_failures();
         for log in &self.logs {

@@ -1,4 +1,4 @@
-//! Questions to a place at which etcd does not listen, while it does at another one of that host: whoever gets no answer there learns nothing of a member.
+//! Detects requests to the wrong port or URL of a host on which etcd listens. Their failure shows nothing about the member.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use crate::{
 /// etcd's usual port for clients.
 const CLIENT_PORT: u16 = 2379;
 
-/// A port that was asked in vain on a host whose etcd listens for clients at another one.
+/// A queried port on a host whose etcd listens for clients on another port.
 #[derive(Clone, Debug)]
 pub struct WrongPort {
     /// The host.
@@ -28,19 +28,19 @@ pub struct WrongPort {
     pub serves: u16,
 }
 
-/// A URL that was asked in vain: its host has no address, or it wants TLS at a port where etcd speaks without it.
+/// A queried URL that cannot work: its host does not resolve, or it uses TLS on a plaintext port.
 #[derive(Clone, Debug)]
 pub struct WrongUrl {
-    /// The host on which it was asked.
+    /// The host that made the request.
     pub host: Untrusted,
-    /// What was asked.
+    /// The queried URL.
     pub asked: Untrusted,
     /// Where etcd of that host listens for clients.
     pub serves: Untrusted,
 }
 
 impl WrongUrl {
-    /// Whether a failed request of a host went there: to this name, and to this port if one is told.
+    /// Whether a failed request from host `by` went to this URL's host name and, if given, its port.
     pub fn is_it(&self, by: Option<&Untrusted>, (host, port): (&str, Option<u16>)) -> bool {
         let (name, at) = host_port(self.asked.raw()).unwrap_or_default();
         by == Some(&self.host) && name == host && port.is_none_or(|port| port == at)
@@ -48,14 +48,14 @@ impl WrongUrl {
 }
 
 impl Facts {
-    /// Whether nothing was asked but places at which etcd does not listen.
+    /// Whether all requests went to addresses on which etcd does not listen.
     pub fn has_asked_nobody(&self) -> bool {
         let has_wrong_places = !self.wrong_ports.is_empty() || !self.wrong_urls.is_empty();
         has_wrong_places && !self.has_answers()
     }
 }
 
-/// Finds URLs that cannot answer on hosts whose etcd says where it listens.
+/// Finds queried URLs that cannot work, on hosts whose listen URLs are known.
 pub(in crate::facts) fn wrong_urls(texts: &[Text]) -> Vec<WrongUrl> {
     let hosts: BTreeSet<&str> = parts(texts).filter_map(|(host, _)| host).collect();
     hosts.into_iter().flat_map(|host| on_host_by_url(texts, host)).collect()
@@ -65,12 +65,12 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
     let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|said| &said.what);
     let listens = || flags().filter_map(|flags| flags.value("listen-client-urls")).flat_map(|urls| urls.raw().split(','));
-    // It stands in a command of the report: no sign that a shell would read.
+    // The URL goes into a command in the report, so it must not contain shell metacharacters.
     let is_plain_text = |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
     let Some(serves) = listens().map(str::trim).find(|url| host_port(url).is_some() && is_plain_text(url)) else {
         return Vec::new();
     };
-    // curl: 6 is a name that has no address. That of a member needs one.
+    // curl exits with 6 if a name does not resolve. For a member's name that is a real fault.
     let is_members =
         |name: &str| parts(texts).flat_map(|(_, passage)| told_urls(passage)).any(|url| host_of(address_of(url)) == name);
     let is_unknown = |name: &str| {
@@ -97,7 +97,7 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
 /// A text with its path and its node.
 type Text = (String, Option<String>, Box<Extract>);
 
-/// Finds them. A port that any member is told to serve clients at is not wrong: the member there may be down, beside an etcd of another cluster.
+/// Finds wrongly queried ports. A client port configured for any member is never wrong: that member may be down next to an etcd of another cluster.
 pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
     let listens = |(_, passage): &(Option<&str>, &Passage)| listeners(passage).any(is_etcd);
     let hosts: BTreeSet<&str> = parts(texts).filter(listens).filter_map(|(host, _)| host).collect();
@@ -143,7 +143,7 @@ fn on_host(texts: &[Text], host: &str, told: &BTreeSet<u16>) -> Vec<WrongPort> {
     ports.into_iter().map(wrong).collect()
 }
 
-/// Ports at which members are told to serve clients, or say that they do.
+/// Returns the client ports that members are configured with or advertise.
 fn told_ports(passage: &Passage) -> Vec<u16> {
     let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what);
     let listens = flags.filter_map(|flags| flags.value("listen-client-urls")).map(Untrusted::raw);
@@ -152,7 +152,7 @@ fn told_ports(passage: &Passage) -> Vec<u16> {
     urls.filter_map(|url| host_port(url.trim())).map(|(_, port)| port).collect()
 }
 
-/// URLs at which members are said to serve clients.
+/// Yields the advertised client URLs.
 fn told_urls(passage: &Passage) -> impl Iterator<Item = &str> {
     let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what.client_urls);
     let lists = passage.answers.iter().filter_map(|said| match &said.what {
@@ -162,7 +162,7 @@ fn told_urls(passage: &Passage) -> impl Iterator<Item = &str> {
     flags.chain(lists).flatten().map(Untrusted::raw)
 }
 
-/// The same as logs say it up to 3.4: `advertise client URLs = http://10.0.0.1:2379`.
+/// Returns the client ports logged by etcd up to 3.4: `advertise client URLs = http://10.0.0.1:2379`.
 fn logged_ports(extract: &Extract) -> Vec<u16> {
     let sightings = extract.logbook.logs().flat_map(|(_, log)| log.sightings());
     let lines = sightings.filter(|sighting| sighting.message.id == msg::IDENTITY_ADVERTISE_CLIENT_URLS);
