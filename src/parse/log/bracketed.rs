@@ -1,4 +1,4 @@
-//! zap's records as TiDB's placement driver writes them, which runs etcd within itself: `[date] [LEVEL] [file.go:1] ["message"] [key=value]`.
+//! Parses the zap format of TiDB's placement driver, which embeds etcd: `[date] [LEVEL] [file.go:1] ["message"] [key=value]`.
 
 use serde_json::Value;
 
@@ -6,7 +6,7 @@ use super::LogLine;
 
 const LEVELS: &[&str] = &["DEBUG", "INFO", "WARN", "ERROR", "PANIC", "FATAL"];
 
-/// The record in zap's own JSON, if it says what etcd says: the driver's other lines look the same.
+/// Converts the record to zap's JSON if it is a known etcd message. The driver's own lines have the same format.
 pub(in crate::parse) fn take(text: &str) -> Option<String> {
     let mut rest = text.trim_start().strip_prefix("[20").map(|_| text.trim_start())?;
     let mut next = || {
@@ -19,7 +19,7 @@ pub(in crate::parse) fn take(text: &str) -> Option<String> {
         return None;
     }
     let message = next()?;
-    // The zone stands apart from the time.
+    // Remove the space between time and zone.
     let date = date.replace(" +", "+").replace(" -", "-");
     let mut record = String::from("{");
     let head = [("level", &*level.to_ascii_lowercase()), ("ts", &date), ("caller", caller), ("msg", message)];
@@ -32,13 +32,13 @@ pub(in crate::parse) fn take(text: &str) -> Option<String> {
     LogLine::read(&record).is_some_and(|line| line.message().is_some()).then_some(record)
 }
 
-/// A value as JSON has it; who needs no quotation marks has none.
+/// Converts a value to a JSON string. The driver quotes values only when necessary.
 fn quoted(value: &str) -> String {
     let is_whole = value.starts_with('"') && serde_json::from_str::<String>(value).is_ok();
     if is_whole { value.to_owned() } else { Value::from(value).to_string() }
 }
 
-/// What stands in the brackets at the beginning, and what behind them. A bracket within quotation marks closes nothing.
+/// Returns the content of the leading brackets and the rest. A `]` inside quotes does not close them.
 fn bracket(text: &str) -> Option<(&str, &str)> {
     let inner = text.trim_start().strip_prefix('[')?;
     let (mut is_quoted, mut is_escaped) = (false, false);

@@ -1,5 +1,4 @@
-//! Wrappers of container runtimes, in which a long line is cut into pieces: docker's json-file and CRI's text form; of log shippers; and of programs
-//! that run etcd.
+//! Unwraps log lines from Docker's json-file and CRI's text format (both split long lines into pieces), from log shippers, and from programs that run etcd.
 
 use std::borrow::Cow;
 
@@ -7,21 +6,21 @@ use serde::Deserialize;
 
 use super::{Stamp, When, bracketed, embedded, shipped};
 
-/// Most bytes of pieces that are put together; etcd's longest lines quote a request of 1.5 MiB.
+/// Maximum size of a reassembled line. etcd's longest lines quote a request of 1.5 MiB.
 const MOST_HELD: usize = 2 * 1024 * 1024;
 
-/// What a runtime's line holds.
+/// The result of unwrapping one line.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Unwrapped<'a> {
-    /// It is no runtime's line.
+    /// The line has no wrapper.
     Bare,
-    /// A piece of a line that goes on.
+    /// A piece of a line that continues.
     Piece,
-    /// A whole line, put together from its pieces, and the date that the runtime gave the last one.
+    /// A complete line, and the date that the runtime gave its last piece.
     Line(Cow<'a, str>, Option<Stamp<'a>>),
 }
 
-/// docker's json-file: cut at 16 KiB into objects of which only the last one's text ends with a line end.
+/// A record of Docker's json-file driver. Lines are split at 16 KiB, and only the last piece ends with a newline.
 #[derive(Deserialize)]
 struct Docker<'a> {
     #[serde(borrow)]
@@ -32,20 +31,20 @@ struct Docker<'a> {
     time: Cow<'a, str>,
 }
 
-/// Takes wrappers off, line by line.
+/// Removes wrappers line by line and reassembles split lines.
 #[derive(Debug, Default)]
 pub struct Unwrapper {
-    /// Pieces of standard output and of standard error, which come in turns.
+    /// Buffered pieces of stdout and of stderr, which can be interleaved.
     held: [String; 2],
 }
 
 impl Unwrapper {
-    /// Whether no pieces are held.
+    /// Whether no pieces are buffered.
     pub fn is_idle(&self) -> bool {
         self.held.iter().all(String::is_empty)
     }
 
-    /// The next line of a text.
+    /// Unwraps the next line of a text.
     pub fn line<'a>(&mut self, text: &'a str) -> Unwrapped<'a> {
         if text.starts_with("{\"log\":") {
             let Ok(object) = serde_json::from_str::<Docker<'_>>(text) else { return shipped(text) };
@@ -76,7 +75,7 @@ impl Unwrapper {
     }
 }
 
-/// A shipper's record holds a whole line, and so does one of who runs etcd.
+/// Unwraps the record of a log shipper or of a program that runs etcd. Both hold complete lines.
 fn shipped(text: &str) -> Unwrapped<'_> {
     let Some(shipped) = shipped::take(text) else {
         return embedded::take(text)
@@ -91,12 +90,12 @@ fn shipped(text: &str) -> Unwrapped<'_> {
     Unwrapped::Line(line, stamp)
 }
 
-/// `2021-03-01T10:15:02.123456789Z stderr F text`; `P` marks a piece that goes on.
+/// Splits `2021-03-01T10:15:02.123456789Z stderr F text` into date, stream, text, and whether it is the last piece (`F`, not `P`).
 fn cri(text: &str) -> Option<(&str, &str, &str, bool)> {
     let (date, rest) = text.split_once(' ')?;
     let is_date = date.len() >= 20 && date.starts_with(|c: char| c.is_ascii_digit()) && date.contains('T');
     let (stream, rest) = rest.split_once(' ').filter(|(stream, _)| is_date && matches!(*stream, "stdout" | "stderr"))?;
-    // Tags may follow the first one behind colons.
+    // More tags may follow, separated by colons.
     let (tags, text) = rest.split_once(' ').unwrap_or((rest, ""));
     match tags.split(':').next() {
         Some("F") => Some((date, stream, text, true)),

@@ -1,4 +1,4 @@
-//! Lines of etcd within the log of the program that runs it: k0s puts each of them into one of logrus's lines.
+//! Extracts etcd's lines from the log of the program that runs it. k0s wraps each of them in a logrus line.
 
 use std::sync::LazyLock;
 
@@ -6,14 +6,14 @@ use memchr::memmem::Finder;
 
 use super::{Form, LogLine, on_terminal};
 
-/// The line as etcd wrote it, behind the header that a journal put before the other program's. What that program says itself is none.
+/// Returns etcd's original line, preceded by any journal header. Returns `None` for the outer program's own messages.
 pub(in crate::parse) fn take(text: &str) -> Option<String> {
     let (before, said) = in_fields(text).or_else(|| Some(("", on_terminal(text)?.to_owned())))?;
     let is_etcds = LogLine::read(&said).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
     is_etcds.then(|| format!("{before}{said}"))
 }
 
-/// `time="…" level=info msg="{\"level\":…}" component=etcd`: what stands before it, and the message without its escapes.
+/// Splits `time="…" level=info msg="{\"level\":…}" component=etcd` into the text before it and the unescaped message.
 fn in_fields(text: &str) -> Option<(&str, String)> {
     static SAID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" msg=\""));
     let at = SAID.find(text.as_bytes())?;
@@ -26,7 +26,7 @@ fn in_fields(text: &str) -> Option<(&str, String)> {
     Some((before, unescaped(said)))
 }
 
-/// A quoted text up to its closing mark, or to where the line was cut.
+/// Unescapes a quoted text up to its closing quote or the end of a truncated line.
 fn unescaped(quoted: &str) -> String {
     let mut out = String::with_capacity(quoted.len());
     let mut signs = quoted.chars();

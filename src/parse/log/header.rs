@@ -1,4 +1,4 @@
-//! etcd's own header, and what stands before it.
+//! Parses the header that the logger wrote, after the wrappers are stripped.
 
 use std::sync::LazyLock;
 
@@ -7,7 +7,7 @@ use memchr::memmem::{self, Finder};
 use super::{Body, Form, Level, LogLine, logrus, wrapper, zap::Zap};
 use crate::{catalog::messages::word_before_colon, line::date};
 
-/// Reads a line.
+/// Parses a line with all its wrappers.
 pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
     let (outer, rest) = wrapper::peel(text.trim_start_matches('\u{feff}').trim_end());
     if rest.trim().is_empty() && outer.process.is_none() {
@@ -19,7 +19,7 @@ pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { stamp, other, host: outer.host, process: outer.process, pid: outer.pid.or(inner.pid), repeats, ..inner })
 }
 
-/// What the process itself wrote.
+/// Parses a line as the process wrote it, without wrappers.
 fn own(text: &str) -> LogLine<'_> {
     let line = match text.as_bytes().first() {
         Some(b'{') => Zap::json(text).map(|zap| match zap.time_of_logrus() {
@@ -40,7 +40,7 @@ fn own(text: &str) -> LogLine<'_> {
     line.unwrap_or_else(|| LogLine::of(Body::Text(text)))
 }
 
-/// The same, where it is a line of a program around etcd: klog's, or logrus's fields.
+/// Parses an unwrapped line of a program other than etcd, in klog or logrus `key=value` format.
 pub(in crate::parse) fn others_line(text: &str) -> Option<LogLine<'_>> {
     match text.as_bytes().first() {
         Some(b'I' | b'W' | b'E' | b'F') => klog(text),
@@ -48,7 +48,7 @@ pub(in crate::parse) fn others_line(text: &str) -> Option<LogLine<'_>> {
     }
 }
 
-/// Everything of etcd's that begins with a date.
+/// Parses the etcd formats that begin with a date.
 fn dated(text: &str) -> Option<LogLine<'_>> {
     let (stamp, rest) = date::iso(text)?;
     if rest.starts_with('\t') || rest.starts_with("#011") {
@@ -56,7 +56,7 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
         return Some(LogLine { form: Form::ZapConsole, ..zap.into() });
     }
     let rest = rest.strip_prefix(' ')?;
-    // With --debug, capnslog writes the place in the source before the level.
+    // With --debug, capnslog writes the source location before the level.
     let (place, after) = rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).unwrap_or(("", rest));
     let place_fits = place.is_empty() || place.contains(".go:");
     if let Some((level, message)) = after.split_at_checked(1).filter(|_| place_fits)
@@ -67,7 +67,7 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
         let line = LogLine::of(Body::Text(message));
         return Some(LogLine { stamp: Some(stamp), level: Some(level), package, repeats, form: Form::Capnslog, ..line });
     }
-    // 2.1 writes a T and a zone, 2.0 slashes; anything else with a date is another program's, read all the same.
+    // etcd 2.1 writes a T and a zone, 2.0 writes slashes. Dated lines of other programs are parsed the same way.
     let form = if stamp.as_read().contains('/') { Form::GoLog } else { Form::Dated };
     let line = LogLine { stamp: Some(stamp), form, ..LogLine::of(Body::Text(rest)) };
     if let Some((level, message)) = go_level_word(rest) {
@@ -77,14 +77,14 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { package, body: Body::Text(message), ..line })
 }
 
-/// Takes off `[merged 45 repeated lines in 1.89s]`, which etcd's merging logger puts behind a message it held back so often.
+/// Strips `[merged 45 repeated lines in 1.89s]`, which etcd's merging logger appends, and returns the count.
 fn merged(text: &str) -> (&str, u64) {
     let parts = text.strip_suffix(']').and_then(|text| text.rsplit_once(" [merged "));
     let count = parts.and_then(|(message, note)| Some((message, note.split_once(" repeated lines in ")?.0.parse().ok()?)));
     count.unwrap_or((text, 1))
 }
 
-/// The logger of 0.4: `[etcd] Mar 11 15:33:54.487 INFO      | db-1: text`.
+/// Parses the format of etcd 0.4: `[etcd] Mar 11 15:33:54.487 INFO      | db-1: text`.
 fn first_generation(text: &str) -> Option<LogLine<'_>> {
     let (stamp, rest) = date::syslog(text.strip_prefix("[etcd] ")?)?;
     let (level, message) = rest.strip_prefix(' ')?.split_once(" | ")?;
@@ -96,7 +96,7 @@ fn first_generation(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Dated, ..LogLine::of(Body::Text(message)) })
 }
 
-/// `W | rafthttp: text`: capnslog whose date stands elsewhere.
+/// Parses capnslog without its date: `W | rafthttp: text`.
 fn undated(text: &str) -> Option<LogLine<'_>> {
     let (level, message) = text.split_once(" | ")?;
     let level = Level::from_capnslog(level)?;
@@ -106,7 +106,7 @@ fn undated(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { level: Some(level), package, repeats, form: Form::Capnslog, ..LogLine::of(Body::Text(message)) })
 }
 
-/// gRPC's own logger: `WARNING: 2021/03/01 10:15:02 [core] text`.
+/// Parses gRPC's format: `WARNING: 2021/03/01 10:15:02 [core] text`.
 fn go_level(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = go_level_word(text)?;
     let (stamp, rest) = date::iso(rest)?;
@@ -114,17 +114,17 @@ fn go_level(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Grpc, ..LogLine::of(Body::Text(message)) })
 }
 
-/// raft's default logger, which 3.4 uses below capnslog: `raft2021/03/01 10:15:02 INFO: text`.
+/// Parses raft's default format, which etcd 3.4 uses with capnslog: `raft2021/03/01 10:15:02 INFO: text`.
 fn raft(text: &str) -> Option<LogLine<'_>> {
     let line = dated(text.strip_prefix("raft").filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))?)?;
     Some(LogLine { package: Some("raft"), ..line })
 }
 
-/// What begins the words of etcd's client within those of others.
+/// Prefixes that mark an etcd client error inside another program's message.
 static INNERMOST: LazyLock<[Finder<'_>; 4]> =
     LazyLock::new(|| ["etcdserver: ", "etcdclient: ", "trying to send message ", "grpc: message too large "].map(Finder::new));
 
-/// Kubernetes' lines: `E0617 07:19:43.826693   27196 watcher.go:188] text`. What etcd's client said in them is the body.
+/// Parses Kubernetes' format: `E0617 07:19:43.826693   27196 watcher.go:188] text`. If the text contains an etcd client error, that error becomes the body.
 fn klog(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = text.split_at_checked(1)?;
     let level = match level {
@@ -168,10 +168,10 @@ fn without_grpc_tags(mut text: &str) -> &str {
     text
 }
 
-/// capnslog's package in front of a message, and the message: `rafthttp: text`. The package may hold a slash and may be missing.
+/// Splits `rafthttp: text` into capnslog's package and the message. The package may contain a slash or be missing.
 pub(in crate::parse) fn package(text: &str) -> (Option<&str>, &str) {
     match word_before_colon(text) {
-        // Go's own last words are no package.
+        // Go's `panic: ` is not a package.
         Some((package, rest)) if package.starts_with(|c: char| c.is_ascii_lowercase()) && package != "panic" => {
             (Some(package), rest)
         }

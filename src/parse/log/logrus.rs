@@ -1,9 +1,9 @@
-//! logrus' two forms, in which k3s, rke2 and others around etcd write: fields, and on a terminal a level with the seconds since the start.
+//! Parses the two logrus formats that k3s, RKE2 and others use: `key=value` fields, and the short terminal format with seconds since the start.
 
 use super::{Body, Form, Level, LogLine};
 use crate::line::date;
 
-/// `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Where there is an error, it tells more than the message around it.
+/// Parses `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Prefers `error` to `msg`, because it is more specific.
 pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
     let rest = text.strip_prefix("time=")?;
     let (time, rest) = value(rest)?;
@@ -26,7 +26,7 @@ pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
     Some(LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::of(Body::Text(said?.trim_end())) })
 }
 
-/// `WARN[0052] text`, and `WARN[2026-11-22T15:46:32Z] text` of those who want the date there too.
+/// Parses `WARN[0052] text` and its dated variant `WARN[2026-11-22T15:46:32Z] text`.
 pub(super) fn short(text: &str) -> Option<LogLine<'_>> {
     let (level, clock, said) = parts(text)?;
     let is_number = clock.len() >= 4 && clock.bytes().all(|b| b.is_ascii_digit());
@@ -35,12 +35,12 @@ pub(super) fn short(text: &str) -> Option<LogLine<'_>> {
     (is_number || stamp.is_some()).then_some(line)
 }
 
-/// What the short form, `INFO[0004] text   key=value`, says behind its level and clock, without the fields that follow.
+/// Returns the message of a short-format line (`INFO[0004] text   key=value`), without level, clock and fields.
 pub(in crate::parse) fn on_terminal(text: &str) -> Option<&str> {
     parts(text).map(|(_, _, said)| said)
 }
 
-/// Level, clock and words of the short form.
+/// Splits a short-format line into level, clock and message.
 fn parts(text: &str) -> Option<(Level, &str, &str)> {
     const LEVELS: [(&str, Level); 6] = [
         ("INFO[", Level::Info),
@@ -55,14 +55,14 @@ fn parts(text: &str) -> Option<(Level, &str, &str)> {
     Some((level, clock, without_fields(said.trim())))
 }
 
-/// Takes off the fields behind a text: `exit status 1      component=etcd`. They stand behind at least two blanks, for the text is filled up.
+/// Strips the trailing fields from `exit status 1      component=etcd`. logrus pads the message, so at least two spaces precede them.
 fn without_fields(text: &str) -> &str {
     let Some((said, fields)) = text.rsplit_once("  ") else { return text };
     let is_field = |word: &str| word.split_once('=').is_some_and(|(name, value)| is_name(name) && !value.is_empty());
     if fields.split(' ').all(is_field) { said.trim_end() } else { text }
 }
 
-/// A value with or without quotation marks, and what follows it. Escapes stay as they stand.
+/// Splits off a quoted or unquoted value and returns it with the rest. Escapes are not resolved.
 fn value(text: &str) -> Option<(&str, &str)> {
     let Some(quoted) = text.strip_prefix('"') else {
         let end = text.find(' ').unwrap_or(text.len());

@@ -1,4 +1,4 @@
-//! One line of a log to what it says: when, where, who, how grave, and the message without its wrappers.
+//! Parses one log line into time, host, process, level and message.
 
 pub(super) mod bracketed;
 pub mod container_runtime;
@@ -33,29 +33,29 @@ use crate::catalog::messages::{self, Fit, Hit};
 /// A line of a log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogLine<'a> {
-    /// The date that says most; etcd's own when two say the same.
+    /// The most complete date on the line; etcd's own in a tie.
     pub stamp: Option<Stamp<'a>>,
-    /// The other date, where two stand on the line.
+    /// The other date, if the line has two.
     pub other: Option<Stamp<'a>>,
     /// The host, from syslog or journald.
     pub host: Option<&'a str>,
-    /// Who wrote: `etcd`, `k3s`, `kernel`, `kube-apiserver`.
+    /// The process that wrote the line: `etcd`, `k3s`, `kernel`, `kube-apiserver`.
     pub process: Option<&'a str>,
-    /// Its process id.
+    /// The process ID.
     pub pid: Option<u64>,
-    /// How grave. The journal of capnslog shows none.
+    /// The level. capnslog writes none to the journal.
     pub level: Option<Level>,
     /// capnslog's package: `rafthttp`, `etcdserver/api`.
     pub package: Option<&'a str>,
-    /// What was said.
+    /// The message.
     pub body: Body<'a>,
-    /// How many lines it stands for: etcd merges repeated ones and says how many.
+    /// The number of lines that this one represents: etcd merges repeated lines and prints the count.
     pub repeats: u64,
-    /// The logger that wrote it, by its header.
+    /// The log format, recognized by the header.
     pub form: Form,
 }
 
-/// What was said.
+/// The message of a log line.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Body<'a> {
     /// As text, without header and package.
@@ -64,12 +64,12 @@ pub enum Body<'a> {
     Zap(Zap<'a>),
 }
 
-/// By whose header a line was read.
+/// The format of a log line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// No header but a wrapper's: the journal of capnslog, a crash, a line of another program, a zap record without its beginning.
+    /// No header except a wrapper's: capnslog in the journal, a crash, another program's line, or a zap record without its beginning.
     Bare,
-    /// A date and no more: etcd 2.1, and other programs.
+    /// Only a date: etcd 2.1, and other programs.
     Dated,
     /// Go's standard log: etcd 2.0, raft in 3.4, net/http.
     GoLog,
@@ -77,7 +77,7 @@ pub enum Form {
     Capnslog,
     /// zap's JSON.
     Zap,
-    /// zap between tabs.
+    /// zap's tab-separated console format.
     ZapConsole,
     /// gRPC's own logger.
     Grpc,
@@ -88,19 +88,19 @@ pub enum Form {
 }
 
 impl<'a> LogLine<'a> {
-    /// Reads a line. `None` for a line without words.
+    /// Parses a line. Returns `None` for a blank line.
     pub fn read(text: &'a str) -> Option<Self> {
         header::read(text)
     }
 
-    /// The line, with the date that a container's runtime gave it.
+    /// Adds the date that the container runtime gave the line.
     #[must_use]
     pub fn dated_by(self, runtime: Option<Stamp<'a>>) -> Self {
         let (stamp, other) = wrapper::better_of(self.stamp, runtime);
         LogLine { stamp, other: other.or(self.other), ..self }
     }
 
-    /// What the catalogue knows of it: its own words, or etcd's words at the end of another program's error.
+    /// Looks up the line in the message catalogue. Also finds etcd's text at the end of another program's error.
     pub fn message(&self) -> Option<Hit<'a>> {
         // A line without any header may be prose.
         let has_header = self.form != Form::Bare || self.process.is_some();
@@ -116,7 +116,7 @@ impl<'a> LogLine<'a> {
         }
     }
 
-    /// The words: the text, or zap's message.
+    /// Returns the text, or zap's `msg`.
     pub fn words(&self) -> &str {
         match &self.body {
             Body::Text(text) => text,
@@ -144,17 +144,17 @@ impl<'a> LogLine<'a> {
     }
 }
 
-/// What the catalogue knows of a text, where no error stands for itself.
+/// Looks up a text in the catalogue. Unlike `find_exit`, it does not treat a bare error as a message.
 pub(super) fn text_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
     messages::find_fit(text).map(Fit::into_hit).or_else(|| unfit_says(text, has_header))
 }
 
-/// The same of a text that is known to have no wording as a whole.
+/// Like [`find_message`], for a text that is already known to match no wording in full.
 pub(super) fn unfit_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
     messages::find_unfit(text).or_else(|| if has_header { messages::find_embedded(text) } else { None })
 }
 
-/// Reads a date at the start, as ISO, Go's log or syslog have it.
+/// Parses a leading date in ISO, Go log or syslog format.
 pub(super) fn read_date(text: &str) -> Option<Stamp<'_>> {
     crate::line::date::iso(text).or_else(|| crate::line::date::syslog(text)).map(|(stamp, _)| stamp)
 }

@@ -1,11 +1,11 @@
-//! Tools that print the lines of many nodes put a name before each line. Whose line it is, nothing else in it may say.
+//! Strips the name that multi-node tools put before each line. It may be the only clue to the line's host.
 
 use std::net::Ipv4Addr;
 
 use super::wrapper::{Outer, capnslog_undated, is_host, is_time, speaker};
 use crate::{line::date, text::is_number};
 
-/// `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod's name is a host's.
+/// Strips `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod name becomes the host.
 pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (names, rest) = text.strip_prefix("[pod/")?.split_once("] ")?;
     let (pod, _) = names.split_once('/').filter(|(pod, _)| is_host(pod))?;
@@ -13,8 +13,7 @@ pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(rest)
 }
 
-/// `etcd-0 etcd {"level":…}` of stern, `[etcd-0 etcd] {"level":…}` of kubetail, `db-1: Nov 22 …` of pdsh, `db-1 {"level":…}`: a name, and what is
-/// surely a record of a log.
+/// Strips a name that is clearly followed by a log record: `etcd-0 etcd {"level":…}` (stern), `[etcd-0 etcd] {"level":…}` (kubetail), `db-1: Nov 22 …` (pdsh), `db-1 {"level":…}`.
 pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (name, rest) = match text.strip_prefix('[') {
         Some(inside) => {
@@ -26,7 +25,7 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
             let (first, rest) = text.split_once(' ')?;
             let first = uncoloured(first);
             let first = first.strip_suffix(':').unwrap_or(first);
-            // Most lines begin with a date: they are left here.
+            // Most lines begin with a date and return here.
             if !is_somebody(first) {
                 return None;
             }
@@ -43,7 +42,7 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     Some(rest)
 }
 
-/// `etcd-1.log:{"level":…}` and `/var/log/pods/…/0.log:17:…` of grep over several files: the file, or a folder of it, may be named after a host.
+/// Strips the path that grep prints for several files: `etcd-1.log:{"level":…}`, `/var/log/pods/…/0.log:17:…`. The file or a folder may be named after a host.
 pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (path, rest) = text.split_once(':').filter(|(path, _)| is_logs_path(path))?;
     let rest = rest.split_once(':').filter(|(number, _)| is_number(number)).map_or(rest, |(_, rest)| rest);
@@ -64,14 +63,14 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     Some(rest)
 }
 
-/// Whether a word is the path of a log, as far as its name tells.
+/// Whether a word looks like the path of a log file.
 fn is_logs_path(word: &str) -> bool {
     let name = word.rsplit('/').next().unwrap_or(word);
     let is_log = name.split('.').skip(1).any(|ending| ending == "log" || ending == "txt") || word.starts_with("/var/log/");
     is_log && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-./+@".contains(&b))
 }
 
-/// Whose a file or folder is by its name: `etcd-1.log`, `kube-system_etcd-db-1_0c4d` of kubelet's. A date in it is no name.
+/// Returns the host that a file or folder is named after: `etcd-1.log`, or kubelet's `kube-system_etcd-db-1_0c4d`. Rejects names that contain a date.
 fn named_after(part: &str) -> Option<&str> {
     let name = match *part.split('_').collect::<Vec<_>>() {
         [_, pod, _] => pod,
@@ -82,10 +81,10 @@ fn named_after(part: &str) -> Option<&str> {
     (is_somebody(name) && !is_dated && !is_of_system).then_some(name)
 }
 
-/// Folders and files that are called the same on all hosts.
+/// Folder and file names that are the same on all hosts.
 const FOLDERS: &[&str] = &["must-gather", "kube-system", "openshift-etcd", "etcd-member", "kube-apiserver"];
 
-/// A word without a terminal's colour around it.
+/// Strips ANSI colour codes around a word.
 fn uncoloured(word: &str) -> &str {
     const BEGIN: &str = "\u{1b}[";
     if memchr::memchr(0x1b, word.as_bytes()).is_none() {
@@ -101,10 +100,10 @@ fn uncoloured(word: &str) -> &str {
     word.split(BEGIN).next().unwrap_or(word)
 }
 
-/// Whether a word names one of several: an address, or a name with a number or of parts. A version and a date are none.
+/// Whether a word can identify one node among several: an IPv4 address, or a name with a digit or hyphen. Versions and dates cannot.
 fn is_somebody(word: &str) -> bool {
     match word.as_bytes() {
-        // A date is no address.
+        // Rejects dates, which also begin with a digit.
         [b'0'..=b'9', ..] => word.parse::<Ipv4Addr>().is_ok(),
         [b'v', b'0'..=b'9', ..] => false,
         [first, rest @ ..] if first.is_ascii_alphabetic() => {
@@ -114,7 +113,7 @@ fn is_somebody(word: &str) -> bool {
     }
 }
 
-/// Whether a record of a log begins there: zap's, capnslog's, or one behind a journal's header.
+/// Whether the text begins with a zap record, a capnslog record or a journal header.
 fn is_record(text: &str) -> bool {
     if text.starts_with("{\"level\":\"") {
         return true;
@@ -128,7 +127,7 @@ fn is_record(text: &str) -> bool {
     journal.and_then(speaker).is_some_and(|(host, ..)| host.is_some())
 }
 
-/// `etcd1_1  | ` of compose, `01:47:46 etcd2 | ` of goreman, `stack_etcd.1.srj6vee@node-7    | ` of docker's services.
+/// Strips `etcd1_1  | ` (compose), `01:47:46 etcd2 | ` (goreman) or `stack_etcd.1.srj6vee@node-7    | ` (Docker services).
 pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let text = text.trim_start();
     let (before, rest) = text.split_once('|').filter(|(before, _)| before.len() <= 96 && before.ends_with(' '))?;
@@ -142,14 +141,13 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
     let is_word = |word: &str| word.len() > 1 && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b));
     let is_name = is_word(task) && node.is_none_or(is_word);
     if is_name {
-        // A service that has one container is mostly called `etcd`, which tells nobody apart.
+        // A service with one container is usually called `etcd`, which identifies no host.
         outer.host = node.or(outer.host).or_else(|| Some(task).filter(|task| is_somebody(task)));
     }
     is_name.then(|| rest.strip_prefix(' ').unwrap_or(rest))
 }
 
-/// `10.0.0.1: {"level":…}` and `node-1: {"level":…}`, as talosctl, stern and ansible put a node before each line; a word in capitals before a
-/// record, as a program prints its own step, names nobody.
+/// Strips the node that talosctl, stern and Ansible print: `10.0.0.1: {"level":…}`, `node-1: {"level":…}`. A plain word such as `PUT:` is stripped too, but is not a host.
 pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (name, rest) = text.split_once(": ").filter(|(_, rest)| rest.starts_with("{\""))?;
     let is_name = !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
@@ -160,7 +158,7 @@ pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     is_name.then_some(rest)
 }
 
-/// `node-1: kern:     err: [2026-11-22T15:46:32.123456Z]: text` of `talosctl dmesg`.
+/// Strips the header of `talosctl dmesg`: `node-1: kern:     err: [2026-11-22T15:46:32.123456Z]: text`.
 pub(super) fn talos<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     const FACILITIES: &[&str] = &["kern", "user", "daemon"];
     let (name, rest) = text.split_once(": ").filter(|(name, _)| is_host(name))?;

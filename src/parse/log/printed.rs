@@ -10,10 +10,9 @@ use crate::line::{
 
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-/// Reads a text that is nothing but a date.
+/// Parses a text that consists of a date only.
 ///
-/// Known are `Sun Nov 22 22:46:30 UTC 2026` of `date`, `Nov 22 16:01:14 2026 GMT` of openssl, `Sun, 22 Nov 2026 16:01:14 +0000` of kubectl
-/// and `date -R`, and ISO with its zone. Of the zones only UTC says the same everywhere: CST is three of them.
+/// Accepts `Sun Nov 22 22:46:30 UTC 2026` (`date`), `Nov 22 16:01:14 2026 GMT` (openssl), `Sun, 22 Nov 2026 16:01:14 +0000` (kubectl, `date -R`), and ISO dates. Zone names other than UTC and GMT are ignored as ambiguous: CST names three zones.
 pub(in crate::parse) fn printed(text: &str) -> Option<When> {
     let text = text.trim();
     with_year_last(text).or_else(|| rfc2822(text)).or_else(|| {
@@ -32,7 +31,7 @@ fn with_year_last(text: &str) -> Option<When> {
     let words: Vec<&str> = rest.split_whitespace().collect();
     let (zone, year) = match words.as_slice() {
         [year] => (None, *year),
-        // `date` in the twelve hours of some locales is left alone: AM and PM are no zones.
+        // Rejects the 12-hour format of some locales: AM and PM are not zones.
         [zone, year] if is_year(year) && !is_half(zone) => (Some(*zone), *year),
         [year, zone] if is_year(year) && !is_half(zone) => (Some(*zone), *year),
         _ => return None,

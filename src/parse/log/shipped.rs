@@ -1,4 +1,4 @@
-//! Records of log shippers: the line of a log as one field of a JSON object, as fluent-bit, Elastic, Loki, Splunk and cloud consoles export it.
+//! Parses the records of log shippers (fluent-bit, Elastic, Loki, Splunk, cloud consoles), which export a log line as one field of a JSON object.
 
 use std::{borrow::Cow, sync::LazyLock};
 
@@ -9,16 +9,16 @@ use serde_json::{Value, value::RawValue};
 /// A line, and the time that the shipper gave it.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::parse) struct Shipped<'a> {
-    /// The line of the log. Where level and package came as fields, they stand in front as capnslog has them.
+    /// The log line. If level and package were separate fields, they are prepended in capnslog format.
     pub line: Cow<'a, str>,
-    /// The time as it stands there, empty where there is none.
+    /// The time as written; empty if there is none.
     pub date: &'a str,
 }
 
-/// Names of the field that holds the line, by which a record is known before it is parsed.
+/// Keys that can hold the line. Used to recognize a record before parsing it.
 const FIELDS: &[&str] = &["\"log\":", "\"message\":", "\"textPayload\":", "\"line\":", "\"_raw\":", "\"jsonPayload\":"];
 
-/// Looks for one each.
+/// One finder for each of [`FIELDS`].
 static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| FIELDS.iter().map(Finder::new).collect());
 
 #[derive(Deserialize, Default)]
@@ -44,15 +44,15 @@ struct Record<'a> {
     timestamp: Option<&'a RawValue>,
     #[serde(borrow, rename = "@timestamp")]
     at_timestamp: Option<&'a RawValue>,
-    /// A program's own record has one: then it is no shipper's, or a shipper took it apart.
+    /// Present if the program wrote the record itself, or if a shipper parsed the line into fields.
     level: Option<IgnoredAny>,
     msg: Option<IgnoredAny>,
-    /// zap's: file and line.
+    /// zap's source file and line.
     #[serde(borrow)]
     caller: Option<Cow<'a, str>>,
 }
 
-/// zap's keys under the names that others give them, as Google's and Elastic's encoders do.
+/// Pairs of a key used by other encoders, such as Google's and Elastic's, and zap's key for it.
 const RENAMED: &[(&str, &str)] = &[
     ("severity", "level"),
     ("log.level", "level"),
@@ -62,7 +62,7 @@ const RENAMED: &[(&str, &str)] = &[
     ("message", "msg"),
 ];
 
-/// A record of zap whose keys were renamed, with its own names again.
+/// Restores zap's key names in a record whose keys were renamed.
 fn renamed(object: &str) -> Option<String> {
     let mut fields: serde_json::Map<String, Value> = serde_json::from_str(object).ok()?;
     let mut text = String::from("{");
@@ -70,7 +70,7 @@ fn renamed(object: &str) -> Option<String> {
         let comma = if text.len() > 1 { "," } else { "" };
         text.push_str(&format!("{comma}{}:{value}", Value::from(name)));
     };
-    // The names that zap writes first must be the first.
+    // zap's leading keys must come first.
     for own in ["level", "ts", "caller", "msg"] {
         let other = RENAMED.iter().filter(|(_, name)| *name == own).find_map(|(other, _)| fields.remove(*other));
         let Some(mut value) = fields.remove(own).or(other) else { continue };
@@ -84,26 +84,26 @@ fn renamed(object: &str) -> Option<String> {
     Some(text)
 }
 
-/// The record of which another one is a part: a hit of a search, a result.
+/// A search hit or result that wraps a record.
 #[derive(Deserialize)]
 struct Hit<'a> {
     #[serde(borrow, alias = "result", rename = "_source")]
     source: Record<'a>,
 }
 
-/// A record whose payload is what the program wrote, as an object.
+/// A record whose payload is the program's own JSON object.
 #[derive(Deserialize)]
 struct Payload<'a> {
     #[serde(borrow, rename = "jsonPayload")]
     payload: &'a RawValue,
 }
 
-/// Takes a record apart; `None` where it is none. A date may stand before it, as consoles print one.
+/// Parses a shipper's record, or returns `None` if the text is not one. Consoles may print a date before it.
 pub(in crate::parse) fn take<'a>(text: &'a str) -> Option<Shipped<'a>> {
     let at = text.find('{').filter(|at| *at <= LONGEST_DATE)?;
     let (before, object) = text.split_at(at);
     let is_one = FINDERS.iter().any(|field| field.find(object.as_bytes()).is_some());
-    // journald's own form has a reader of its own.
+    // journald's JSON has a separate parser.
     if !is_one || object.contains("\"__REALTIME_TIMESTAMP\"") {
         return None;
     }
@@ -122,7 +122,7 @@ pub(in crate::parse) fn take<'a>(text: &'a str) -> Option<Shipped<'a>> {
     record.shipped(before)
 }
 
-/// The longest date that stands before a record, with a zone.
+/// Maximum length of a date before a record, including the zone.
 const LONGEST_DATE: usize = 40;
 
 impl<'a> Record<'a> {
@@ -149,7 +149,7 @@ impl<'a> Record<'a> {
     }
 }
 
-/// capnslog's letter for a severity in words.
+/// Returns capnslog's letter for a severity name.
 fn letter(severity: &str) -> Option<char> {
     match severity.to_ascii_uppercase().as_str() {
         "INFO" | "DEFAULT" => Some('I'),

@@ -1,4 +1,4 @@
-//! From when to when a journal reaches, as journalctl says above its lines: within it a date without a year has one.
+//! Parses the time range that journalctl prints above its output, and uses it to add the year to dates.
 
 use crate::line::{
     date::full,
@@ -21,14 +21,13 @@ impl Span {
         let (begin, end) = inner.split_once(", end")?;
         let date = |text: &str| {
             let (_, date) = text.split_once(" at ")?;
-            // What follows a date is a blank and more.
+            // `full` expects a space after the date.
             full(&format!("{date} ")).map(|(stamp, _)| stamp.when())
         };
         Some(Self { begin: date(begin)?, end: date(end)? })
     }
 
-    /// A stamp without a year with the only year, and the zone, that the journal leaves for it. Nothing where there is more than one, or
-    /// none: then the line is not from this journal.
+    /// Adds the journal's year and zone to a stamp without a year. Returns `None` if several years fit, or if none does because the line is not from this journal.
     pub fn date<'a>(&self, stamp: Stamp<'a>) -> Option<Stamp<'a>> {
         let when = stamp.when();
         if when.year().is_some() || self.begin.offset() != self.end.offset() {

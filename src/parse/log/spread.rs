@@ -1,16 +1,15 @@
-//! What gRPC of some releases prints over several lines: the address that it could not connect to, as indented JSON in the middle of a
-//! sentence, and only then the reason. Met in logs of API servers of 2023; those of Kubernetes 1.23 have the address on the same line.
+//! Joins a connection error that some gRPC releases print over several lines: the address as indented JSON, then the reason. Seen in API server logs of 2023; Kubernetes 1.23 prints it on one line.
 
-/// How the first line ends.
+/// The end of the first line.
 const OPENS: &str = "failed to connect to {";
-/// What closes the address, and the reason follows.
+/// The text between the address and the reason.
 const CLOSES: &str = "}. Err: ";
 /// The field with the address.
 const ADDRESS: &str = "\"Addr\": \"";
-/// Most lines of an address: it has six fields, one of which may hold some of its own.
+/// Maximum number of lines of an address: it has six fields, one of which may have nested fields.
 const MOST_LINES: usize = 16;
 
-/// A sentence whose end has not been seen.
+/// Joins the lines of a multi-line gRPC error.
 #[derive(Debug, Default)]
 pub struct Spread {
     open: Option<Open>,
@@ -23,24 +22,24 @@ struct Open {
     lines: usize,
 }
 
-/// What a line is to a sentence that is spread over lines.
+/// The role of a line in a multi-line error.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Nothing.
+    /// The line is not part of one.
     None,
-    /// One of its lines, not the last.
+    /// Any line but the last.
     Piece,
-    /// Its last line: the whole sentence on one line, behind the header of the first.
+    /// The last line. Holds the whole error on one line, with the header of the first.
     Whole(String),
 }
 
 impl Spread {
-    /// Whether nothing is open.
+    /// Whether no error is being joined.
     pub fn is_idle(&self) -> bool {
         self.open.is_none()
     }
 
-    /// Takes a line, with its own header or without one.
+    /// Processes the next line, with or without a header.
     pub fn line(&mut self, text: &str) -> Part {
         if text.ends_with(OPENS) {
             self.open = Some(Open { begin: text.to_owned(), address: String::new(), lines: 0 });
@@ -64,7 +63,7 @@ impl Spread {
     }
 }
 
-/// `  "Type": 0,`, behind whatever header.
+/// Whether the line is a JSON field such as `  "Type": 0,`, after any header.
 fn is_field(text: &str) -> bool {
     let text = text.trim_end();
     text.contains("\": ")

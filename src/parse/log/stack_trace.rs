@@ -1,6 +1,6 @@
-//! Stack traces of Go: lines that follow a crash and say nothing that the crash does not.
+//! Recognizes Go stack traces, which follow a crash and add nothing to its message.
 
-/// Whether the line is a part of a goroutine dump. Each is known by its own shape, so that it is also known in a log that runs backwards.
+/// Whether the line is part of a goroutine dump. Uses no context, so it also works in a log that runs backwards.
 pub fn is_stack(text: &str) -> bool {
     let line = text.trim();
     if line.starts_with("goroutine ") {
@@ -12,7 +12,7 @@ pub fn is_stack(text: &str) -> bool {
         || is_frame(line)
 }
 
-/// Whether it is a call, the place of one, or a register: most lines of a dump.
+/// Whether the line is a call, a source location or a register, as most lines of a dump are.
 pub(in crate::parse) fn is_frame(text: &str) -> bool {
     let line = text.trim();
     is_place(line) || is_call(line) || is_register(line)

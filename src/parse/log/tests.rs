@@ -1,4 +1,4 @@
-//! Lines as programs printed them, and what is read of them.
+//! Tests the parser on lines as real programs print them.
 
 use super::*;
 
@@ -156,7 +156,7 @@ fn a_name_that_a_tool_puts_before_a_record_tells_whose_it_is() {
         (format!("10.0.0.1: {capnslog}"), "10.0.0.1"),
         (format!("db-1: {capnslog}"), "db-1"),
         (format!("db-1: {journal}"), "db-1"),
-        // A host that tells its own name knows better.
+        // The host name in the journal header takes precedence.
         (format!("10.0.0.1: {}", journal.replace("localhost", "db-1")), "db-1"),
         (format!("db-1 | {capnslog}"), "db-1"),
         (format!("etcd1_1  | {capnslog}"), "etcd1_1"),
@@ -326,7 +326,7 @@ fn the_kernel_speaks_with_seconds_since_the_boot_and_with_more_around_them() {
         let read = LogLine::read(&line).unwrap();
         assert_eq!((read.process, read.words()), (Some("kernel"), words), "{text}");
     }
-    // Words that look like a host and a program are the kernel's all the same.
+    // Still a kernel line, although its text looks like a host and a program.
     for text in ["[12345.678901] XFS (sdb1): t", "Oct 23 05:26:39 db-1 kernel: [12345.678901] XFS (sdb1): t"] {
         let read = read(text);
         assert_eq!((read.process, read.words()), (Some("kernel"), "XFS (sdb1): t"), "{text}");

@@ -1,4 +1,4 @@
-//! The wrappers of a log line, peeled one after another: syslog, journald, containers, consoles, services of Windows.
+//! Strips the wrappers of a log line one by one: syslog, journald, containers, consoles, Windows services.
 
 use std::sync::LazyLock;
 
@@ -14,24 +14,24 @@ use crate::{
     text::is_number,
 };
 
-/// Most wrappers a line can be in: a compose prefix around a syslog line that a shipper wrapped once more.
+/// Maximum number of nested wrappers, such as a compose prefix around a syslog line that a shipper wrapped again.
 const MOST_WRAPPERS: usize = 5;
 
-/// What a wrapper said of the line in it.
+/// Metadata collected from the wrappers of a line.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Outer<'a> {
     pub(super) stamp: Option<Stamp<'a>>,
     pub(super) host: Option<&'a str>,
     pub(super) process: Option<&'a str>,
     pub(super) pid: Option<u64>,
-    /// How many more lines like it there were.
+    /// The count from syslog's `message repeated N times`.
     pub(super) repeats: Option<u64>,
 }
 
-/// A peeler takes one wrapper off the start of the text, notes what it said, and gives the rest.
+/// Strips one wrapper from the start of the text, records its metadata, and returns the rest.
 type Peel = for<'a> fn(&mut Outer<'a>, &'a str) -> Option<&'a str>;
 
-/// The wrappers, tried in this order. A new one is one more function here; those that cut lines into pieces are in `unwrap`.
+/// The wrappers, tried in this order. Add a function here for a new one; wrappers that split lines are in `container_runtime`.
 const PEELS: &[Peel] = &[
     colour,
     mark,
@@ -56,7 +56,7 @@ const PEELS: &[Peel] = &[
     repeated,
 ];
 
-/// Takes all wrappers off.
+/// Strips all wrappers.
 pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
     let (mut outer, mut rest) = (Outer::default(), text);
     for _ in 0..MOST_WRAPPERS {
@@ -68,7 +68,7 @@ pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
     (outer, rest)
 }
 
-/// Of two dates on one line the one that says more; etcd's own when both say the same.
+/// Returns the two dates of a line, the more complete one first. etcd's own (`inner`) wins a tie.
 pub(super) fn better_of<'a>(inner: Option<Stamp<'a>>, outer: Option<Stamp<'a>>) -> (Option<Stamp<'a>>, Option<Stamp<'a>>) {
     match (inner, outer) {
         (Some(inner), Some(outer)) if outer.when().completeness() > inner.when().completeness() => (Some(outer), Some(inner)),
@@ -77,18 +77,17 @@ pub(super) fn better_of<'a>(inner: Option<Stamp<'a>>, outer: Option<Stamp<'a>>) 
     }
 }
 
-/// A terminal's colour before the text.
+/// Strips an ANSI colour code.
 fn colour<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (codes, rest) = text.strip_prefix("\u{1b}[")?.split_once('m')?;
     codes.bytes().all(|b| b.is_ascii_digit() || b == b';').then_some(rest)
 }
 
-/// Marks that a web page, a chat or a list leaves before a line: `* ` of minikube's logs, `**` around what somebody made bold, `> ` that
-/// quotes, `- `, `msg: ` of a log service.
+/// Strips markup left by a web page, chat or list: `* ` (minikube logs), `**` (bold), `> ` (quote), `- `, `msg: ` (a log service).
 fn mark<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let trimmed = text.trim_start();
     let rest = ["* ", "**", "> ", "- ", "`", "msg: "].iter().find_map(|mark| trimmed.strip_prefix(mark)).map(str::trim_start);
-    // What is no log line behind it is a list or prose.
+    // Unless a log line follows, this is a list or prose.
     let is_log = |rest: &str| {
         rest.starts_with("{\"level\"") || date::iso(rest).is_some() || date::syslog(rest).is_some() || capnslog_undated(rest)
     };
@@ -99,13 +98,13 @@ fn mark<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     }
 }
 
-/// `W | rafthttp: …`: a record whose date was put elsewhere.
+/// Whether the text is a capnslog record without its date: `W | rafthttp: …`.
 pub(super) fn capnslog_undated(text: &str) -> bool {
     let Some((level, rest)) = text.split_once(" | ") else { return false };
     matches!(level, "C" | "E" | "W" | "N" | "I" | "D") && rest.contains(": ")
 }
 
-/// `etcd[812]: text`, what is left of a journal's line without its date and host (`-o cat` with a name, a log's column cut off).
+/// Strips `etcd[812]: `, a journal header without date and host (`-o cat` with a name, or cut-off columns).
 fn bare_process<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (process, pid, message) = match speaker(text)? {
         (None, process, Some(pid), message) if outer.process.is_none() => (process, pid, message),
@@ -115,7 +114,7 @@ fn bare_process<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(message)
 }
 
-/// `message repeated 8 times: [ text]`, as rsyslog writes in place of lines that say the same.
+/// Unwraps `message repeated 8 times: [ text]`, which rsyslog writes in place of identical lines.
 fn repeated<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (times, rest) = text.strip_prefix("message repeated ")?.split_once(" times: [")?;
     outer.repeats = Some(times.parse().ok()?);
@@ -123,13 +122,13 @@ fn repeated<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(message.strip_suffix(']').unwrap_or(message))
 }
 
-/// The `<30>` of a raw syslog line.
+/// Strips the `<30>` of a raw syslog line.
 fn priority<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (number, rest) = text.strip_prefix('<')?.split_once('>')?;
     (number.len() <= 3 && is_number(number)).then_some(rest)
 }
 
-/// A row of `kubectl describe node` or `kubectl get events` in which the node's watcher tells what the kernel said.
+/// Extracts a kernel message from a `kernel-monitor` row of `kubectl describe node` or `kubectl get events`.
 fn event<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     static MONITOR: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" kernel-monitor"));
     MONITOR.find(text.as_bytes())?;
@@ -142,8 +141,7 @@ pub(super) fn is_host(word: &str) -> bool {
     word.len() > 1 && word.len() <= 64 && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
 }
 
-/// `Mmm dd hh:mm:ss host process[pid]: `, the same with an ISO date, and the same without a host. rsyslog that reads the journal can
-/// write the header twice; then the inner one tells more.
+/// Strips `Mmm dd hh:mm:ss host process[pid]: `, also with an ISO date or without a host. rsyslog can write the header twice when it reads the journal; the inner one then wins.
 fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     if let Some((stamp, rest)) = date::syslog(text) {
         let rest = rest.strip_prefix(' ')?;
@@ -159,31 +157,31 @@ fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::iso(text)?;
     let spoken = speaker(rest.strip_prefix(' ')?)?;
     let (host, process, pid, _) = spoken;
-    // `2015-09-03T10:00:00Z etcdserver: text` is etcd 2.1's own header: a process shows its number, or is known and has its host.
+    // `2015-09-03T10:00:00Z etcdserver: text` is etcd 2.1's own header, so require a PID, or a host and a known process.
     if pid.is_none() && (host.is_none() || !NUMBERLESS.contains(&process)) {
         return None;
     }
     Some(outer.heard(Some(stamp), spoken))
 }
 
-/// Programs that are believed to speak though they show no process number.
+/// Process names that are accepted without a PID.
 const NUMBERLESS: &[&str] = &["kernel", "etcd", "systemd", "k3s", "rke2", "kubelet"];
 
 impl<'a> Outer<'a> {
-    /// A header was read; what is behind it is given back.
+    /// Records a parsed header and returns the message after it.
     fn heard(&mut self, stamp: Option<Stamp<'a>>, (host, process, pid, message): Speaker<'a>) -> &'a str {
         self.stamp = better_of(stamp, self.stamp).0;
-        // `-o with-unit` names units: the programs are called like them, but for the first process.
+        // `-o with-unit` prints unit names. They match the program's name, except for PID 1.
         let unit = process.strip_suffix(".service").unwrap_or(process);
         let process = if unit == "init.scope" { "systemd" } else { unit };
-        // A host without a name of its own is better known by the one before the line.
+        // Prefer a name prefixed to the line over `localhost`.
         let named = host.filter(|host| !host.starts_with("localhost"));
         (self.host, self.process, self.pid) = (named.or(self.host).or(host), Some(process), pid);
         message
     }
 }
 
-/// RFC 5424: `<30>1 2026-11-22T15:46:32.123456+00:00 host etcd 9 - - text`; who forwards it may drop the priority.
+/// Strips an RFC 5424 header: `<30>1 2026-11-22T15:46:32.123456+00:00 host etcd 9 - - text`. A forwarder may drop the priority.
 fn rfc5424<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let text = priority(outer, text).unwrap_or(text).strip_prefix("1 ")?;
     let (stamp, rest) = date::iso(text)?;
@@ -201,7 +199,7 @@ fn rfc5424<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(message)
 }
 
-/// What follows RFC 5424's `[id key="value"][…]`; a `]` in a value stands behind a backslash.
+/// Skips RFC 5424's structured data, `[id key="value"][…]`. A `]` in a value is escaped with a backslash.
 fn after_elements(text: &str) -> Option<&str> {
     let mut rest = text;
     while let Some(inner) = rest.strip_prefix('[') {
@@ -212,15 +210,14 @@ fn after_elements(text: &str) -> Option<&str> {
     (rest.len() < text.len()).then_some(rest)
 }
 
-/// `journalctl -o short-full`: `Sun 2026-11-22 22:18:20 UTC host process[pid]: `. Of the zones only UTC says the same everywhere: CST
-/// is three of them.
+/// Strips the header of `journalctl -o short-full`: `Sun 2026-11-22 22:18:20 UTC host process[pid]: `. UTC is the only unambiguous zone name: CST names three zones.
 fn full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::full(text)?;
     let spoken = speaker(rest.strip_prefix(' ')?)?;
     Some(outer.heard(Some(stamp), spoken))
 }
 
-/// `journalctl -o short-unix`: `1795385900.000022 host process[pid]: `.
+/// Strips the header of `journalctl -o short-unix`: `1795385900.000022 host process[pid]: `.
 fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (number, rest) = text.split_once(' ')?;
     let (seconds, fraction) = number.split_once('.').filter(|(seconds, fraction)| seconds.len() == 10 && fraction.len() == 6)?;
@@ -230,17 +227,17 @@ fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(outer.heard(Some(Stamp::new(number, when)), spoken))
 }
 
-/// `journalctl -o short-monotonic` and `short-delta`: seconds since the boot, which are no date.
+/// Strips the header of `journalctl -o short-monotonic` and `short-delta`, which has seconds since boot instead of a date.
 fn monotonic<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (since, rest) = text.strip_prefix('[')?.split_once("] ")?;
     let is_since = since.contains('.') && since.bytes().all(|b| b.is_ascii_digit() || b" .<>".contains(&b));
     let spoken @ (host, process, pid, _) = speaker(rest).filter(|_| is_since && outer.process.is_none())?;
-    // The kernel's own words have colons: `[   12.345678] XFS (sdb1): …`.
+    // Kernel messages contain colons too: `[   12.345678] XFS (sdb1): …`.
     let is_spoken = host.is_some() && (pid.is_some() || NUMBERLESS.contains(&process));
     is_spoken.then(|| outer.heard(None, spoken))
 }
 
-/// `2026-11-22 15:46:32.123: `, which NSSM writes before the lines of a service of Windows.
+/// Strips `2026-11-22 15:46:32.123: `, which NSSM puts before the lines of a Windows service.
 fn service<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::iso(text)?;
     let rest = rest.strip_prefix(": ")?;
@@ -248,35 +245,35 @@ fn service<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(rest)
 }
 
-/// What `dmesg -x` prints behind facility and level: `kern  :err   : `.
+/// Strips the facility and level that `dmesg -x` prints: `kern  :err   : `.
 fn behind_level(text: &str) -> &str {
     text.strip_prefix("kern ").and_then(|rest| rest.split_once(" : ")).map_or(text, |(_, rest)| rest)
 }
 
-/// `dmesg -T`, also behind `kern  :err   : ` of `dmesg -x`.
+/// Strips the date of `dmesg -T`, with or without the prefix of `dmesg -x`.
 fn dmesg<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::dmesg(behind_level(text))?;
     *outer = Outer { stamp: Some(stamp), process: Some("kernel"), ..*outer };
     Some(rest)
 }
 
-/// `[12345.678901] text` of `dmesg`, also behind `kern  :err   : ` of `dmesg -x` and behind a journal's header: seconds since the boot.
+/// Strips dmesg's seconds since boot, `[12345.678901] `, also after the prefix of `dmesg -x` or a journal header.
 fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (since, rest) = behind_level(text).trim_start().strip_prefix('[')?.split_once(']')?;
     let rest = rest.strip_prefix(' ').or_else(|| rest.starts_with('[').then_some(rest))?;
-    // Programs with clocks of their own print other numbers of digits.
+    // The kernel prints six decimals; other programs with such a clock print a different number.
     let (seconds, fraction) = since.trim_start().split_once('.')?;
     if fraction.len() != 6 || !is_number(fraction) || !is_number(seconds) || outer.process.is_some_and(|p| p != "kernel") {
         return None;
     }
     outer.process = Some("kernel");
-    // The thread that spoke: `[T123] `, `[    C0] `.
+    // The calling thread or CPU: `[T123] `, `[    C0] `.
     let speaker =
         rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).filter(|(who, _)| who.trim_start().starts_with(['T', 'C']));
     Some(speaker.map_or(rest, |(_, rest)| rest))
 }
 
-/// `kubectl logs --timestamps`, and services of Windows: a date before a line that has one of its own, is JSON, or ends a process.
+/// Strips the date added by `kubectl logs --timestamps` or a Windows service, if the rest has its own date, is JSON, or is a Go crash.
 fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     const OWN: [&str; 9] =
         ["{\"", "raft20", "INFO: 20", "WARNING: 20", "ERROR: 20", "FATAL: 20", "panic: ", "fatal error: ", "goroutine "];
@@ -292,7 +289,7 @@ fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 
 pub(super) type Speaker<'a> = (Option<&'a str>, &'a str, Option<u64>, &'a str);
 
-/// `host process[pid]: message`; a paste may have lost the host.
+/// Parses `host process[pid]: message`. A pasted line may lack the host.
 pub(super) fn speaker(text: &str) -> Option<Speaker<'_>> {
     let text = text.trim_start();
     let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
@@ -304,7 +301,7 @@ pub(super) fn speaker(text: &str) -> Option<Speaker<'_>> {
     Some((Some(first), process, pid, rest))
 }
 
-/// `etcd[812]:` and `kernel:`.
+/// Parses `etcd[812]:` or `kernel:` into name and PID.
 fn process_of(word: &str) -> Option<(&str, Option<u64>)> {
     let word = word.strip_suffix(':')?;
     let (name, pid) = match word.strip_suffix(']').and_then(|word| word.rsplit_once('[')) {
@@ -319,7 +316,7 @@ pub(super) fn is_time(word: &str) -> bool {
     word.len() == 8 && word.split(':').count() == 3 && word.split(':').all(is_number)
 }
 
-/// Where a syslog header (`Mmm dd hh:mm:ss host process[pid]: `) begins inside a line, behind some prose.
+/// Returns the offset of a syslog header (`Mmm dd hh:mm:ss host process[pid]: `) that follows prose on the same line.
 pub fn find_syslog(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     // `2026-11-22T22:14:33+0000 host etcd[545]: …`, as journalctl's short-iso and rsyslog have it.
@@ -349,17 +346,16 @@ pub fn find_syslog(text: &str) -> Option<usize> {
     })
 }
 
-/// Where the last three bytes begin, when they can be a month's short name: `报错信息:Aug` has no blank before it.
+/// Returns the offset of the last three bytes, which may be a month name: `报错信息:Aug` has no space before it.
 fn english_tail(before: &str) -> Option<usize> {
     let start = before.len().checked_sub(3)?;
     Some(if before.is_char_boundary(start) { start } else { 0 })
 }
 
-/// What surrounds a record in prose.
+/// Characters that can precede a record quoted in prose.
 const AROUND: [char; 9] = ['"', '`', '\'', '_', '*', '(', ' ', '“', ':'];
 
-/// Where a record with its own header stands inside a line, behind some prose or a sign: `{"level":…`, `2018-10-25 16:20:35.1 W | …`,
-/// `2015/04/22 03:59:10 …`; and where it ends. The sign with which it began ends it too.
+/// Returns the start and end of a log record quoted in prose: `{"level":…`, `2018-10-25 16:20:35.1 W | …`, `2015/04/22 03:59:10 …`. The delimiter that opens it also closes it.
 pub fn find_record(text: &str) -> Option<(usize, usize)> {
     let zap = memchr::memmem::find(text.as_bytes(), b"{\"level\":\"");
     let dates = memchr::memchr_iter(b':', text.as_bytes()).filter_map(|colon| colon.checked_sub(13));
@@ -367,7 +363,7 @@ pub fn find_record(text: &str) -> Option<(usize, usize)> {
     let at = zap.into_iter().chain(dates.filter(is_date)).min()?;
     let before = text.get(..at)?.chars().next_back().filter(|before| AROUND.contains(before))?;
     let end = text.get(at..)?.rfind(if before == '“' { '”' } else { before }).filter(|_| !matches!(before, ' ' | '(' | ':'));
-    // `__bold__` ends with two signs.
+    // `__bold__` ends with two delimiters.
     let end = end.map_or(text.len(), |end| at + end);
     Some((at, text.get(..end)?.trim_end_matches(before).len()))
 }

@@ -1,4 +1,4 @@
-//! zap's JSON records: read to their message, their fields looked up when asked for, a torn end accepted.
+//! Parses zap records up to their message and looks up other fields on demand. Accepts truncated records.
 
 use std::{borrow::Cow, sync::LazyLock};
 
@@ -10,7 +10,7 @@ use crate::{
     text::is_number,
 };
 
-/// The keys zap writes before the fields. A record has at most one more (a stack trace) at its end.
+/// Maximum number of leading keys to search for `msg`. zap writes its own keys first, except for a stack trace at the end.
 const LEADING_KEYS: usize = 8;
 
 /// A zap record.
@@ -22,7 +22,7 @@ pub struct Zap<'a> {
     pub ts: Option<Stamp<'a>>,
     /// The logger's name: `raft`, `client`; absent in 3.4.
     pub logger: Option<Cow<'a, str>>,
-    /// Directory, file and line. It does not tell raft messages apart in 3.5.
+    /// Directory, file and line. In 3.5 it does not distinguish raft messages.
     pub caller: Option<Cow<'a, str>>,
     /// The message; empty when the record was cut before it.
     pub msg: Cow<'a, str>,
@@ -31,7 +31,7 @@ pub struct Zap<'a> {
 }
 
 impl<'a> Zap<'a> {
-    /// A JSON record. `None` unless it has a level and a message or a time.
+    /// Parses a JSON record. Returns `None` unless it has a level and either a message or a time.
     pub(super) fn json(text: &'a str) -> Option<Self> {
         if !text.starts_with('{') {
             return None;
@@ -55,7 +55,7 @@ impl<'a> Zap<'a> {
         (zap.level.is_some() && (has_msg || zap.ts.is_some())).then_some(zap)
     }
 
-    /// A JSON record whose beginning was cut off, with what precedes the message: `aller":"snap/db.go:92","msg":"…","error":"…`.
+    /// Parses a JSON record whose beginning was cut off before the message: `aller":"snap/db.go:92","msg":"…","error":"…`.
     pub(super) fn torn(text: &'a str) -> Option<Self> {
         static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"msg\":\""));
         let at = MSG.find(text.as_bytes())?;
@@ -64,7 +64,7 @@ impl<'a> Zap<'a> {
         Some(Zap { level: None, ts: None, logger: None, caller: None, msg: msg.text(), object })
     }
 
-    /// A console record: time, level, perhaps a logger, caller, message and fields between tabs. rsyslog writes a tab as `#011`.
+    /// Parses a console record: tab-separated time, level, optional logger, caller, message and fields. rsyslog writes a tab as `#011`.
     pub(super) fn console(text: &'a str) -> Option<Self> {
         let (ts, _) = date::iso(text)?;
         let tab = if text.contains('\t') { "\t" } else { "#011" };
@@ -82,7 +82,7 @@ impl<'a> Zap<'a> {
         Some(Zap { level: Some(level), ts: Some(ts), logger: logger.map(Cow::Borrowed), caller, msg: Cow::Borrowed(msg), object })
     }
 
-    /// The time of a record that is logrus's, as a program around etcd writes it: it has its own name for that.
+    /// Returns the time of a logrus JSON record, which uses the key `time` instead of `ts`.
     pub(super) fn time_of_logrus(&self) -> Option<Stamp<'a>> {
         if self.ts.is_some() || self.caller.is_some() {
             return None;
@@ -90,7 +90,7 @@ impl<'a> Zap<'a> {
         date::zap(self.fields().find(|(key, _)| *key == "time")?.1.bare())
     }
 
-    /// The message of a record that is not zap's own: a program with etcd 3.3 or older in it writes capnslog's texts as JSON.
+    /// Returns the message of a record that zap did not write. Programs that embed etcd 3.3 or older write capnslog's texts as JSON.
     pub(super) fn carried(&self) -> Option<&'a str> {
         match self.msg {
             Cow::Borrowed(msg) if self.ts.is_none() && self.caller.is_none() => Some(msg),
@@ -98,19 +98,18 @@ impl<'a> Zap<'a> {
         }
     }
 
-    /// The record as it stands.
+    /// Returns the unparsed JSON object.
     pub(in crate::parse) fn record(&self) -> &'a str {
         self.object
     }
 
-    /// The first value of a field, a string without its quotes and escapes, anything else as it stands. Of a value that a terminal cut nothing
-    /// is given, for half a number is another one; but half an error still says much.
+    /// Returns the first value of a field: a string unquoted and unescaped, anything else verbatim. Omits a truncated value, because half a number is wrong. The exception is `error`, which is useful even when truncated.
     pub fn field(&self, name: &str) -> Option<Cow<'a, str>> {
         let whole = self.fields().find(|(key, _)| *key == name).map(|(_, value)| value.text());
         whole.or_else(|| self.torn_error().filter(|_| name == "error").map(Cow::Borrowed))
     }
 
-    /// What is there of an error in whose middle the record ends.
+    /// Returns the start of the `error` value if the record is cut off inside it.
     fn torn_error(&self) -> Option<&'a str> {
         if self.object.trim_end().ends_with('}') {
             return None;
@@ -136,12 +135,12 @@ fn is_caller(word: &str) -> bool {
     word.rsplit_once(':').is_some_and(|(_, line)| is_number(line))
 }
 
-/// A JSON value as it stands in the record.
+/// An unparsed JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Value<'a>(&'a str);
 
 impl<'a> Value<'a> {
-    /// A string's content with escapes resolved; anything else as it stands.
+    /// Returns a string's content with escapes resolved, and any other value verbatim.
     pub fn text(&self) -> Cow<'a, str> {
         if self.0.starts_with('"')
             && self.0.contains('\\')
@@ -157,7 +156,7 @@ impl<'a> Value<'a> {
     }
 }
 
-/// Keys and values of a JSON object, one level deep. It ends quietly where the text is torn; a torn value is not given.
+/// Iterates over the top-level keys and values of a JSON object. Stops before a truncated value.
 struct Fields<'a> {
     rest: &'a str,
 }
@@ -184,7 +183,7 @@ impl<'a> Iterator for Fields<'a> {
     }
 }
 
-/// Where the string at the start of the text ends, behind its closing quote.
+/// Returns the offset after the closing quote of the leading string.
 fn string_end(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     if bytes.first() != Some(&b'"') {
@@ -200,7 +199,7 @@ fn string_end(text: &str) -> Option<usize> {
     }
 }
 
-/// Where the value at the start of the text ends.
+/// Returns the offset after the leading value.
 fn value_end(text: &str) -> Option<usize> {
     match text.as_bytes().first()? {
         b'"' => string_end(text),

@@ -1,4 +1,4 @@
-//! What a line carries that counts for its sighting, by the catalogue's names.
+//! Extracts the captured values of a line that its sighting records.
 
 use std::{sync::LazyLock, time::Duration};
 
@@ -6,7 +6,7 @@ use memchr::memmem::Finder;
 
 use crate::{catalog::messages::Measures, parse::duration::go_duration};
 
-/// What counts of a message that tells nothing but itself, by the catalogue's names: what is measured, or [`Named`], and what tells sightings apart.
+/// The catalogue's capture names that affect a sighting: measurements, the fields of [`NamedValues`], and those that distinguish sightings.
 pub(in crate::parse) const COUNTED: &[&str] = &[
     "alarm",
     "count",
@@ -28,21 +28,21 @@ pub(in crate::parse) const COUNTED: &[&str] = &[
     "want",
 ];
 
-/// How long, in which term, and how much.
+/// The numeric values of a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::parse) struct Amounts {
     /// A duration.
     pub took: Option<Duration>,
     /// Raft's term.
     pub term: Option<u64>,
-    /// Keys of an answer.
+    /// The number of keys in a response.
     pub keys: Option<u64>,
-    /// Bytes of an answer.
+    /// The size of a response in bytes.
     pub bytes: Option<u64>,
 }
 
 impl Amounts {
-    /// Of what a line carries, as it was printed.
+    /// Parses the captured measurements.
     pub(super) fn of(measures: &Measures<'_>) -> Self {
         let (keys, bytes) = answer_size(measures);
         let term = measures.term.and_then(|term| term.parse().ok());
@@ -50,7 +50,7 @@ impl Amounts {
     }
 }
 
-/// Which ones, who, and why.
+/// The text values of a line: IDs, indices, remote, user and error.
 #[derive(Debug, Default)]
 pub(in crate::parse) struct Named<'h> {
     pub want: Option<&'h str>,
@@ -63,7 +63,7 @@ pub(in crate::parse) struct Named<'h> {
     pub error: Option<&'h str>,
 }
 
-/// Keys and bytes of an answer: `range_response_count:500 size:1048576`, or fields of their own.
+/// Returns the keys and bytes of a response, from `range_response_count:500 size:1048576` or from separate fields.
 fn answer_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
     let told = measures.result.map(told_size).unwrap_or_default();
     let field = |text: Option<&str>| text.and_then(|text| text.parse().ok());
@@ -71,7 +71,7 @@ fn answer_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
 }
 
 impl<'h> Named<'h> {
-    /// Of all that a line carries.
+    /// Picks the values from all captures of a line.
     pub(in crate::parse) fn of(captures: impl Iterator<Item = (&'static str, &'h str)>) -> Self {
         let mut named = Self::default();
         for (name, text) in captures {
@@ -97,7 +97,7 @@ impl<'h> Named<'h> {
     }
 }
 
-/// Keys and bytes, as a result tells them.
+/// Parses keys and bytes from a `result` capture.
 fn told_size(result: &str) -> (Option<u64>, Option<u64>) {
     const COUNT: &str = "range_response_count:";
     const SIZE: &str = "size:";
@@ -111,14 +111,14 @@ fn told_size(result: &str) -> (Option<u64>, Option<u64>) {
         Some(counted) => number(counted),
         None => (None, ""),
     };
-    // Mostly the one stands right behind the other.
+    // The size usually follows the count directly.
     let sized = rest.strip_prefix(" size:").filter(|_| result.starts_with(COUNT)).or_else(|| behind(&SIZES));
     (keys, sized.and_then(|sized| number(sized).0))
 }
 
-/// The number at the beginning, and what stands behind its digits.
+/// Parses the leading number and returns it with the rest.
 fn number(text: &str) -> (Option<u64>, &str) {
-    /// With fewer digits no number is too large.
+    /// A number with fewer digits cannot overflow.
     const SHORT: usize = 19;
     let (mut number, mut digits) = (0_u64, 0);
     for digit in text.bytes().take(SHORT).take_while(u8::is_ascii_digit) {

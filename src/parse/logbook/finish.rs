@@ -1,17 +1,16 @@
-//! The end of reading a log. One that runs from the newest line to the oldest, as `journalctl -r` prints it, is turned round here, once: whoever reads
-//! it afterwards finds the earlier in what is first, and the later in what is last.
+//! Finishes reading a log. A newest-first log, as `journalctl -r` prints it, is reversed here once, so that later code can rely on `first` being the earliest and `last` the latest.
 
 use std::mem::{swap, take};
 
 use super::{Log, Logbook, Mark, Sighting, When};
 
 impl Logbook {
-    /// Puts all logs into the order of time, and tells whether the text ran against it.
+    /// Puts all logs in chronological order, and returns whether the text was newest first.
     pub fn finish(&mut self) -> bool {
         let steps: Vec<i64> = self.logs.iter_mut().map(Log::steps).collect();
         let is_backwards = steps.iter().sum::<i64>() < 0;
         for (log, steps) in self.logs.iter_mut().zip(steps) {
-            // A log of a single moment runs as the others of its text do.
+            // A log without a direction of its own follows the other logs of the text.
             if steps < 0 || steps == 0 && is_backwards {
                 log.turn();
             }
@@ -22,8 +21,7 @@ impl Logbook {
 }
 
 impl Log {
-    /// How many more of the kept lines are later than the one above than are earlier. The ends alone do not tell: people paste the newest part first,
-    /// and each part in the order of time.
+    /// Returns the number of forward time steps between stored lines minus the number of backward steps. Comparing only the ends is not enough: users paste the newest part first, with each part in chronological order.
     fn steps(&mut self) -> i64 {
         let mut dated: Vec<(u64, When)> =
             self.marks().filter_map(|mark| Some((mark.quote.citation().line(), mark.when?))).collect();
@@ -53,7 +51,7 @@ impl Log {
 }
 
 impl Sighting {
-    /// The first and the last line, of all and of those with one reason.
+    /// Returns the pairs of first and last line, per reason and overall.
     fn ends(&mut self) -> impl Iterator<Item = (&mut Mark, &mut Mark)> {
         let of_reasons = self.reasons.values_mut().map(|seen| (&mut seen.first, &mut seen.last));
         of_reasons.chain([(&mut self.first, &mut self.last)])

@@ -1,37 +1,37 @@
-//! The times in which a member called for elections and nobody was elected.
+//! Finds the periods in which a member started elections and no leader was elected.
 
 use std::mem::swap;
 
 use super::{Mark, Moment};
 use crate::catalog::{MessageId, messages::Says, msg};
 
-/// A member heard no leader, and asks for votes.
+/// The member has no contact with a leader and starts an election.
 const CALLED: MessageId = msg::RAFT_ELECTION_STARTED;
 
-/// It asks another one, and tells the term of its last entry.
+/// The member requests a vote. The line includes the term of its last entry.
 const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
 
-/// Somebody leads.
+/// Messages that report a leader.
 const ELECTED: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
 
-/// Elections in vain from which on it is no change of leaders any more: one takes one or two timeouts (1 s by default).
+/// Minimum number of elections in a leaderless period. A normal leader change takes one or two timeouts (1 s by default).
 const FEWEST: u64 = 5;
 
-/// Most such times that are kept of one log, the longest ones.
+/// Maximum number of periods kept per log; the longest are kept.
 const MOST: usize = 16;
 
-/// A time without a leader.
+/// A period without a leader.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Leaderless {
-    /// The leader who was there before, by the line that elected one.
+    /// The line that reports the previous leader.
     pub before: Option<Mark>,
-    /// The first election that was called.
+    /// The first election.
     pub from: Mark,
-    /// The last one that found no leader.
+    /// The last election.
     pub last: Mark,
-    /// How many.
+    /// The number of elections.
     pub elections: u64,
-    /// The end: somebody was elected.
+    /// The line that reports a new leader and ends the period.
     pub until: Option<Mark>,
 }
 
@@ -41,28 +41,28 @@ impl Leaderless {
     }
 }
 
-/// What one log tells of such times.
+/// The leaderless periods of one log.
 #[derive(Clone, Debug, Default)]
 pub struct Elections {
     elected: Option<Mark>,
     open: Option<Leaderless>,
     over: Vec<Leaderless>,
-    /// Terms since the last entry, by the first and by the last request for a vote.
+    /// The number of terms since the last entry, at the first and at the last vote request.
     unled: Option<(u64, u64)>,
 }
 
 impl Elections {
-    /// Whether a message tells nothing of them.
+    /// Whether a message is irrelevant to leaderless periods.
     pub(in crate::parse) fn passes(id: MessageId) -> bool {
         id != CALLED && id != ASKED && !ELECTED.contains(&id)
     }
 
-    /// All lines that are kept.
+    /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         self.over.iter_mut().chain(&mut self.open).flat_map(Leaderless::marks).chain(&mut self.elected)
     }
 
-    /// Turns round what lines told that stand with the newest first.
+    /// Corrects the order for a newest-first log.
     pub(in crate::parse) fn turn(&mut self) {
         self.over.extend(self.open.take());
         self.over.reverse();
@@ -73,7 +73,7 @@ impl Elections {
         }
     }
 
-    /// Takes a line in.
+    /// Records a line.
     pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
         let id = says.message().id;
         if id == CALLED {
@@ -90,7 +90,7 @@ impl Elections {
                 self.unled = Some((self.unled.map_or(terms, |(first, _)| first), terms));
             }
         } else if ELECTED.contains(&id) {
-            // What was asked on the other side of it, in either order of the lines, was answered or is not asked yet.
+            // An elected leader resets the count, in either line order.
             self.unled = Some((self.unled.map_or(0, |(first, _)| first), 0));
             let mark = moment.mark();
             if let Some(time) = self.open.take().filter(|time| time.elections >= FEWEST) {
@@ -104,12 +104,12 @@ impl Elections {
         }
     }
 
-    /// How many terms had passed without a leader when it last asked for votes: each leader writes an entry first. A few lines tell that of hours.
+    /// Returns the number of leaderless terms at the last vote request. Every leader first writes an entry, so a few lines can prove hours without one.
     pub fn terms_unled(&self) -> u64 {
         self.unled.map_or(0, |(_, last)| last)
     }
 
-    /// The times without a leader; one that did not end before the log does has no end.
+    /// Returns the leaderless periods. A period that lasts to the end of the log has no `until`.
     pub fn leaderless(&self) -> impl Iterator<Item = &Leaderless> {
         self.over.iter().chain(&self.open).filter(|time| time.elections >= FEWEST)
     }

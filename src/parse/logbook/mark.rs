@@ -1,4 +1,4 @@
-//! A line of a log as it is kept: what it says, when, and its place among the others.
+//! A stored log line with its date and position.
 
 use std::cmp::Ordering;
 
@@ -10,20 +10,20 @@ use crate::{
     text::Untrusted,
 };
 
-/// A line of a log: what it says, and when.
+/// A quoted log line and its date.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
     /// The line.
     pub quote: Quote,
-    /// When it was written, as far as its date tells.
+    /// The parsed date, if the line has one.
     pub when: Option<When>,
-    /// The date as it stands there, or in digits that people read.
+    /// The date as written, or in readable form if it was a Unix timestamp.
     pub as_read: Option<Untrusted>,
-    /// Whether the lines of its log stand with the newest first.
+    /// Whether the log has its newest line first.
     pub(super) is_newest_first: bool,
 }
 
-/// A date as it stands there. journald exports a number of microseconds, which nobody reads: that becomes a date.
+/// Returns the date as written, except that journald's microsecond count is formatted as a date.
 fn legible(stamp: &Stamp<'_>) -> Untrusted {
     let is_number = stamp.as_read().bytes().all(|b| b.is_ascii_digit());
     let date = if is_number { stamp.instant().map(|at| at.to_string().into()) } else { None };
@@ -31,22 +31,22 @@ fn legible(stamp: &Stamp<'_>) -> Untrusted {
 }
 
 impl Mark {
-    /// A line with its date.
+    /// Quotes a line with its date.
     pub(crate) fn of(line: Line<'_>, stamp: Option<&Stamp<'_>>) -> Self {
         let (when, as_read) = (stamp.map(Stamp::when), stamp.map(legible));
         Self { quote: line.quote(), when, as_read, is_newest_first: false }
     }
 
-    /// Its place among the lines of its log in the order of time.
+    /// Returns the line's chronological position within its log.
     pub fn place(&self) -> i64 {
         let line = i64::try_from(self.quote.citation().line()).unwrap_or(i64::MAX);
         if self.is_newest_first { -line } else { line }
     }
 
-    /// Whether it was written before another line. Lines of one file are compared by date, else by place; lines of two files by date alone.
+    /// Whether this line was written before `other`. Lines of one file are compared by date, then by position; lines of two files by date only.
     pub fn is_before(&self, other: &Self) -> bool {
         let is_one_text = self.quote.citation().path() == other.quote.citation().path();
-        // In one text some stamps have fractions of a second and others have none: within a second its order tells more.
+        // One file can mix stamps with and without fractions, so within a second the line order is more reliable.
         let has_fraction = |when: &When| when.time().subsec_nanosecond() > 0;
         let is_close = |x: &When, y: &When| {
             let is_exact = has_fraction(x) && has_fraction(y);
@@ -59,12 +59,12 @@ impl Mark {
         }
     }
 
-    /// How much later than another line it was written, as far as dates tell.
+    /// Returns the time from `other` to this line, if the dates are comparable.
     pub fn since(&self, other: &Self) -> Option<SignedDuration> {
         self.when?.difference(&other.when?)
     }
 
-    /// The last of some lines in the order of time.
+    /// Returns the latest of the lines.
     pub fn latest<'a>(marks: impl IntoIterator<Item = &'a Self>) -> Option<&'a Self> {
         marks.into_iter().reduce(|a, b| if a.is_before(b) { b } else { a })
     }

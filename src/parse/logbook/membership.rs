@@ -1,4 +1,4 @@
-//! Whom one log counts as members of the cluster: those that the data name, with the changes since, and those whose votes were asked for last.
+//! Cluster membership according to one log: the stored members, later changes, and the voters of the last elections.
 
 use std::{collections::BTreeMap, mem::swap};
 
@@ -9,28 +9,28 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most members that are kept. A cluster has seven at most.
+/// Maximum number of members kept. A real cluster has at most seven.
 const MOST: usize = 64;
 
-/// Messages that tell who belongs to the cluster: at a start for each member that the data name, later for each that comes.
+/// Messages that report a member: at startup for each stored member, later for each added one.
 const COMES: &[MessageId] = &[msg::MEMBER_ADDED, msg::MEMBER_RECOVERED];
 const GOES: MessageId = msg::MEMBER_REMOVED;
 
-/// An election begins; then each other voter is asked.
+/// The start of an election. A vote request to each other voter follows.
 const ELECTION: MessageId = msg::RAFT_ELECTION_STARTED;
 const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
 
-/// What the lines of one log say of one member.
+/// The state of one member according to one log.
 #[derive(Clone, Debug)]
 struct Told {
     urls: Vec<Untrusted>,
-    /// Whether it belongs to the cluster by the first and by the last line about it.
+    /// Whether it is a member according to the first line about it; `last` is the same for the last line.
     first: bool,
     last: bool,
     mark: Mark,
 }
 
-/// A voter whose vote was asked for: in which of the log's elections first, and in which last.
+/// The first and the last election of the log in which a voter was asked for its vote.
 #[derive(Clone, Debug)]
 struct Asked {
     first: u64,
@@ -38,7 +38,7 @@ struct Asked {
     mark: Mark,
 }
 
-/// The members that one log tells of, by id.
+/// The members that one log mentions, by ID.
 #[derive(Clone, Debug, Default)]
 pub struct Membership {
     members: BTreeMap<Untrusted, Told>,
@@ -47,12 +47,12 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// Whether a message tells nothing of who belongs to the cluster.
+    /// Whether a message is irrelevant to membership.
     pub(in crate::parse) fn passes(id: MessageId) -> bool {
         !COMES.contains(&id) && id != GOES && id != ELECTION && id != ASKED
     }
 
-    /// Takes a line in.
+    /// Records a line.
     pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
         let id = says.message().id;
         if id == ELECTION {
@@ -93,13 +93,13 @@ impl Membership {
         }
     }
 
-    /// All lines that are kept.
+    /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let asked = self.asked.values_mut().map(|asked| &mut asked.mark);
         self.members.values_mut().map(|told| &mut told.mark).chain(asked)
     }
 
-    /// Turns round what lines told that stand with the newest first: there the requests of an election stand before its first line.
+    /// Corrects the order for a newest-first log, in which the vote requests precede the start of their election.
     pub(in crate::parse) fn turn(&mut self) {
         self.members.values_mut().for_each(|told| swap(&mut told.first, &mut told.last));
         for asked in self.asked.values_mut() {
@@ -107,36 +107,36 @@ impl Membership {
         }
     }
 
-    /// The members by the newest lines, each with its id, its URLs for peers, and a line about it.
+    /// Returns the current members, each with its ID, its peer URLs and a line about it.
     pub fn members(&self) -> impl Iterator<Item = (&Untrusted, &[Untrusted], &Mark)> {
         self.members.iter().filter(|(_, told)| told.last).map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
     }
 
-    /// The members that are gone by the newest lines, each with the line that removed it.
+    /// Returns the removed members, each with the line that reports the removal.
     pub fn removed(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
         self.members.iter().filter(|(_, told)| !told.last).map(|(id, told)| (id, &told.mark))
     }
 
-    /// The line that removed a member, if the newest one about it does.
+    /// Returns the line that reports a member's removal, unless it was added again.
     pub fn removal_of(&self, id: u64) -> Option<&Mark> {
         let is_it = |(known, told): &(&Untrusted, &Told)| !told.last && hex_id(known.raw()) == Some(id);
         self.members.iter().find(is_it).map(|(_, told)| &told.mark)
     }
 
-    /// The first line that counts a member, if it was not removed since.
+    /// Returns the first line that reports a member, unless it was removed since.
     pub fn arrival_of(&self, id: u64) -> Option<&Mark> {
         let is_it = |(known, told): &(&Untrusted, &Told)| told.first && told.last && hex_id(known.raw()) == Some(id);
         self.members.iter().find(is_it).map(|(_, told)| &told.mark)
     }
 
-    /// The voters beside the log's own member, by its last elections: each asks all of them.
+    /// Returns the other voters according to the last elections. Each election asks all of them.
     pub fn voters(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
         let newest = self.asked.values().map(|asked| asked.last).max().unwrap_or_default();
         // A log can end in the middle of an election.
         self.asked.iter().filter(move |(_, asked)| asked.last + 1 >= newest).map(|(id, asked)| (id, &asked.mark))
     }
 
-    /// The URLs for peers of a member.
+    /// Returns the peer URLs of a member.
     pub fn urls_of(&self, id: &Untrusted) -> &[Untrusted] {
         self.members.get(id).map_or(&[], |told| told.urls.as_slice())
     }

@@ -1,4 +1,4 @@
-//! What is kept of logs, of whatever length: counts, first and last sightings, extremes, and a bounded number of quoted lines.
+//! Summarizes logs of any length in bounded memory: counts, first and last sightings, maxima, and a few quoted lines.
 
 mod carried;
 mod finish;
@@ -32,22 +32,22 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most writers (host and process) that one text can hold.
+/// Maximum number of writers (host and process) per text.
 const MOST_WRITERS: usize = 64;
-/// Most peers that one message is told apart by. A cluster has at most seven members; a wrong file could name thousands.
+/// Maximum number of peers distinguished per message. A cluster has at most seven members; a wrong file could name thousands.
 const MOST_PEERS: usize = 32;
-/// Most lines that are quoted though no message is known for them.
+/// Maximum number of quoted lines that match no known message.
 const MOST_UNKNOWN: usize = 5;
 
-/// The line that tells something: quoted only where it is kept.
+/// The current line. It is copied into a [`Mark`] only if it is stored.
 pub(super) trait Moment {
-    /// When it was written.
+    /// Returns the line's date.
     fn when(&self) -> Option<When>;
-    /// The line, to be kept.
+    /// Copies the line for storage.
     fn mark(&self) -> Mark;
 }
 
-/// A line that was read for itself.
+/// A line that was parsed in full, not as part of a run.
 struct Read<'a> {
     line: Line<'a>,
     stamp: Option<&'a Stamp<'a>>,
@@ -63,7 +63,7 @@ impl Moment for Read<'_> {
     }
 }
 
-/// Who wrote.
+/// The host and process that wrote a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Writer {
     /// The host, from syslog or journald.
@@ -72,7 +72,7 @@ pub struct Writer {
     pub process: Option<Untrusted>,
 }
 
-/// What a member says of its settings when it starts.
+/// The settings that a member logs at startup.
 #[derive(Clone, Debug, Default)]
 pub struct Start {
     /// etcd's version.
@@ -83,12 +83,12 @@ pub struct Start {
     pub heartbeat: Option<(Duration, Quote)>,
     /// The election timeout.
     pub election: Option<(Duration, Quote)>,
-    /// What it was told where its cluster was formed: a member with data prints none of it.
+    /// The bootstrap settings. A member that already has data prints none of them.
     pub setup: Setup,
 }
 
 impl Start {
-    /// Whether it says all that another one says, be it something else.
+    /// Whether every setting present in `other` is present here, with any value.
     fn has_all_of(&self, other: &Self) -> bool {
         fn has<T>(own: &Option<T>, other: &Option<T>) -> bool {
             own.is_some() || other.is_none()
@@ -100,7 +100,7 @@ impl Start {
             && other.setup.0.keys().all(|flag| self.setup.0.contains_key(flag))
     }
 
-    /// What this one does not say is taken from another.
+    /// Fills in missing settings from `other`.
     fn or(self, other: Self) -> Self {
         Self {
             version: self.version.or(other.version),
@@ -112,47 +112,47 @@ impl Start {
     }
 }
 
-/// What one writer's lines said.
+/// The summary of one writer's lines.
 #[derive(Clone, Debug, Default)]
 pub struct Log {
-    /// Lines.
+    /// The number of lines.
     pub lines: u64,
-    /// Lines with etcd's own header, or with a message that the catalogue knows.
+    /// The number of lines with etcd's own header or a known message.
     pub understood: u64,
-    /// First line with a date. Once the log is finished, what is first is the earliest and what is last the latest, here and in all parts.
+    /// First line with a date. After [`Logbook::finish`], first means earliest and last means latest, here and in all nested values.
     pub first: Option<Mark>,
     /// Last line with a date.
     pub last: Option<Mark>,
     sightings: Vec<Sighting>,
-    /// Where they stand in that list, by message and peer.
+    /// Indices into `sightings`, by message and peer.
     index: BTreeMap<(MessageId, Option<Untrusted>), usize>,
-    /// etcd's `--name`, where a line says it.
+    /// The logged values of etcd's `--name`.
     pub names: BTreeSet<Untrusted>,
-    /// Where peers are told to reach it, where a line says it.
+    /// The logged advertised peer URLs.
     pub peer_urls: BTreeSet<Untrusted>,
-    /// The member's own id, where a line says it.
+    /// The IDs that the member logs as its own.
     pub ids: BTreeSet<Untrusted>,
-    /// The ids of the clusters to which the member says that it belongs.
+    /// The cluster IDs that the member logs as its own.
     pub clusters: BTreeSet<Untrusted>,
-    /// What the last start says, and those before it where it is silent.
+    /// The settings of the last start, with gaps filled from earlier starts.
     pub start: Start,
-    /// The same of the first start.
+    /// The settings of the first start, with gaps filled from later starts.
     first_start: Start,
     /// Leaders by term, and the end of the member's own log.
     pub raft: Raft,
-    /// The times in which the member found no leader.
+    /// The periods in which the member had no leader.
     pub elections: Elections,
-    /// Whom the member counts as members, and whose votes it asked for.
+    /// The members and voters known to this member.
     pub membership: Membership,
-    /// Warnings and errors of etcd that no message is known for: the first ones.
+    /// The first warnings and errors of etcd that match no known message.
     pub unknown: Vec<Mark>,
-    /// How many there were.
+    /// The total number of such warnings and errors.
     pub unknown_count: u64,
-    /// The arguments of etcd that were read last: most starts have the same.
+    /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed again.
     args: Option<Untrusted>,
-    /// The message that was told last, and whether Go's `panic: ` told it.
+    /// The previous message, and whether it came from Go's `panic: ` line.
     told: Option<(MessageId, bool)>,
-    /// Whether some message names about as many peers as are told apart.
+    /// Whether some message has reached, or almost reached, [`MAX_PEERS`].
     is_crowded: bool,
 }
 impl Log {
@@ -161,7 +161,7 @@ impl Log {
         self.index.values().filter_map(|at| self.sightings.get(*at))
     }
 
-    /// All lines that are kept.
+    /// Returns all stored lines.
     fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let own = self.first.iter_mut().chain(&mut self.last).chain(&mut self.unknown);
         own.chain(self.sightings.iter_mut().flat_map(Sighting::marks))
@@ -174,9 +174,9 @@ impl Log {
 #[derive(Clone, Debug, Default)]
 pub struct Logbook {
     logs: Vec<Log>,
-    /// Where they stand in that list, by writer.
+    /// Indices into `logs`, by writer.
     index: BTreeMap<Writer, usize>,
-    /// Lines of etcd, or with known messages, of writers beyond the limit.
+    /// The number of etcd lines and known messages dropped because of the writer limit.
     pub dropped: u64,
 }
 
@@ -186,24 +186,23 @@ impl Logbook {
         self.index.iter().filter_map(|(writer, at)| Some((writer, self.logs.get(*at)?)))
     }
 
-    /// The same, handed over.
+    /// Like [`Self::logs`], but consumes the logbook.
     pub fn into_logs(mut self) -> impl Iterator<Item = (Writer, Log)> {
         self.index.into_iter().filter_map(move |(writer, at)| Some((writer, std::mem::take(self.logs.get_mut(at)?))))
     }
 
-    /// Takes a line in, if it is a log line: one with a logger's or a journal's header, or bare words that the catalogue knows.
-    /// `host` is the host of the terminal it was pasted from.
+    /// Records a line and returns whether it is a log line: one with a logger's or journal's header, or a known message without a header. `host` is the host of the terminal it was pasted from.
     pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
         let hit = read.message();
         let writer = Writer::of(read, host);
         let is_bare = read.form == Form::Bare && read.host.is_none() && read.process.is_none();
-        // Go's last words have no header, and stand behind the log that they end.
+        // A Go panic has no header and follows the log of the crashed process.
         let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(&writer);
         if is_bare && hit.is_none() && !is_end() {
             return false;
         }
         let is_etcd = is_etcds(&writer, read.form);
-        // Other programs of the host are no evidence, unless they say something that the catalogue knows.
+        // Lines of other programs count only if they contain a known message.
         if !is_etcd && hit.is_none() {
             return true;
         }
@@ -216,12 +215,12 @@ impl Logbook {
         true
     }
 
-    /// A log by its place.
+    /// Returns a log by its index.
     pub(super) fn log_at(&mut self, at: usize) -> Option<&mut Log> {
         self.logs.get_mut(at)
     }
 
-    /// Where the log of a writer stands; it is begun where there is none. None beyond the most that are kept.
+    /// Returns the index of a writer's log, creating it if needed. Returns `None` beyond [`MAX_WRITERS`].
     pub(super) fn open(&mut self, writer: &Writer) -> Option<usize> {
         if let Some(at) = self.index.get(writer) {
             return Some(*at);
@@ -242,14 +241,14 @@ impl Writer {
     }
 }
 
-/// Whether a line is one of etcd's own. Kubernetes' lines between etcd's, as in one file of k3s, have no writer either.
+/// Whether etcd itself wrote a line. The format matters because k3s mixes Kubernetes' lines into the same file, also without a writer.
 pub(super) fn is_etcds(writer: &Writer, form: Form) -> bool {
     is_etcd(writer) && !matches!(form, Form::Klog | Form::Logfmt)
 }
 
 fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
     let is_it = |known: &Untrusted| is_equal(known.raw().as_bytes(), text.as_bytes());
-    // Most have one.
+    // Most sets have one element, so check the first one before iterating.
     if set.len() < MOST_PEERS && !set.first().is_some_and(is_it) && !text.is_empty() && !set.iter().any(is_it) {
         set.insert(text.into());
     }
@@ -258,10 +257,10 @@ fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
 /// Programs that write etcd's own lines: etcd itself, containers that carry it, and distributions of Kubernetes that embed it.
 const ETCD_WRITERS: &[&str] = &["etcd", "k3s", "rke2", "k0s", "hyperkube", "docker", "podman", "dockerd", "containerd"];
 
-/// Shells that start it in a unit. Other programs' names begin with theirs: `shibd`, `shutdown`.
+/// Shells that start etcd in a unit. Matched exactly, because other programs share the prefix: `shibd`, `shutdown`.
 const SHELLS: &[&str] = &["bash", "sh"];
 
-/// Whether a writer's lines can be etcd's own. A line without a program's name is judged by its words.
+/// Whether a writer's lines can come from etcd. True without a process name; the line's text then decides.
 pub fn is_etcd(writer: &Writer) -> bool {
     let is_it = |process: &str| ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process);
     writer.process.as_ref().is_none_or(|process| is_it(process.raw()))

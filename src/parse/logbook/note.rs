@@ -1,4 +1,4 @@
-//! How one line changes what is known of its log.
+//! Updates the summary of a log with one line.
 
 use std::{cell::LazyCell, mem::take, sync::LazyLock};
 
@@ -20,26 +20,25 @@ use crate::{
     text::Untrusted,
 };
 
-/// Words with which a program tells that something did not go well. etcd 2.0 and the journal of capnslog show no level, and etcd says some of
-/// its last words at info.
+/// Words that indicate a failure. etcd 2.0 and capnslog in the journal print no level, and etcd logs some fatal errors at info.
 const BAD_WORDS: &[&str] =
     &["error", "fail", "panic", "fatal", "cannot", "could not", "couldn't", "unable", "denied", "invalid", "corrupt", "must "];
 
-/// Looks for all of them at once.
+/// Searches for all of [`BAD_WORDS`] at once.
 static BAD: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(BAD_WORDS.iter().copied()));
 
-/// Whether the words of a line that no message is known for, and whose level says nothing, may be trouble.
+/// Whether an unknown line's text suggests a failure, regardless of its level.
 pub(in crate::parse) fn sounds_bad(words: &str) -> bool {
     BAD.is_in(&words.to_ascii_lowercase()) && !is_stack(words)
 }
 
-/// Whether a line for which no message is known may be trouble of etcd: other programs write `2026/08/28 09:36:01 text`, too, where etcd names its package.
+/// Whether an unknown line may indicate an etcd problem. Go log lines without a package are excluded: other programs write `2026/08/28 09:36:01 text` too.
 pub(in crate::parse) fn is_trouble(read: &LogLine<'_>) -> bool {
     let is_anybodys = read.form == Form::GoLog && read.package.is_none();
     !is_anybodys && (read.level.is_some_and(|level| level >= Level::Warn) || sounds_bad(read.words()))
 }
 
-/// Messages in which a member tells its own name, and those (by the beginning of their ids) in which it tells its own id.
+/// Messages in which a member logs its own name. `OWN_ID_PREFIXES` has the ID prefixes of messages with its own member ID.
 const NAMES_ITSELF: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
 const PUBLISHES_ITSELF: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
 const IDS_ITSELF: &[&str] = &[
@@ -50,7 +49,7 @@ const IDS_ITSELF: &[&str] = &[
     msg::MEMBER_FORCED_RESTART.as_str(),
 ];
 
-/// Messages in which it tells its settings.
+/// Messages in which a member logs its settings.
 const SETTINGS: &[MessageId] = &[
     msg::IDENTITY_HEARTBEAT,
     msg::IDENTITY_ELECTION,
@@ -60,7 +59,7 @@ const SETTINGS: &[MessageId] = &[
     PEER_URLS,
 ];
 
-/// What a member says of how its cluster is formed: the capture, and the flag. zap's line has them all.
+/// The bootstrap settings as pairs of capture name and flag. zap logs them all on one line.
 const SETUP: &[(&str, &str)] = &[
     ("name", "name"),
     ("initial-cluster", "initial-cluster"),
@@ -72,11 +71,11 @@ const SETUP: &[(&str, &str)] = &[
     ("listens", "listen-peer-urls"),
 ];
 
-/// The message in which it tells where its peers reach it.
+/// The message with the advertised peer URLs.
 const PEER_URLS: MessageId = msg::IDENTITY_ADVERTISE_PEER_URLS;
 
 impl Log {
-    /// Takes a line in that is of this log. `hit` is what the catalogue knows of it.
+    /// Records a line of this log. `hit` is its match in the catalogue.
     pub(super) fn line(&mut self, hit: Option<&Hit<'_>>, read: &LogLine<'_>, is_etcd: bool, moment: &Read<'_>) {
         let mark = moment.mark();
         self.lines += 1;
@@ -103,7 +102,7 @@ impl Log {
                 }
             }
             None if is_etcd => {
-                // Without a level nothing tells whether an unknown line is good or bad.
+                // Without a level, an unknown line cannot be classified as good or bad.
                 self.understood += u64::from(read.level.is_some());
                 self.told = self.told.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
@@ -124,14 +123,13 @@ impl Log {
         self.note(hit, mark.clone(), &mark, 1);
     }
 
-    /// Keeps only some sightings.
+    /// Keeps only the sightings for which `keeps` is true.
     pub fn retain(&mut self, keeps: impl Fn(&Sighting) -> bool) {
         let sightings = &self.sightings;
         self.index.retain(|_, at| sightings.get(*at).is_some_and(&keeps));
     }
 
-    /// Whether the line says once more what was just said: a logger's last line, and Go's `panic: ` with the same words. In a log that
-    /// runs backwards the panic comes first. Lines of the stack may lie between.
+    /// Whether the line duplicates the previous message: a logger's last line and Go's `panic: ` have the same text. In a newest-first log the panic comes first. Stack lines may be between them.
     fn is_echo(&mut self, id: MessageId, read: &LogLine<'_>) -> bool {
         let is_panic = read.form == Form::Bare && read.words().starts_with("panic: ");
         let is_echo = self.told.take().is_some_and(|(told, by_panic)| told == id && by_panic != is_panic);
@@ -139,7 +137,7 @@ impl Log {
         is_echo
     }
 
-    /// Takes in the ids that a member says of itself.
+    /// Records the member's own member and cluster IDs.
     fn note_ids(&mut self, says: &impl Says) {
         if let Some(id) = says.capture("member") {
             insert_bounded(&mut self.ids, id);
@@ -149,7 +147,7 @@ impl Log {
         }
     }
 
-    /// Takes in its name, its addresses and its settings.
+    /// Records the member's name, peer URLs and settings.
     fn note_setup(&mut self, hit: &Hit<'_>, moment: &dyn Moment) {
         let told = hit.get("name").filter(|_| NAMES_ITSELF.contains(&hit.message.id));
         if let Some(name) = told.or_else(|| published(hit)) {
@@ -209,7 +207,7 @@ impl Log {
         }
     }
 
-    /// Where the sighting stands that a line belongs to; it is begun with the line where there is none.
+    /// Returns the index of the line's sighting, creating it if needed.
     fn sighting(&mut self, hit: &Hit<'_>, moment: &dyn Moment) -> usize {
         let known_peers = self.index.keys().filter(|(id, _)| *id == hit.message.id).count();
         self.is_crowded |= known_peers + 1 >= MOST_PEERS;
@@ -230,9 +228,9 @@ fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
     named.get(..memchr::memmem::find(named.as_bytes(), b" ClientURLs:")?)
 }
 
-/// What a line says of how the cluster is formed.
+/// Returns the bootstrap settings in a line.
 fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
-    // A member with data goes on without a list.
+    // A member that has data starts without an initial cluster.
     let is_founding = hit.message.id != msg::START_SERVER || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
     if !is_founding || !SETTINGS.iter().chain(NAMES_ITSELF).any(|id| *id == hit.message.id) {
         return Setup::default();
@@ -246,33 +244,32 @@ fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
     Setup(SETUP.iter().filter_map(known).collect())
 }
 
-/// What a line is that looks like one that was read before.
+/// The properties of a line that resembles an earlier one.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::parse) struct Again {
-    /// Its level.
+    /// The level.
     pub level: Option<Level>,
-    /// Its form.
+    /// The log format.
     pub form: Form,
     /// Whether it has a date.
     pub is_dated: bool,
-    /// Whether it sounds bad, where no message is known for it.
+    /// Whether the text suggests a failure; used if it matches no known message.
     pub is_bad: bool,
 }
 
-/// How a run of lines of one kind is taken in: all but which line was the last one, which is told when the run is over.
+/// The fast path for runs of similar lines. The last line is recorded only when the run ends.
 impl Log {
-    /// Whether lines of a log can be taken in that way: not where so many peers are named that they are no longer told apart.
+    /// Whether the fast path can be used. It cannot once there are too many peers to distinguish.
     pub(in crate::parse) fn takes_runs(&self) -> bool {
         !self.is_crowded
     }
 
-    /// Whether a line with this message says once more what Go's panic said.
+    /// Whether a line with this message duplicates the preceding Go panic.
     pub(in crate::parse) fn is_echo_of_panic(&self, id: MessageId) -> bool {
         self.told.is_some_and(|(told, by_panic)| by_panic && told == id)
     }
 
-    /// Whether other lines that say the same would tell nothing more, but for what counts of their message. Of a late heartbeat the interval counts
-    /// only until one is known.
+    /// Whether further lines with this message can only affect its sighting. A late heartbeat also provides the interval, until one is known.
     pub(in crate::parse) fn knows_the_rest(&self, says: &impl Says) -> bool {
         let message = says.message();
         let is_known = match message.id {
@@ -298,7 +295,7 @@ impl Log {
         insert_bounded(&mut self.ids, id);
     }
 
-    /// Takes in a line that no message is known for.
+    /// Records a repeated line that matches no known message.
     #[inline]
     pub(in crate::parse) fn unknown_again(&mut self, again: Again, moment: &impl Moment) {
         self.count_again(again, moment);
@@ -312,8 +309,7 @@ impl Log {
         }
     }
 
-    /// Takes in a line with a message. `at` says where its sighting stands, once that is known; the answer says it, and the reason that the line
-    /// gives.
+    /// Records a repeated line with a known message. `at` is the index of its sighting, if known. Returns that index and the line's reason.
     pub(in crate::parse) fn known_again(
         &mut self,
         says: &impl Says,
@@ -342,7 +338,7 @@ impl Log {
         (at, self.sightings.get_mut(at).and_then(|sighting| sighting.take(says, moment, 1)))
     }
 
-    /// The same of a line that says nothing else than an earlier one, but for what it carries. Tells the reason that it gives.
+    /// Records a line that differs from an earlier one only in its captured values. Returns the line's reason.
     #[inline]
     pub(in crate::parse) fn same_again(
         &mut self,
@@ -365,8 +361,7 @@ impl Log {
         }
     }
 
-    /// The last line of a run: of the log, of the sighting that stands there, or of those of its lines that gave a reason. A later one may have been
-    /// read in full since.
+    /// Records the last line of a run for the log, for one sighting, or for one reason of a sighting. Keeps a later line that was parsed in full in the meantime.
     pub(in crate::parse) fn last_of_run(&mut self, sighting: Option<usize>, reason: Option<Reason>, mark: Mark) {
         match sighting {
             None if self.last.as_ref().is_some_and(|last| last.place() > mark.place()) => {}

@@ -1,4 +1,4 @@
-//! How a message came over time: how many moments it told of, and the newest of them.
+//! Tracks a message over time: the number of distinct occurrences, and the newest of them.
 
 use std::{cmp::Ordering, collections::VecDeque, time::Duration};
 
@@ -9,11 +9,10 @@ use crate::{
     parse::log::When,
 };
 
-/// Most moments that are kept of one message: what matters is whether the present is calm.
+/// Maximum number of occurrences kept per message. Only the recent ones matter.
 const MOST_BEATS: usize = 64;
 
-/// Lines closer than this tell of one moment: a leader that was away is late with every follower at once, and requests that waited for
-/// one stall end together.
+/// Lines closer than this are one occurrence: a stalled leader is late for every follower at once, and requests blocked by one stall finish together.
 const ONE_MOMENT_NANOS: i64 = 20_000_000;
 
 /// Messages whose pace is kept.
@@ -47,42 +46,42 @@ pub(in crate::parse) fn is_paced(id: MessageId) -> bool {
     PACED.contains(&id)
 }
 
-/// One moment of which lines told.
+/// One occurrence of a message, which may span several lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Beat {
-    /// When.
+    /// The date of its first line.
     pub when: When,
-    /// The longest duration that its lines carried.
+    /// The longest duration in its lines.
     pub long: Option<Duration>,
-    /// The term that they named.
+    /// The raft term in its lines.
     pub term: Option<u64>,
 }
 
-/// The moments of one message.
+/// The occurrences of one message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pace {
-    /// How many moments. Where lines have no date, each is one; where dates have no fraction, a second is one.
+    /// The number of occurrences. Each undated line counts as one; without fractions, all lines of one second count as one.
     pub moments: u64,
     recent: VecDeque<Beat>,
 }
 
 impl Pace {
-    /// The newest moments, the earliest first.
+    /// Returns the newest occurrences in chronological order.
     pub fn recent(&self) -> impl DoubleEndedIterator<Item = &Beat> {
         self.recent.iter()
     }
 
-    /// Turns round what lines told that stand with the newest first.
+    /// Corrects the order for a newest-first log.
     pub(in crate::parse) fn turn(&mut self) {
         self.recent.make_contiguous().reverse();
     }
 
-    /// Notes the zone of who wrote the lines, where these name none.
+    /// Sets the writer's time zone on dates that have none.
     pub(in crate::parse) fn place_in(&mut self, zone: Offset) {
         self.recent.iter_mut().for_each(|beat| beat.when.place_in(zone));
     }
 
-    /// Takes a line in.
+    /// Records a line.
     pub(in crate::parse) fn note(&mut self, when: Option<When>, long: Option<Duration>, term: Option<u64>) {
         let Some(when) = when else {
             self.moments += 1;

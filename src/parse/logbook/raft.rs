@@ -1,4 +1,4 @@
-//! What one log tells of raft: who was elected in which term, and how far the member's own log reached when it started.
+//! Raft state from one log: the leader of each term, and the end of the member's raft log at startup.
 
 use std::{collections::BTreeMap, mem::swap};
 
@@ -9,27 +9,27 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most terms that are kept of one log, the newest ones. A cluster that loses its leader each minute makes 60 an hour.
+/// Maximum number of terms kept per log; the newest are kept. A cluster that loses its leader every minute has 60 an hour.
 const MOST_TERMS: usize = 64;
 
 /// Messages that name the leader of a term, with the capture that holds it.
 const NAMES_LEADER: &[(MessageId, &str)] =
     &[(msg::RAFT_BECAME_LEADER, "member"), (msg::RAFT_LEADER_ELECTED, "leader"), (msg::RAFT_LEADER_CHANGED, "leader")];
 
-/// The message with which raft starts, and says where its log ends.
+/// The message that raft logs at startup, with the end of its log.
 const STARTS: MessageId = msg::RAFT_NEW;
 
-/// Who was elected.
+/// The result of an election.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Election {
     /// The leader's id, as printed.
     pub leader: Untrusted,
-    /// The first line that says so.
+    /// The first line that reports it.
     pub mark: Mark,
     last: Mark,
 }
 
-/// The end of a member's own log at a start: what raft compares to decide whose log is newer.
+/// The end of a member's raft log at startup. Raft compares it to decide which log is newer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogEnd {
     /// The index of the last entry.
@@ -40,18 +40,18 @@ pub struct LogEnd {
     pub mark: Mark,
 }
 
-/// What raft's lines of one log say.
+/// The facts from the raft lines of one log.
 #[derive(Clone, Debug, Default)]
 pub struct Raft {
     elections: BTreeMap<u64, Election>,
-    /// Elections beyond the most that are kept.
+    /// The number of elections dropped because of the limit.
     pub forgotten: u64,
     /// The first and the last start.
     starts: Option<(LogEnd, LogEnd)>,
 }
 
 impl Raft {
-    /// Whether a message tells nothing of elections and of the log's end.
+    /// Whether a message is irrelevant to elections and to the end of the raft log.
     pub(in crate::parse) fn passes(id: MessageId) -> bool {
         id != STARTS && NAMES_LEADER.iter().all(|(names, _)| *names != id)
     }
@@ -61,24 +61,24 @@ impl Raft {
         self.elections.iter().map(|(term, election)| (*term, election))
     }
 
-    /// Where the log ended at the newest start.
+    /// Returns the end of the raft log at the latest start.
     pub fn newest_end(&self) -> Option<&LogEnd> {
         self.starts.as_ref().map(|(_, last)| last)
     }
 
-    /// Turns round what lines told that stand with the newest first.
+    /// Corrects the order for a newest-first log.
     pub(in crate::parse) fn turn(&mut self) {
         self.starts = self.starts.take().map(|(first, last)| (last, first));
         self.elections.values_mut().for_each(|election| swap(&mut election.mark, &mut election.last));
     }
 
-    /// All lines that are kept.
+    /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let starts = self.starts.iter_mut().flat_map(|(first, last)| [&mut first.mark, &mut last.mark]);
         self.elections.values_mut().flat_map(|election| [&mut election.mark, &mut election.last]).chain(starts)
     }
 
-    /// Takes a line in.
+    /// Records a line.
     pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
         let number = |name| says.capture(name).and_then(|digits| digits.parse::<u64>().ok());
         if says.message().id == STARTS

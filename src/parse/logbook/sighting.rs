@@ -1,4 +1,4 @@
-//! A message that was seen, once or often: how often, first and last, extremes, reasons.
+//! The summary of all lines with one message: count, first and last line, maxima, reasons.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,94 +23,94 @@ use crate::{
     text::Untrusted,
 };
 
-/// A message that was seen, once or often.
+/// The summary of all lines with one message about one peer.
 #[derive(Clone, Debug)]
 pub struct Sighting {
     /// The message.
     pub message: &'static Message,
-    /// The peer it tells of, by id.
+    /// The ID of the peer that the message is about.
     pub peer: Option<Untrusted>,
-    /// How often. A lower bound: zap and journald drop lines in bursts.
+    /// The number of lines. A lower bound: zap and journald drop lines in bursts.
     pub count: u64,
     /// First line.
     pub first: Mark,
     /// Last line.
     pub last: Mark,
-    /// How it came over time, for the messages where that tells something.
+    /// The recent occurrences, for messages whose timing matters.
     pub pace: Pace,
-    /// The longest duration that it carried.
+    /// The longest duration in any line, with that line.
     pub longest: Option<(Duration, Mark)>,
-    /// The error that the last line carried.
+    /// The error in the last line.
     pub error: Option<Untrusted>,
-    /// The one that the first line carried, where the last one has another.
+    /// The error in the first line, if a later line has a different one.
     pub(super) first_error: Option<Untrusted>,
-    /// What it means.
+    /// The reason that `error` indicates.
     reason: Option<Reason>,
-    /// How many of its lines carried an error that means "nobody listens there".
+    /// The number of lines whose error means that nothing listens at the address.
     pub refused: u64,
-    /// The alarm it tells of.
+    /// The alarm that the message is about.
     pub alarm: Option<Untrusted>,
     /// The commit index that the last line asked for, and the last index that this member's own log holds.
     pub reach: Option<(u64, u64)>,
-    /// The same of the first line.
+    /// Like `reach`, for the first line.
     pub(super) first_reach: Option<(u64, u64)>,
-    /// Pairs of ids that should be equal and are not, as `(want, got)`: the writer's own one comes first.
+    /// Pairs of mismatched IDs as `(want, got)`; the writer's own ID comes first.
     pub unequal: BTreeSet<(Untrusted, Untrusted)>,
-    /// Why connections failed, told apart: one message carries many reasons.
+    /// The lines grouped by the reason for the connection failure; one message can have many reasons.
     pub reasons: BTreeMap<Reason, Reasoned>,
-    /// Kinds of raft's messages that its lines name, bounded.
+    /// The raft message types in the lines; bounded.
     pub kinds: BTreeSet<Untrusted>,
-    /// Remote addresses or users that its lines name, bounded.
+    /// The remote addresses or users in the lines; bounded.
     pub remotes: BTreeSet<Untrusted>,
-    /// Most keys that an answer held, and most bytes that it had, as far as its lines say; each with its line.
+    /// The largest number of keys in a response, with its line.
     pub most_keys: Option<(u64, Mark)>,
-    /// See `most_keys`.
+    /// The largest response size in bytes, with its line.
     pub most_bytes: Option<(u64, Mark)>,
-    /// Whether its pace is kept.
+    /// Whether `pace` is recorded for this message.
     is_paced: bool,
-    /// What its message tells beside itself.
+    /// The other facts about the log that this message provides.
     pub(super) tells: Tells,
-    /// Lines whose answer held many keys or many bytes ([`MANY_KEYS`], [`MANY_BYTES`]).
+    /// The number of lines whose response reached [`MANY_KEYS`] or [`MANY_BYTES`].
     pub large: u64,
 }
 
 /// Lines of one message with one reason.
 #[derive(Clone, Debug)]
 pub struct Reasoned {
-    /// How many.
+    /// The number of lines.
     pub count: u64,
-    /// The first.
+    /// The first line.
     pub first: Mark,
-    /// The last.
+    /// The last line.
     pub last: Mark,
-    /// The remote addresses that they name, bounded.
+    /// The remote addresses in the lines; bounded.
     pub remotes: BTreeSet<Untrusted>,
 }
 
-/// An answer of so many keys is a long list: Kubernetes asks for pages of 500.
+/// Minimum number of keys in a large response. Kubernetes asks for pages of 500.
 pub const MANY_KEYS: u64 = 1000;
-/// An answer of so many bytes is large: near the limit of a single request (1.5 MiB, `embed/config.go` of all 3.x).
+/// Minimum size of a large response: near the limit of a single request (1.5 MiB, `embed/config.go` of all 3.x).
 pub const MANY_BYTES: u64 = 1 << 20;
 
 impl Sighting {
-    /// The last line that means "nobody listens there": later ones may have failed otherwise.
+    /// Returns the last line whose error means that nothing listens at the address. Later lines may have other errors.
     pub fn last_refused(&self) -> &Mark {
         let refusals = [Reason::Refused, Reason::PodAbsent].iter().filter_map(|reason| self.reasons.get(reason));
         Mark::latest(refusals.map(|of| &of.last)).unwrap_or(&self.last)
     }
 
-    /// The id of the peer it tells of.
+    /// Returns the peer's ID as a number.
     pub fn peer_id(&self) -> Option<u64> {
         self.peer.as_ref().and_then(|peer| hex_id(peer.raw()))
     }
 }
 
-/// Whether a reason does not depend on the port from which somebody connects: each attempt has one of its own.
+/// Whether a reason is independent of the source port, which differs for each attempt.
 fn is_of_link(reason: Reason) -> bool {
     matches!(reason, Reason::Refused | Reason::DialTimeout | Reason::SilentTimeout | Reason::NoRoute | Reason::NameUnresolved)
 }
 
-/// How many bytes two texts begin with that are the same: eight are compared together, for errors are long.
+/// Returns the length of the common prefix. Compares eight bytes at a time, because errors are long.
 fn same_begin(a: &[u8], b: &[u8]) -> usize {
     let words = a.as_chunks().0.iter().zip(b.as_chunks().0);
     let same = 8 * words.take_while(|(a, b)| u64::from_le_bytes(**a) == u64::from_le_bytes(**b)).count();
@@ -118,7 +118,7 @@ fn same_begin(a: &[u8], b: &[u8]) -> usize {
     same + a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }
 
-/// Whether two texts are the same but for the digits of longer numbers: the port of a service is short, as that of DNS is.
+/// Whether two texts differ only in numbers of more than four digits. Service ports, such as that of DNS, are shorter.
 fn differ_in_ports(a: &str, b: &str) -> bool {
     const SHORT: usize = 4;
     let (a, b) = (a.as_bytes(), b.as_bytes());
@@ -140,7 +140,7 @@ fn differ_in_ports(a: &str, b: &str) -> bool {
 }
 
 impl Sighting {
-    /// A message that was not seen before.
+    /// Creates an empty sighting for the first line with a message.
     pub(super) fn new(hit: &Hit<'_>, peer: Option<Untrusted>, mark: &Mark) -> Self {
         Sighting {
             message: hit.message,
@@ -169,15 +169,14 @@ impl Sighting {
         }
     }
 
-    /// Takes one more line in, and tells the reason that it gives. Which line is the last one, and the last one with that reason, who calls says:
-    /// of a run of lines it is enough to know it once.
+    /// Adds a line and returns its reason. The caller sets the last line, overall and per reason, so that a run of lines needs only one update.
     pub(super) fn take(&mut self, says: &impl Says, moment: &dyn Moment, repeats: u64) -> Option<Reason> {
         let measures = says.measures();
         let named = measures.has_names.then(|| Named::of(says.captures()));
         self.take_carried(&Amounts::of(&measures), named.as_ref(), moment, repeats)
     }
 
-    /// The same, where it is known what the line carries.
+    /// Like [`Self::add_line`], with the line's values already extracted.
     #[inline]
     pub(super) fn take_carried(
         &mut self,
@@ -197,7 +196,7 @@ impl Sighting {
         self.take_named(named?, moment, repeats)
     }
 
-    /// All lines that are kept.
+    /// Returns all stored lines.
     pub(super) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let most = self.most_keys.iter_mut().chain(&mut self.most_bytes).map(|(_, mark)| mark);
         let of_reasons = self.reasons.values_mut().flat_map(|seen| [&mut seen.first, &mut seen.last]);
@@ -205,7 +204,7 @@ impl Sighting {
         [&mut self.first, &mut self.last].into_iter().chain(most).chain(of_reasons).chain(longest)
     }
 
-    /// Which line was the last one: of all, or of those that gave a reason.
+    /// Sets the last line for `reason`, or the overall last line if `reason` is `None`.
     pub(super) fn last_is(&mut self, reason: Option<Reason>, mark: Mark) {
         match reason.map(|reason| self.reasons.get_mut(&reason)) {
             Some(reasoned) => reasoned.into_iter().for_each(|reasoned| reasoned.last = mark.clone()),
@@ -213,7 +212,7 @@ impl Sighting {
         }
     }
 
-    /// The same of a run of lines, behind which a later one may have been read in full.
+    /// Like [`Self::set_last`], for the end of a run. Keeps a later line that was parsed in full in the meantime.
     pub(super) fn last_of_run(&mut self, reason: Option<Reason>, mark: Mark) {
         let last = reason.map_or(Some(&mut self.last), |reason| self.reasons.get_mut(&reason).map(|reasoned| &mut reasoned.last));
         if let Some(last) = last.filter(|last| last.place() <= mark.place()) {
@@ -241,7 +240,7 @@ impl Sighting {
     }
 
     fn take_error(&mut self, error: &str, remote: Option<&str>, moment: &(impl Moment + ?Sized), repeats: u64) -> Option<Reason> {
-        // Mostly it is the same as before.
+        // The error is usually the same as in the previous line.
         if self.error.as_ref().is_none_or(|last| *last != *error) {
             let before = self.error.replace(error.into());
             if !before.as_ref().is_some_and(|before| self.reason.is_some_and(is_of_link) && differ_in_ports(before.raw(), error))
