@@ -1,4 +1,4 @@
-//! From facts to the row of the cluster as a whole.
+//! Builds the report's cluster summary from the facts.
 
 use crate::{
     catalog::messages::Reason,
@@ -8,7 +8,7 @@ use crate::{
     text::{Untrusted, escape},
 };
 
-/// The cluster, where the evidence says who belongs to it, or members' logs tell of each other.
+/// Returns the cluster summary, if the membership is known or the logs report elections, lost links or clock drift.
 pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     let is_learner = |at: MemberAt| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
     let voters: Vec<MemberAt> = facts.expected().filter(|at| !is_learner(*at)).collect();
@@ -20,7 +20,7 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     let healthy = voters.iter().filter(|at| facts.serves(**at)).count();
     let quorum = if voters.is_empty() { 0 } else { voters.len() / 2 + 1 };
     let margin = i64::try_from(healthy).ok().zip(i64::try_from(quorum).ok()).map(|(healthy, quorum)| healthy - quorum);
-    // At its limit of open files a member takes no more clients, and goes on with its peers.
+    // A member at its open-file limit accepts no new clients but still talks to its peers.
     let votes =
         |at: MemberAt| facts.member(at).is_some_and(|m| m.runs.is_some()) && facts.halted(at).is_none() && facts.takes_part(at);
     let voting = voters.iter().filter(|at| !facts.serves(**at) && votes(**at)).count();
@@ -28,7 +28,7 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
         voters: voters.len() as u64,
         quorum: quorum as u64,
         healthy: was_asked.then_some(healthy as u64),
-        // Whoever committed something had a majority, though nobody asked the others.
+        // A commit proves that there was a quorum, even if the other members were not queried.
         margin: margin.filter(|margin| was_asked && (*margin >= 0 || !facts.has_committed())),
         voting: Some(voting as u64).filter(|voting| was_asked && *voting > 0),
         platform: facts.platform.as_ref().map(|known| PlatformRow {

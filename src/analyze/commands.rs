@@ -1,4 +1,4 @@
-//! Commands as they can be pasted: etcdctl is told first how this cluster is asked, and what the evidence does not tell has a command that does.
+//! Makes commands ready to paste: adds the etcdctl setup for this cluster, and a lookup command for each placeholder.
 
 use std::collections::BTreeSet;
 
@@ -10,37 +10,37 @@ use crate::{
     words::{Values, Words, append, fill},
 };
 
-/// How a shell is told where etcd is.
+/// The prefix of the shell line that sets the endpoints.
 const URLS: &str = "export ETCDCTL_ENDPOINTS=";
 
-/// How a shell is told who runs etcdctl.
+/// The prefix of the shell function that wraps etcdctl.
 const FUNCTION: &str = "etcdctl() {";
 
-/// Part of a function that passes the variable with the URLs on to etcdctl.
+/// Marks a wrapper function that passes the endpoints variable on to etcdctl.
 const PASSES_URLS: &str = "${ETCDCTL_ENDPOINTS:";
 
 /// Programs that reach a container from elsewhere; others run on its host.
 const REMOTE: &[&str] = &["kubectl", "oc"];
 
-/// Words of a command among which its program is: `sudo k3s kubectl`.
+/// The number of leading words to search for the program: `sudo k3s kubectl`.
 const MOST_WORDS: usize = 3;
 
-/// How a shell is told where etcdctl is.
+/// The prefix of the shell line that adds etcdctl's folder to `PATH`.
 const FOLDERS: &str = "export PATH=$PATH:";
 
-/// What is told of etcdctl: before the commands, and in each of them.
+/// The etcdctl configuration: shell lines to run first, and changes to each command.
 struct Telling {
-    /// A line for each thing that a shell is told.
+    /// The shell lines to run first.
     lines: Vec<String>,
-    /// What each command is told: where there is nothing else to tell.
+    /// The endpoints to prefix to each command, if no other variable is needed.
     url: Option<String>,
-    /// Whom a snapshot is taken of, where a shell is told several: etcdctl takes it of one alone.
+    /// The endpoint for snapshots if several are exported; etcdctl accepts only one.
     single: Option<String>,
-    /// The URLs that a shell is told: a command for the same ones does not tell them again.
+    /// The exported endpoints. A command for the same ones does not repeat them.
     exported: Option<String>,
-    /// Whether another program runs etcdctl elsewhere: flags get there, variables do not.
+    /// Whether another program runs etcdctl elsewhere, so that flags reach it but variables do not.
     is_elsewhere: bool,
-    /// The only host that has the files.
+    /// The only host that has the certificate files.
     host: Option<String>,
 }
 
@@ -56,14 +56,14 @@ impl Telling {
         let exported = urls.clone().filter(|_| !is_alone);
         let (single, url) = (single.map(short), urls.filter(|_| is_alone).map(short));
         lines.retain(|line| !is_alone || !line.starts_with(URLS));
-        // etcdctl 2 calls it otherwise.
+        // etcdctl 2 uses a different variable name.
         let certificate = ["export ETCDCTL_CERT=", "export ETCDCTL_CERT_FILE="];
         let file = lines.iter().find_map(|line| certificate.iter().find_map(|name| line.strip_prefix(name)));
         let host = file.and_then(|file| owner(facts, file));
         Self { lines, url, single, exported, is_elsewhere, host }
     }
 
-    /// What stands above the lines.
+    /// Returns the sentence that introduces the shell lines.
     fn sentence(&self, shell_host: Option<&Untrusted>, words: &Words) -> String {
         let function = self.lines.iter().find_map(|line| line.strip_prefix(FUNCTION));
         let remote =
@@ -99,7 +99,7 @@ impl Telling {
     }
 }
 
-/// The member with this certificate, where the others are started with files of their own.
+/// Returns the only member that uses this certificate, if other members use different files.
 fn owner(facts: &Facts, file: &str) -> Option<String> {
     let of = |at: usize| facts.flag_of(at, "cert-file").map(Untrusted::raw);
     let known: Vec<usize> = (0..facts.members.len()).filter(|at| of(*at).is_some()).collect();
@@ -108,7 +108,7 @@ fn owner(facts: &Facts, file: &str) -> Option<String> {
     (known.len() > 1).then(|| facts.key(*at).escaped().to_string())
 }
 
-/// Puts what etcdctl has to be told before the commands that need it.
+/// Inserts the etcdctl setup before the commands that need it.
 pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts, words: &Words) {
     for finding in findings {
         prepare_steps(&mut finding.steps, &mut finding.confirm, facts, finding.impact == Impact::Outage, None, words);
@@ -116,7 +116,7 @@ pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts,
     let telling = Telling::new(facts, false);
     for gap in gaps.iter_mut().filter(|gap| runs_etcdctl(&gap.ask)) {
         telling.mend(&mut gap.ask);
-        // Some say the version of the API themselves.
+        // Some commands set the API version themselves.
         let is_said = |line: &&String| line.ends_with("ETCDCTL_API=3") && gap.ask.contains("ETCDCTL_API=3");
         let lines: Vec<&str> =
             telling.lines.iter().filter(|line| !is_said(line)).map(String::as_str).chain([gap.ask.as_str()]).collect();
@@ -151,7 +151,7 @@ pub(super) fn prepare_steps(
     if telling.lines.is_empty() {
         return;
     }
-    // What confirms a finding stands below all that is to do, and not in every report.
+    // Confirmation commands come after all steps and are not in every report, so they get the setup inline.
     if first.is_none()
         && let Some(command) = confirm.iter_mut().find(|line| runs_etcdctl(line))
     {
@@ -173,10 +173,10 @@ pub(super) fn prepare_steps(
     }
 }
 
-/// Says how to find what a command leaves open.
+/// Appends to a step how to find the value of each placeholder in its command.
 fn name_what_is_open(step: &mut Step, facts: &Facts, words: &Words) {
     let Some(command) = &step.command else { return };
-    // Of each command that tells, what it tells.
+    // Each lookup command, with the placeholders it resolves.
     let mut open: Vec<(String, Vec<String>)> = Vec::new();
     for name in command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(name, _)| name) {
         let Some(shown_by) = rules::shows(facts, name) else { continue };
@@ -193,23 +193,23 @@ fn name_what_is_open(step: &mut Step, facts: &Facts, words: &Words) {
     }
 }
 
-/// Whether a shell has to know etcdctl for a command: not where another program runs it elsewhere.
+/// Whether the shell itself runs etcdctl in this command, rather than another program running it elsewhere.
 fn runs_etcdctl(command: &str) -> bool {
     command.match_indices("etcdctl ").any(|(at, _)| command.get(..at).is_some_and(|before| starts(before) || is_told(before)))
 }
 
-/// Whether a command begins behind this.
+/// Whether a new shell command starts after `before`.
 fn starts(before: &str) -> bool {
     let before = before.trim_end();
     before.is_empty() || before.ends_with([';', '|', '&', '(', '!']) || before.ends_with(" do")
 }
 
-/// Whether the command behind this is told something.
+/// Whether `before` ends with an `ETCDCTL_` variable assignment.
 fn is_told(before: &str) -> bool {
     before.trim_end().rsplit([' ', '(']).next().is_some_and(|word| word.starts_with("ETCDCTL_"))
 }
 
-/// `etcdctl defrag` is `ETCDCTL_ENDPOINTS=A etcdctl defrag`, where it is not told a URL yet: for subcommands that begin with certain words.
+/// Turns `etcdctl defrag` into `ETCDCTL_ENDPOINTS=A etcdctl defrag`, for subcommands that begin with `subcommand` and have no endpoint yet.
 fn with_url(command: &str, url: &str, of: &str) -> String {
     let mut parts = command.split("etcdctl ");
     let mut out = parts.next().unwrap_or_default().to_owned();
@@ -223,7 +223,7 @@ fn with_url(command: &str, url: &str, of: &str) -> String {
     out
 }
 
-/// `ETCDCTL_ENDPOINTS=A,B etcdctl member list` is `etcdctl member list` where a shell knows A and B, in whatever order.
+/// Turns `ETCDCTL_ENDPOINTS=A,B etcdctl member list` into `etcdctl member list` if A and B are exported, in any order.
 fn without_urls(command: &str, told: &str) -> String {
     let all = |urls: &str| urls.split(',').map(|url| url.rsplit("//").next().unwrap_or(url).to_owned()).collect::<BTreeSet<_>>();
     let mut parts = command.split("ETCDCTL_ENDPOINTS=");
@@ -237,7 +237,7 @@ fn without_urls(command: &str, told: &str) -> String {
     out
 }
 
-/// The first of several URLs at which a member answered; without one, the first.
+/// Returns the first URL at which a member answered, or else the first URL.
 fn answers_first(facts: &Facts, urls: &str) -> Option<String> {
     let address = |url: &str| url.rsplit("//").next().unwrap_or(url).trim_end_matches('/').to_owned();
     let well = rules::answering(facts).unwrap_or_default();
@@ -245,11 +245,11 @@ fn answers_first(facts: &Facts, urls: &str) -> Option<String> {
     urls.split(',').find(answers).or_else(|| urls.split(',').next()).map(str::to_owned)
 }
 
-/// What a shell is told, a line for each: none where etcdctl finds the cluster by itself.
+/// Returns the shell lines that configure etcdctl; none if its defaults reach the cluster.
 fn told(facts: &Facts, is_outage: bool) -> Vec<String> {
-    // Where etcdctl got an answer on the host itself, that is the way.
+    // If etcdctl got an answer on the host itself, run it there.
     let elsewhere = if facts.asked.is_answered() { None } else { rules::etcdctl(facts, is_outage) };
-    // A way that somebody went is better than one with names to look up, or none.
+    // Prefer a command that the user already ran to one with placeholders, or to none.
     let gone =
         facts.asked.elsewhere().filter(|_| !facts.asked.is_answered() && elsewhere.as_ref().is_none_or(|way| way.contains('<')));
     let elsewhere = gone.map(str::to_owned).or(elsewhere);
@@ -263,13 +263,13 @@ fn told(facts: &Facts, is_outage: bool) -> Vec<String> {
     }
 }
 
-/// The commands for etcd 2 that are printed are open to all there.
+/// Whether commands need a login. The etcd 2 commands that we print need none.
 fn asks_for_login(facts: &Facts) -> bool {
     facts.asks_for_login() && !facts.is_api_2()
 }
 
 fn exports(facts: &Facts) -> Vec<String> {
-    // From 3.4 on API 3 is the default; before 3.0 there is none. Who has the commands of API 2 has an etcdctl with the old default.
+    // API 3 is the default since 3.4 and does not exist before 3.0. A user who ran API 2 commands has an etcdctl with the old default.
     let is_of_api_2 = |echo: &Echo| {
         let command = echo.command.raw();
         command.contains("etcdctl") && (command.contains(" cluster-health") || command.contains("etcdctl ls "))
@@ -283,7 +283,7 @@ fn exports(facts: &Facts) -> Vec<String> {
     let [cacert, cert, key] = files;
     let names = if facts.is_api_2() { ["CA_FILE", "CERT_FILE", "KEY_FILE"] } else { ["CACERT", "CERT", "KEY"] };
     let files = names.into_iter().zip([cacert, cert, key]);
-    // Without root nobody can switch authentication on, and etcdctl asks for the password itself.
+    // Authentication cannot be enabled without the root user, and etcdctl prompts for the password.
     let user = asks_for_login(facts).then(|| "root".to_owned());
     let values = [("API", api), ("ENDPOINTS", endpoints), ("USER", user)].into_iter().chain(files);
     let variables = values.filter_map(|(name, value)| Some(format!("export ETCDCTL_{name}={}", value?)));
@@ -292,7 +292,7 @@ fn exports(facts: &Facts) -> Vec<String> {
     path.into_iter().chain(variables).collect()
 }
 
-/// Where a member serves clients on its own host, if its address was masked and the port is not the one that etcdctl asks by itself.
+/// Returns a loopback client URL if the members' addresses are masked and their port is not etcdctl's default.
 fn own_url(facts: &Facts) -> Option<String> {
     let urls: Vec<&str> = facts.members.iter().flat_map(|member| &member.endpoints).map(Untrusted::raw).collect();
     let port = |url: &str| url.trim_end_matches('/').rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
@@ -303,7 +303,7 @@ fn own_url(facts: &Facts) -> Option<String> {
     Some(format!("{scheme}://127.0.0.1:{own}"))
 }
 
-/// The URLs that were asked, or, where nobody answered well there, that of a member that did; else those of all that are not known to be down.
+/// Returns the queried URLs. If none of them was healthy, returns that of a healthy member, or else those of all members not known to be down.
 fn answering(facts: &Facts, urls: &str) -> String {
     let address = |url: &str| url.rsplit("//").next().unwrap_or(url).trim_end_matches('/').to_owned();
     let asked: Vec<String> = urls.split(',').map(address).collect();

@@ -1,5 +1,4 @@
-//! Logs of a container's run before the present one, which often say nothing of whose they are: they are of the member of whom the
-//! present run's log beside them is, and what they complain of last may be long over there.
+//! Links the log of a container's previous run to that of its current run. The previous log often does not name its member, and its last errors may be long over.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +13,7 @@ use crate::{
 pub(super) struct Runs(BTreeMap<String, String>);
 
 impl Runs {
-    /// Of all texts, with their paths.
+    /// Finds the member of each container that has a previous log.
     pub(super) fn of<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)> + Clone) -> Self {
         let containers: BTreeSet<String> =
             texts.clone().filter(|(path, _)| is_previous(path)).map(|(path, _)| container_of(path)).collect();
@@ -32,13 +31,13 @@ impl Runs {
         Self(texts.filter(|(path, _)| !containers.is_empty() && !is_previous(path)).filter_map(of).collect())
     }
 
-    /// The member whose log this is, if it is of a run before one whose log tells.
+    /// Returns the member of a previous run's log, if the current run's log names it.
     pub(super) fn member_of(&self, path: &str) -> Option<&str> {
         is_previous(path).then(|| self.0.get(&container_of(path)).map(String::as_str)).flatten()
     }
 }
 
-/// All that texts said, with their paths. What an earlier run said last, the present one goes on from.
+/// Merges the signs of all texts, treating a container's current log as the continuation of its previous one.
 pub(super) fn joined(all: Vec<(String, Heard)>) -> Heard {
     let (earlier, present): (Vec<_>, Vec<_>) = all.into_iter().partition(|(path, _)| is_previous(path));
     let mut heard = Heard::default();
@@ -53,7 +52,7 @@ pub(super) fn joined(all: Vec<(String, Heard)>) -> Heard {
     heard
 }
 
-/// Notes with the logs of earlier runs until when the present one reaches.
+/// Sets the end time of each previous run's log to that of the current run.
 pub(super) fn note_reach(logs: &mut [MemberLog]) {
     let path = |log: &MemberLog| log.log.last.as_ref().map(|last| last.quote.citation().path().to_owned());
     let ends = logs.iter().filter_map(|log| Some((path(log).filter(|path| !is_previous(path))?, log.until?)));

@@ -1,4 +1,4 @@
-//! What the evidence covers, and what is missing of it.
+//! Reports what the evidence covers and what it lacks.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// What was looked at, and what was missing.
+/// Builds the coverage section of a diagnosis.
 pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
     let facts = &evidence.facts;
     let expected = facts.expected().count() as u64;
@@ -40,7 +40,7 @@ pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
     }
 }
 
-/// Files that could not be read, and metrics in forms that tell too little.
+/// Lists unreadable files, and metrics in formats that lack needed detail.
 fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let lost = evidence.lost();
     let files = evidence.unread.iter().map(|u| Unreadable {
@@ -57,7 +57,7 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     };
     let facts = &evidence.facts;
     let is_measured = || facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::is_of_etcd));
-    // Beside what etcd itself tells nobody takes them for its metrics.
+    // Report client metrics only if there is no evidence from etcd itself; otherwise they cannot be mistaken for etcd's.
     let of_client = facts.client_metrics.iter().filter(|_| !facts.has_answers() && !facts.has_logs() && !is_measured());
     let of_client = of_client.map(|quote| (words.coverage.client_metrics, quote));
     let metrics = facts.unread_metrics.iter().map(|(why, quote)| (sentence(why), quote));
@@ -69,10 +69,10 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     files.chain(metrics).collect()
 }
 
-/// First and last time of all logs: as instants where they are known, else as they stand in a single log.
+/// Returns the first and last time of all logs: as instants if any are known, otherwise as written.
 fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
     let marks = || facts.logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten();
-    // What a clock says that is wrong is no time of the evidence.
+    // Correct for clocks that are known to be off.
     let offsets = facts.clock_offsets();
     let by_clock = |log: &MemberLog| {
         let offset = SignedDuration::from_micros(log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default());
@@ -90,7 +90,7 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
     (dated.first().map(|d| d.1.clone()), dated.last().map(|d| d.1.clone()))
 }
 
-/// What a collection planned and did not bring.
+/// Describes the planned items that a collection did not obtain.
 fn of_collection(collection: &Collection, words: &Words) -> Vec<String> {
     let host = || ("host", collection.host.escaped().to_string());
     let mut out = Vec::new();
@@ -108,8 +108,7 @@ fn of_collection(collection: &Collection, words: &Words) -> Vec<String> {
     out
 }
 
-/// The rows that miss, a phrase for each reason. What a failed command said is its output, and evidence of its own; why a row could not
-/// be had at all is told here.
+/// Describes the missing rows, one phrase per reason. A failed command's output is evidence itself, so details are added only for not found, denied and timed out.
 fn by_reason(collection: &Collection, words: &Words) -> Vec<String> {
     let mut reasons: Vec<(RowState, Option<&Untrusted>, &Untrusted, usize)> = Vec::new();
     for (path, state, why) in &collection.missing {
@@ -128,7 +127,7 @@ fn by_reason(collection: &Collection, words: &Words) -> Vec<String> {
     reasons.into_iter().map(told).collect()
 }
 
-/// What the form of the evidence never holds, as far as nothing else that was given holds it.
+/// Describes the evidence that this bundle format never includes and no other input provides.
 fn of_form(form: &Form, evidence: &Evidence, words: &Words) -> Option<String> {
     let facts = &evidence.facts;
     let has = |lack: Lack| match lack {
@@ -156,7 +155,7 @@ fn of_form(form: &Form, evidence: &Evidence, words: &Words) -> Option<String> {
     (facts.understood > 0 && !what.is_empty()).then(|| fill(words.coverage.form_lacks, &values()))
 }
 
-/// Hosts of which kubespray's playbook has answers, and all of them are empty.
+/// Names the hosts for which all outputs of Kubespray's playbook are empty.
 fn of_answers(evidence: &Evidence, words: &Words) -> Option<String> {
     let mut hosts: BTreeMap<&str, bool> = BTreeMap::new();
     for entry in evidence.entries.iter().filter(|_| evidence.layout == Layout::Kubespray) {
@@ -169,7 +168,7 @@ fn of_answers(evidence: &Evidence, words: &Words) -> Option<String> {
     (!silent.is_empty()).then(|| fill(words.coverage.empty_answers, &Values::from([("hosts", silent.join(words.marks.item))])))
 }
 
-/// Most paths that a sentence names.
+/// Maximum number of paths listed in one sentence.
 const TOLD_PATHS: usize = 3;
 
 fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
@@ -188,7 +187,7 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
     out.extend(evidence.form.and_then(|form| of_form(form, evidence, words)));
     out.extend(of_answers(evidence, words));
     for told in facts.collections.iter().flat_map(|collection| of_collection(collection, words)) {
-        // A bundle and a part of it say the same of what they lack.
+        // A bundle and a copy of part of it report the same gaps.
         if !out.contains(&told) {
             out.push(told);
         }

@@ -1,4 +1,4 @@
-//! Collections of an earlier time among the inputs: what they told is not taken away by a later one.
+//! Keeps the findings of earlier collections when the inputs also include a later one.
 
 use jiff::Timestamp;
 
@@ -12,15 +12,15 @@ use crate::{
     words::Words,
 };
 
-/// What the collections of one earlier time knew.
+/// The facts from the collections of one earlier time.
 #[derive(Debug)]
 pub struct Earlier {
-    /// When the last of them ended.
+    /// The time at which the last of these collections ended.
     until: Timestamp,
     facts: Facts,
 }
 
-/// Gathers what was known at each time before the last one, the oldest first.
+/// Gathers the facts of each collection time except the last, oldest first.
 pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
     let mut times = times_of(texts);
     times.pop();
@@ -31,7 +31,7 @@ pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
     times.into_iter().map(of).collect()
 }
 
-/// What earlier collections told and the last ones tell no more, as over.
+/// Returns the causes that only earlier collections show, marked as past.
 pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) -> Vec<Finding> {
     let mut out: Vec<Finding> = Vec::new();
     for Earlier { until, facts } in earlier {

@@ -1,4 +1,4 @@
-//! What is told of each entry that was read.
+//! Summarizes each entry that was read.
 
 use std::collections::BTreeSet;
 
@@ -17,19 +17,19 @@ pub struct EntryRow {
     pub length: u64,
     /// Its CRC-32.
     pub crc32: u32,
-    /// Its SHA-256 as hex, where it was asked for.
+    /// Its SHA-256 as hex, if requested.
     pub sha256: Option<String>,
-    /// Its lines, blank ones aside.
+    /// The number of non-blank lines.
     pub lines: u64,
-    /// Lines that were understood.
+    /// The number of lines that were understood.
     pub understood: u64,
-    /// The first lines that were not.
+    /// The first lines that were not understood.
     pub missed: Vec<Quote>,
-    /// What kinds of evidence it holds.
+    /// The kinds of evidence in the entry.
     pub kinds: Vec<&'static str>,
-    /// Hosts and members whose it is.
+    /// The hosts or members that the entry belongs to.
     pub whose: Vec<Untrusted>,
-    /// The first and the last date of its logs, as they stand there.
+    /// The first and the last date of its logs, as written.
     pub window: Option<(Untrusted, Untrusted)>,
 }
 
@@ -39,7 +39,7 @@ impl EntryRow {
         self.source.path()
     }
 
-    /// Of an entry, with the node that the layout gives for it.
+    /// Summarizes an entry. `node` is the node that the layout assigns to it.
     pub(super) fn of(entry: &Entry<Text>, node: Option<&str>) -> Self {
         let extract = &entry.content.extract;
         let hosts = extract.passages.iter().filter_map(|passage| passage.host.clone());

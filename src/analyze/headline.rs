@@ -6,8 +6,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// The verdict in one sentence. `trouble` is what is wrong without a name, and `is_lost` says whether a file was sent that could not be read. What speaks of
-/// etcd is no empty input, though no fact could be read from it.
+/// Returns the verdict in one sentence. `trouble` describes a problem with no known cause; `is_lost` means that a file could not be read. An input that mentions etcd does not count as empty, even if it yields no facts.
 pub(super) fn headline(ranked: &Ranked, evidence: &Evidence, trouble: Option<&str>, is_lost: bool, words: &Words) -> String {
     let (facts, is_about_etcd) = (&evidence.facts, evidence.heard.is_about_etcd);
     let by = |sentences: &[&'static str; 3]| match ranked.confidence {
@@ -16,7 +15,7 @@ pub(super) fn headline(ranked: &Ranked, evidence: &Evidence, trouble: Option<&st
         Confidence::Low if facts.is_all_healthy() && !is_lost => sentences[1],
         Confidence::Low => sentences[2],
     };
-    // Learners answer no such question, and health does not hang on them.
+    // Learners do not answer health checks, and cluster health does not depend on them.
     let members = facts.voters().unwrap_or_default();
     let (healthy, transient) = match members {
         1 => (&words.healthy_alone, &words.transient_alone),

@@ -1,5 +1,4 @@
-//! Reports of one host each: of which host each is, and of which version its writer. By a file that holds the host's name, else by the
-//! host that the logs in it name, else by the name of the report's folder.
+//! Determines the host and tool version of single-host reports. The host comes from a hostname file, else from the logs, else from the name of the report's folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +11,7 @@ use crate::{
 /// The hosts of reports, by folder.
 pub(super) struct Reports(BTreeMap<String, Option<String>>);
 
-/// What tells of a report's host.
+/// The candidate names for a report's host.
 #[derive(Default)]
 struct Told {
     by_file: BTreeSet<String>,
@@ -20,7 +19,7 @@ struct Told {
 }
 
 impl Reports {
-    /// Of all texts, with their paths.
+    /// Determines the host of each report among the texts.
     pub(super) fn of<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone) -> Self {
         let folders = texts.clone().filter_map(|(path, _)| report_of(path)).map(|folder| (folder.to_owned(), Told::default()));
         let mut all: BTreeMap<String, Told> = folders.collect();
@@ -33,14 +32,14 @@ impl Reports {
             if is_hostname(path) {
                 told.by_file.extend(text.told.first().filter(|name| is_name(name.raw())).map(|name| name.raw().to_owned()));
             }
-            // Only what the report's own tools wrote: pods' logs of other nodes may lie beside it.
+            // Use only the report's own files: pod logs of other nodes may be next to them.
             if report_of(path) == Some(folder) {
                 let named = text.extract.logbook.logs().filter_map(|(writer, _)| writer.host.as_ref());
                 told.by_logs.extend(named.map(|host| host.raw().to_owned()));
             }
         }
         let host = |(folder, told): (String, Told)| {
-            // Logs that were sent there by other hosts make it unsure.
+            // Several names are ambiguous: other hosts may have forwarded their logs here.
             let only = |names: &BTreeSet<String>| names.first().filter(|_| names.len() == 1).cloned();
             let host = only(&told.by_file).or_else(|| only(&told.by_logs));
             let host = host.or_else(|| host_of_report(&folder).map(str::to_owned));
@@ -49,19 +48,19 @@ impl Reports {
         Self(all.into_iter().map(host).collect())
     }
 
-    /// The host in whose report a file lies.
+    /// Returns the host of the report that contains a file.
     pub(super) fn host_of(&self, path: &str) -> Option<&str> {
         let folders = self.0.iter().filter(|(folder, _)| path.starts_with(*folder));
         folders.max_by_key(|(folder, _)| folder.len())?.1.as_deref()
     }
 }
 
-/// Whether a word can be a host's name: an error of a shell is none.
+/// Whether a word is a valid host name. Rejects shell error messages.
 fn is_name(word: &str) -> bool {
     !word.is_empty() && word.len() <= 253 && word.bytes().all(|b| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'.' | b'_'))
 }
 
-/// The version of a form's writer, where all that tell one tell the same.
+/// Returns the version of the tool that made the bundle, if all files that record it agree.
 pub(super) fn version<'a>(form: &Form, texts: impl Iterator<Item = (&'a str, &'a Text)>) -> Option<Untrusted> {
     let told = texts.flat_map(|(path, text)| text.told.iter().filter_map(move |line| form.version_in(path, line.raw())));
     let versions: BTreeSet<&str> = told.collect();

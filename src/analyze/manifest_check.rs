@@ -1,4 +1,4 @@
-//! A bundle against its own manifest: what was cut off, what was altered, and the digest by the manifest's sums.
+//! Checks a bundle against its manifest for truncated and altered files, and computes the digest from the manifest's checksums.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::{
     text::escape,
 };
 
-/// How an entry differs from what its manifest says, if it does.
+/// Describes how an entry differs from its manifest row, if it does.
 fn difference(entry: &Entry<Text>, planned: &Beside) -> Option<String> {
     if planned.bytes != entry.length {
         return Some(format!("{} bytes, and {} by the manifest: it was cut off or altered", entry.length, planned.bytes));
@@ -18,10 +18,10 @@ fn difference(entry: &Entry<Text>, planned: &Beside) -> Option<String> {
     is_other.then(|| "its SHA-256 is not the manifest's: it was altered".to_owned())
 }
 
-/// Holds an input against the manifests in it.
+/// Checks an input against the manifests in it.
 ///
 /// # Errors
-/// When a manifest is of a newer major format: what its rows mean is not known then.
+/// When a manifest has a newer major format, whose rows cannot be interpreted.
 pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> {
     let mut sums: BTreeMap<String, Beside> = BTreeMap::new();
     let mut unread = Vec::new();

@@ -1,4 +1,4 @@
-//! The page of a diagnosis as `explain` prints it with evidence: its steps are those of the report.
+//! Renders the manual page of a diagnosis for `explain` with evidence. Its steps match those of the report.
 
 use super::{Evidence, commands, judge};
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
     words::Words,
 };
 
-/// The page of a diagnosis, filled for the members of its finding.
+/// Returns the manual page of a rule, filled in for the members of its finding.
 pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
     let (diagnosis, facts) = (judge(evidence, words), &evidence.facts);
     let finding =

@@ -1,4 +1,4 @@
-//! From facts to what a report says was measured: histograms of the disk, and round trips between members.
+//! Builds the report's measurements from the facts: disk latency histograms and peer round-trip times.
 
 use crate::{
     diagnosis::{Bucket, Measurement, Quantile, RoundTrip, Within},
@@ -7,7 +7,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// The histograms that tell of the disk.
+/// Returns the WAL fsync and backend commit histograms.
 pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
     let mut out = Vec::new();
     for measured in &facts.measured {
@@ -26,8 +26,7 @@ pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
     out
 }
 
-/// Bounds whose shares are told, in seconds: the wish of etcd's FAQ is 10 ms for syncs and 25 ms for commits, so 8 and 32 ms are the
-/// buckets next to them; 128 and 512 ms frame the mixin's alerts.
+/// The bucket bounds to report, in seconds. etcd's FAQ recommends 10 ms for WAL fsyncs and 25 ms for commits, and 8 and 32 ms are the nearest buckets; 128 and 512 ms bracket the mixin's alerts.
 const TOLD: [f64; 5] = [0.001, 0.008, 0.032, 0.128, 0.512];
 
 fn measurement(member: Option<Untrusted>, name: &'static str, window: Window, histogram: &Histogram) -> Measurement {
@@ -50,10 +49,10 @@ fn quantile(histogram: &Histogram, q: f64) -> Option<Quantile> {
     Some(Quantile { gt: bounds.gt, le: bounds.le.is_finite().then_some(bounds.le) })
 }
 
-/// Most peers of a member whose round trips are told; the larger clusters have seven members.
+/// Maximum number of peers reported per member; large clusters have seven members.
 const MOST_PEERS: usize = 32;
 
-/// Round trips between members, since the start of the one that measured them: a probe each 30 s is too rare for two samples.
+/// Returns the round-trip times since each measuring member started. With one probe every 30 s, the difference of two samples has too few.
 pub(super) fn round_trips(facts: &Facts) -> Vec<RoundTrip> {
     let mut out = Vec::new();
     for measured in &facts.measured {

@@ -1,4 +1,4 @@
-//! From facts to the table of members.
+//! Builds the report's member table from the facts.
 
 use crate::{
     diagnosis::{Code, Finding, MemberRow, State},
@@ -6,7 +6,7 @@ use crate::{
     parse::metrics::Metric,
 };
 
-/// Who is who. Of a member that was removed there is nothing to show but where it was, unless a finding names it.
+/// Returns a row for each member. Omits a removed member without role, health or version, unless a finding names it.
 pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
     let is_shown = |row: &MemberRow| row.role.is_some() || row.health.is_some() || row.version.is_some();
     let is_named = |row: &MemberRow| findings.iter().any(|finding| finding.members.contains(&row.key));
@@ -23,7 +23,7 @@ pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
 }
 
 fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
-    // A member's index never falls: the highest one was told last.
+    // A member's raft index never decreases, so the highest is the newest status.
     let statuses = facts.statuses.iter().filter(|(of, _)| *of == at).map(|(_, status)| &status.value);
     let status = statuses.max_by_key(|status| (status.index, status.term, status.db_size.map(|size| size.bytes)));
     let is = |known: &Option<crate::facts::Known<bool>>| known.as_ref().map(|k| k.value);
@@ -64,7 +64,7 @@ fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
     }
 }
 
-/// How a member is that does not serve: what its own host shows goes before what others were told.
+/// Returns the state of a member that does not serve clients. Evidence from its own host takes precedence over health checks.
 fn state(facts: &Facts, at: MemberAt, member: &Member) -> Option<&'static str> {
     let answers = || facts.answers_of(at);
     let is_leaderless = || answers().any(HealthAnswer::has_no_leader);
@@ -74,7 +74,7 @@ fn state(facts: &Facts, at: MemberAt, member: &Member) -> Option<&'static str> {
         () if facts.halted(at).is_some() => Some("paused"),
         () if member.stands_still.is_some() => Some("stopped"),
         () if is_leaderless() => Some("no-leader"),
-        // Whoever says what is wrong has answered.
+        // A member that reports an error did answer.
         () if answers().next().is_none() || answers().any(HealthAnswer::is_answer) => None,
         () if member.runs.is_some() => Some("running"),
         () => answers().all(HealthAnswer::is_refused).then_some("refusing"),

@@ -52,39 +52,39 @@ use crate::{
     words::Words,
 };
 
-/// What was read, before it is judged.
+/// The parsed inputs, before the rules are applied.
 #[derive(Debug)]
 pub struct Evidence {
-    /// What is known.
+    /// The facts about the cluster.
     pub facts: Facts,
-    /// What collections of an earlier time knew, where the inputs are of several.
+    /// The facts from earlier collections, if the inputs were collected at different times.
     pub earlier: Vec<Earlier>,
-    /// Names the content.
+    /// The digest of the content.
     pub digest: Digest,
-    /// Whose bundle it is.
+    /// The layout, which identifies the tool that made the bundle.
     pub layout: Layout,
-    /// The form, where it is one of another project.
+    /// The bundle format, if it is another project's.
     pub form: Option<&'static Form>,
-    /// The version of the form's writer, where it tells one.
+    /// The version of the tool that made the bundle, if recorded.
     pub writer: Option<Untrusted>,
-    /// Number of inputs, each archive within one among them.
+    /// The number of inputs, including nested archives.
     pub inputs: usize,
-    /// Whether ids prove that all inputs are of one cluster.
+    /// Whether IDs prove that all inputs come from one cluster.
     pub is_one_cluster: bool,
     /// The archives within inputs.
     pub archives: Vec<ArchiveRow>,
-    /// Paths and lengths of what was read.
+    /// The entries that were read.
     pub entries: Vec<EntryRow>,
-    /// What was not read.
+    /// The files that were not read, with the reasons.
     pub unread: Vec<Unread>,
-    /// What lines say by the tables of what is known.
+    /// The signs found in the text.
     pub heard: Heard,
-    /// These tables.
+    /// The knowledge tables that define the signs.
     pub knowledge: Arc<Knowledge>,
 }
 
 impl Evidence {
-    /// What of it a verdict rests on.
+    /// Returns the parts of the evidence that the verdict depends on.
     fn case(&self) -> Case<'_> {
         Case {
             facts: &self.facts,
@@ -97,7 +97,7 @@ impl Evidence {
         }
     }
 
-    /// Files of which nothing was read, and that may say something of the cluster: what is noted of others is that they were damaged, or are there twice.
+    /// Returns the possibly relevant files that were not read at all. Excludes files that are only noted as damaged or duplicated.
     fn lost(&self) -> BTreeSet<&Untrusted> {
         let mut lost: BTreeSet<&Untrusted> =
             self.unread.iter().filter(|entry| !entry.path.is_empty() && entry.may_tell()).map(|entry| &entry.path).collect();
@@ -110,7 +110,7 @@ impl Evidence {
     }
 }
 
-/// Reads all inputs. The order in which they are given changes nothing.
+/// Reads all inputs. Their order does not affect the result.
 ///
 /// # Errors
 /// When an input cannot be opened at all.
@@ -118,7 +118,7 @@ pub fn read(inputs: &[Input], limits: &Limits) -> Result<Evidence, OpenError> {
     read_with(inputs, limits, &Knowledge::built_in())
 }
 
-/// Reads all inputs by other tables than the program's own.
+/// Reads all inputs with custom knowledge tables.
 ///
 /// # Errors
 /// When an input cannot be opened at all.
@@ -128,16 +128,16 @@ pub fn read_with(inputs: &[Input], limits: &Limits, knowledge: &Arc<Knowledge>) 
     Ok(evidence_of(parts, is_one_cluster, knowledge))
 }
 
-/// What was read of one cluster, where the inputs are of several.
+/// The evidence of one cluster, if the inputs come from several.
 #[derive(Debug)]
 pub struct Share {
-    /// The cluster's ids, in hex; none where nothing shows of which cluster it is.
+    /// The cluster's IDs in hex; empty if the cluster is unknown.
     pub ids: Vec<String>,
-    /// What was read.
+    /// The evidence of this cluster.
     pub evidence: Evidence,
 }
 
-/// Reads all inputs to see what they hold, cluster by cluster: a ticket may have bundles of several.
+/// Reads all inputs and groups them by cluster. A ticket may have bundles of several clusters.
 ///
 /// # Errors
 /// When an input cannot be opened at all.
@@ -172,14 +172,14 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let extracts = || entries().map(|(path, text)| (path, &*text.extract));
     let mut names = names::names(extracts().map(|(_, extract)| extract));
     let in_paths = names_in_paths::names(extracts());
-    // Where a listing knows the node, its name is better than the pod's.
+    // Prefer the node name from a listing to the pod name.
     let is_known = |name: &String| name.strip_prefix("etcd-").is_some_and(|node| names.contains(node));
     let in_paths: Vec<String> = in_paths.into_iter().filter(|name| !is_known(name)).collect();
     names.extend(in_paths);
     let reports = Reports::of(entries());
     let runs = Runs::of(extracts());
     let writer = form.and_then(|form| host_reports::version(form, entries()));
-    // There may be very many paths, and they are made once more.
+    // Free the paths: there may be very many, and `cited` builds them again.
     drop(placed);
     let (mut entries, mut texts, mut heard, mut mentions) = (Vec::new(), Vec::new(), Vec::new(), Mentions::default());
     let (read, unread) = parts.cited();
@@ -210,7 +210,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     Evidence { heard, knowledge, facts, earlier, digest, layout, form, writer, inputs, is_one_cluster, archives, entries, unread }
 }
 
-/// Judges what was read.
+/// Applies the rules and heuristics to the evidence and returns the diagnosis.
 pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     let facts = &evidence.facts;
     let Decision { ranked, mut undecided, grounds, mut signs, counts, trouble, is_slowed, is_calm, is_unsure } =
@@ -235,7 +235,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         shown.note = shown.note.take().map(|note| words.elsewhere(&note));
     }
     quoted_lines::complete(findings.iter_mut().flat_map(|finding| &mut finding.evidence), evidence);
-    // Whoever asks about that alert beside a real fault learns that the two are not one.
+    // If the watch alert appears beside a real fault, point out that they are unrelated.
     if evidence.heard.has_alert_of_watches()
         && let Some(cause) = findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
@@ -266,7 +266,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     }
 }
 
-/// The diagnosis of inputs that belong to one cluster.
+/// Reads and diagnoses inputs that belong to one cluster.
 ///
 /// # Errors
 /// When an input cannot be opened at all.

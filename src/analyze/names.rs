@@ -1,4 +1,4 @@
-//! By what names members and hosts are called in the evidence, so that a file that is called after one of them is known as its own.
+//! Collects the names of members and hosts, so that files named after them can be attributed.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// All names and addresses of members that texts tell.
+/// Returns all member names and addresses in the texts.
 pub(super) fn names<'a>(extracts: impl Iterator<Item = &'a Extract>) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for extract in extracts {

@@ -1,5 +1,4 @@
-//! Files that are called alike but for one word, and hold logs of the same time: the word is whose log it is. `etcd-main-0.log` beside
-//! `etcd-main-1.log`, `etcd-0/log.txt` beside `etcd-1/log.txt`.
+//! Infers member names from paths. If files differ in one word and their logs overlap in time, that word is the member: `etcd-main-0.log` and `etcd-main-1.log`, or `etcd-0/log.txt` and `etcd-1/log.txt`.
 
 use std::{
     cmp::Ordering,
@@ -11,21 +10,21 @@ use crate::{
     text::is_number,
 };
 
-/// From when to when a text's log of etcd runs. Names, hosts and ids in it are better than a file's name, and then none is sought.
+/// The time range of the etcd log in a text.
 struct Span {
     from: When,
     to: When,
-    /// Whether somebody copied a few lines of it: of a log that was cut into parts each is long.
+    /// Whether the text is only a few copied lines. The parts of a split log are long.
     is_excerpt: bool,
 }
 
-/// Most lines of an excerpt.
+/// Maximum number of lines in an excerpt.
 const FEW: u64 = 20;
 
-/// The words by which the files differ.
+/// Returns the words in which the paths differ.
 pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> BTreeSet<String> {
     let texts: Vec<(&str, Span)> = texts.filter_map(|(path, extract)| Some((path, span(extract)?))).collect();
-    // A path without one of its words, and the files that leave it: the words and when their logs run.
+    // Maps a path with one word removed to the removed words and the time ranges of their logs.
     let mut alike: BTreeMap<String, BTreeMap<&str, &Span>> = BTreeMap::new();
     for (path, span) in &texts {
         for place in words(path) {
@@ -35,7 +34,7 @@ pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> 
         }
     }
     let are_members = |files: &&BTreeMap<&str, &Span>| {
-        // Of a log that was cut into parts each begins where another ends; dates and bare numbers are such parts' names, too.
+        // The parts of a split log do not overlap, and are often named by dates or plain numbers.
         let spans: Vec<&&Span> = files.values().collect();
         let overlap = |a: &Span, b: &Span| {
             let is_before = |x: &When, y: &When| x.order_within(y).is_some_and(Ordering::is_lt);
@@ -49,7 +48,7 @@ pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> 
     alike.values().filter(are_members).flat_map(|files| files.keys().map(|word| (*word).to_owned())).collect()
 }
 
-/// Whether these are pods of etcd that one set made: `etcd-main-0` and `etcd-main-2`.
+/// Whether the names are etcd pods of one set: `etcd-main-0` and `etcd-main-2`.
 fn are_of_one_set<'w>(mut names: impl Iterator<Item = &'w str>) -> bool {
     let set = |name: &'w str| {
         let (set, number) = name.rsplit_once('-')?;
@@ -59,10 +58,10 @@ fn are_of_one_set<'w>(mut names: impl Iterator<Item = &'w str>) -> bool {
     first.is_some() && names.all(|name| set(name) == first)
 }
 
-/// Endings of files, which are no part of a name.
+/// File extensions, which are not part of a name.
 const ENDINGS: &[&str] = &[".log", ".txt", ".gz", ".json", ".out"];
 
-/// Where the words of a path stand: what is between `/`, `_`, blanks and the like, without a file's ending.
+/// Returns the ranges of a path's words: the text between `/`, `_`, spaces and the like, without extensions.
 fn words(path: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
     let is_edge = |c: char| !(c.is_ascii_alphanumeric() || c == '-' || c == '.');
     let edges = path.match_indices(is_edge).map(|(at, edge)| (at, at + edge.len())).chain([(path.len(), path.len())]);
@@ -77,13 +76,13 @@ fn words(path: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
     })
 }
 
-/// The log of etcd in a text that has one, without a word on whose it is.
+/// Returns the time range of a text's only etcd log. Returns `None` if the log has a host or member name, which is more reliable than the path.
 fn span(extract: &Extract) -> Option<Span> {
     let mut logs = extract.logbook.logs().filter(|(_, log)| log.understood > 0);
     let (writer, log) = logs.next().filter(|_| logs.next().is_none())?;
     let when = |mark: &Option<crate::parse::logbook::Mark>| mark.as_ref().and_then(|mark| mark.when);
     let (from, to) = (when(&log.first)?, when(&log.last)?);
-    // What a client says is no member's log.
+    // Client messages alone do not make a member's log.
     let is_of_client = |id: &str| id.starts_with("client-") || id.starts_with("grpc-");
     log.sightings().find(|sighting| !is_of_client(sighting.message.id.as_str()))?;
     let is_named = writer.host.is_some() || !log.names.is_empty();

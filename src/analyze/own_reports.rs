@@ -1,4 +1,4 @@
-//! This program's own reports beside the evidence: `analyze DIR -o DIR/report.txt` leaves one in the folder that the next run reads.
+//! Excludes this program's own reports from the evidence: `analyze DIR -o DIR/report.txt` leaves one where the next run reads it.
 
 use super::Text;
 use crate::{
@@ -6,19 +6,19 @@ use crate::{
     words::LANGUAGES,
 };
 
-/// How a report begins as JSON, with and without blanks.
+/// The schema field of a JSON report, with and without a space.
 const JSON: [&str; 2] = ["\"schema\": \"etcd-triage/diagnosis/", "\"schema\":\"etcd-triage/diagnosis/"];
 
-/// Most bytes from the beginning that tell.
+/// The number of leading bytes that [`is_report`] needs.
 pub const BEGINNING: usize = 1024;
 
-/// Whether a text is such a report, by its beginning: a page and JSON name this program, the others have their first lines.
+/// Whether a text is a report of this program. HTML and JSON reports contain its name; the others are recognized by their first lines.
 pub fn is_report(beginning: &str) -> bool {
     let is_page = || beginning.starts_with("<!DOCTYPE html>") && beginning.contains(" · etcd-triage ");
     JSON.iter().any(|schema| beginning.contains(schema)) || is_page() || begins_so(beginning)
 }
 
-/// `DEGRADED: …`, and soon after it `Impact: …`; in Markdown the first is a heading, and the second an item.
+/// Whether a text starts with `DEGRADED: …` or another state, soon followed by `Impact: …`. In Markdown these are a heading and a list item.
 fn begins_so(beginning: &str) -> bool {
     let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
     let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
@@ -31,7 +31,7 @@ fn begins_so(beginning: &str) -> bool {
     })
 }
 
-/// Leaves them out, unless nothing else was sent.
+/// Removes the reports from the contents, unless there is nothing else.
 pub(super) fn leave_out(contents: &mut Contents<Text>) {
     let reports = contents.entries.iter().filter(|entry| entry.content.is_report).count();
     if reports == 0 || reports == contents.entries.len() {

@@ -1,4 +1,4 @@
-//! The parts of what was given: each input, and each archive within one, which is read as if it were an input of its own.
+//! Splits the inputs into parts: each input, and each nested archive, which is treated like a separate input.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,54 +12,54 @@ use crate::{
     text::{Untrusted, escape},
 };
 
-/// A part.
+/// One input, or one archive nested in an input.
 pub(super) struct Part {
-    /// What it holds.
+    /// The entries of the part.
     pub(super) contents: Contents<Text>,
-    /// Its input's place among those that were given.
+    /// The index of its input.
     given: usize,
-    /// Where it lies in its input, if it is an archive within it.
+    /// The path within the input, for a nested archive.
     pub(super) archive: Option<String>,
-    /// The node after which it is called, where its form does so.
+    /// The node that the archive is named after, if the bundle format names archives that way.
     node: Option<String>,
 }
 
-/// What is told of an archive within an input.
+/// A summary of an archive nested in an input.
 #[derive(Clone, Debug)]
 pub struct ArchiveRow {
-    /// Where it lies.
+    /// The path of the archive.
     pub path: Untrusted,
-    /// Whose bundle it is.
+    /// The layout, which identifies the tool that made the bundle.
     pub layout: Layout,
-    /// The version of the form's writer, where it tells one.
+    /// The version of that tool, if the bundle records it.
     pub writer: Option<Untrusted>,
-    /// How many entries were read of it.
+    /// The number of entries read.
     pub entries: usize,
 }
 
-/// Most inputs and archives of one cluster that an error names.
+/// Maximum number of inputs and archives that an error lists per cluster.
 const TOLD_NAMES: usize = 8;
 
-/// All parts, in the order of what they hold.
+/// All parts, ordered by content digest.
 pub(super) struct Parts {
     pub(super) all: Vec<Part>,
-    /// How many inputs were given.
+    /// The number of inputs.
     inputs: usize,
-    /// What was not read of inputs that hold archives alone, and archives that count nothing; with the input's place.
+    /// Notes on unread files from inputs that hold only archives and from skipped archives, with the input's index.
     unread: Vec<(usize, Vec<Unread>)>,
-    /// The numbers of the inputs, where these are parts of one cluster among several.
+    /// The original input numbers, if these parts are one cluster out of several.
     numbered: Option<Vec<Option<usize>>>,
 }
 
-/// What is of one cluster, where there are several.
+/// The parts that belong to one of several clusters.
 pub(super) struct OfCluster {
-    /// Its ids; none where nothing shows of which cluster it is.
+    /// The cluster IDs; empty if the cluster is unknown.
     pub(super) ids: BTreeSet<u64>,
     pub(super) parts: Parts,
 }
 
 impl Parts {
-    /// Of all inputs, each held against the manifests in it.
+    /// Splits the inputs into parts and checks each against its manifests.
     ///
     /// # Errors
     /// When a manifest is of a newer major format.
@@ -72,7 +72,7 @@ impl Parts {
                 let below = format!("{path}/");
                 ways.range(below.clone()..).next().is_some_and(|way| way.starts_with(&below))
             };
-            // What is packed around archives is no evidence.
+            // An input that holds only archives is not a part itself.
             if contents.entries.is_empty() && !ways.is_empty() {
                 parts.unread.push((given, contents.unread));
             } else {
@@ -98,7 +98,7 @@ impl Parts {
         Ok(parts)
     }
 
-    /// Notes after which nodes archives are called, by the form of the bundle in which each lies.
+    /// Sets the node that each archive is named after, using the layout of the enclosing bundle.
     fn name_nodes(&mut self) {
         let has_archives = self.all.iter().any(|part| part.archive.is_some());
         let layouts: BTreeMap<(usize, Option<&str>), Layout> =
@@ -109,8 +109,7 @@ impl Parts {
         }
     }
 
-    /// Of archives within one input that hold the same the first counts: somebody packed them twice. What was not read of the other is told
-    /// all the same.
+    /// Keeps only the first of identical archives within one input. Unread files of the duplicates are still reported.
     fn leave_out_copies(&mut self) {
         let mut kept: Vec<Part> = Vec::with_capacity(self.all.len());
         for part in std::mem::take(&mut self.all) {
@@ -132,12 +131,12 @@ impl Parts {
         self.all = kept;
     }
 
-    /// Names the content of all.
+    /// Returns the digest of all parts.
     pub(super) fn digest(&self) -> Digest {
         Digest::of_inputs(self.all.iter().map(|part| &part.contents.digest))
     }
 
-    /// The parts of each cluster, where they are surely of several; else all of them, and whether ids prove that they are of one.
+    /// Groups the parts if they certainly come from several clusters. Otherwise returns them all as `Err`, with whether IDs prove a single cluster.
     pub(super) fn by_cluster(self) -> Result<Vec<OfCluster>, (Self, bool)> {
         let (mut told, clusters) = {
             let (told, all) = self.belongings();
@@ -145,7 +144,7 @@ impl Parts {
                 let is_one = all.split_first().is_none_or(|(one, others)| others.iter().all(|other| one.is_same(other)));
                 return Err((self, is_one));
             };
-            // The places of parts, by what was told of them.
+            // Maps the indices in `clusters` to indices of parts.
             (told, clusters)
         };
         let numbered = self.numbers();
@@ -166,12 +165,12 @@ impl Parts {
             let places = members.iter().filter_map(|member| told.get(*member).copied()).collect();
             group(ids, places, &mut parts);
         }
-        // What stands between two clusters is of neither.
+        // The remaining parts, such as those that mention two clusters, get a group without IDs.
         group(BTreeSet::new(), std::mem::take(&mut told), &mut parts);
         Ok(out)
     }
 
-    /// What tells of each part to which cluster it belongs, and the part's place: inputs as they were given, and the archives in each by their paths.
+    /// Returns the index and cluster identifiers of each part, ordered by input and then by archive path.
     fn belongings(&self) -> (Vec<usize>, Vec<Belonging>) {
         let of = |part: &Part| Belonging::of(part.contents.entries.iter().map(|entry| &*entry.content.extract));
         let mut told: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
@@ -179,7 +178,7 @@ impl Parts {
         told.into_iter().map(|(at, part)| (at, of(part))).unzip()
     }
 
-    /// Whether ids prove that all parts are of one cluster; an error if they are surely of two.
+    /// Returns whether IDs prove that all parts come from one cluster. Fails if they certainly come from several.
     pub(super) fn hold_together(&self, inputs: &[Input]) -> Result<bool, OpenError> {
         let (told, all) = self.belongings();
         let parts: Vec<&Part> = told.iter().filter_map(|at| self.all.get(*at)).collect();
@@ -209,15 +208,14 @@ impl Parts {
         Ok(others.iter().all(|other| one.is_same(other)))
     }
 
-    /// Whose bundle they are together, and the form, where it is one of another project.
+    /// Returns the layout of all parts together, and the bundle format if it is another project's.
     pub(super) fn form(&self) -> (Layout, Option<&'static Form>) {
         let entries = self.all.iter().flat_map(|part| &part.contents.entries);
         let is_lone = self.all.iter().all(|part| part.contents.lone);
         form_of_all(entries.map(|entry| (entry.source.path(), &entry.content)), is_lone)
     }
 
-    /// All entries, each with the path by which it is told whose it is: with a number in front, where there are several parts. What an archive
-    /// is called tells nothing, within an input as for an input, but where a form calls it after a node.
+    /// Returns all entries, each with the path used to attribute it to a node. With several parts, the path starts with the part's number. An archive's name is ignored unless the bundle format names it after a node.
     pub(super) fn entries(&self) -> Vec<(String, &Entry<Text>)> {
         self.places()
             .into_iter()
@@ -226,7 +224,7 @@ impl Parts {
             .collect()
     }
 
-    /// Those paths, of one part after the other.
+    /// Returns the attribution paths of each part's entries.
     fn places(&self) -> Vec<Vec<String>> {
         let below = |at: usize, part: &Part| match &part.node {
             _ if self.all.len() < 2 => String::new(),
@@ -240,8 +238,7 @@ impl Parts {
         self.all.iter().enumerate().map(place).collect()
     }
 
-    /// Gives all entries and notes the paths by which they are cited: the number of the input, where there are several, and the way to the
-    /// archive. Then gives what was read, as [`Parts::entries`] does, and what was not: input after input, the archives in each by their paths.
+    /// Prefixes all entries and notes with their citation path: the input's number, if there are several, and the path to the archive. Returns the entries, as [`Parts::entries`] does, and the unread files, ordered by input and then by archive path.
     pub(super) fn cited(self) -> (Vec<(String, Entry<Text>)>, Vec<Unread>) {
         let numbers = self.numbers();
         let number = |given: usize| numbers.get(given).copied().flatten();
@@ -284,7 +281,7 @@ impl Parts {
         rows.into_iter().map(|(_, row)| row).collect()
     }
 
-    /// The number of each input, where there are several: in the order of what they hold.
+    /// Returns the number of each input, assigned in digest order; `None` for a single input.
     fn numbers(&self) -> Vec<Option<usize>> {
         if let Some(numbers) = &self.numbered {
             return numbers.clone();
@@ -308,7 +305,7 @@ impl Parts {
     }
 }
 
-/// The node after which an archive is called, by the form of the bundle in which it lies: the input, or another archive on the way.
+/// Returns the node that an archive is named after, using the layout of the enclosing input or archive.
 fn node_of<'p>(part: &'p Part, layouts: &BTreeMap<(usize, Option<&str>), Layout>) -> Option<&'p str> {
     let archive = part.archive.as_deref()?;
     let around = archive.match_indices('/').filter_map(|(at, _)| Some((Some(archive.get(..at)?), archive.get(at + 1..)?)));
@@ -317,11 +314,11 @@ fn node_of<'p>(part: &'p Part, layouts: &BTreeMap<(usize, Option<&str>), Layout>
         .find_map(|(around, way)| node_of_archive(*layouts.get(&(part.given, around))?, way))
 }
 
-/// Whose bundle these texts are, with their paths, and the form, where it is one of another project.
+/// Detects the layout of these texts, and the bundle format if it is another project's.
 fn form_of_all<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone, is_lone: bool) -> (Layout, Option<&'static Form>) {
     let is_bundle = texts.clone().any(|(_, text)| text.extract.planned.is_some());
     let is_report = texts.clone().any(|(_, text)| text.extract.is_etcd_diagnosis);
-    // Our own bundle is no other project's, whatever paths it has.
+    // Our own bundle never counts as another project's, whatever paths it has.
     let form = if is_bundle { None } else { form_of(texts.clone().map(|(path, _)| path)) };
     let form = form.or_else(|| Form::of(Layout::EtcdDiagnosis).filter(|_| is_report));
     let layout = Layout::of(is_bundle, form.map(|form| form.layout), is_lone, texts.map(|(_, text)| text.prompts).sum());
@@ -329,12 +326,12 @@ fn form_of_all<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone, is_
 }
 
 impl Part {
-    /// Whose bundle it is, and the form, where it is one of another project.
+    /// Returns the layout, and the bundle format if it is another project's.
     fn form(&self) -> (Layout, Option<&'static Form>) {
         form_of_all(self.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content)), false)
     }
 
-    /// As it was given, for messages.
+    /// Returns the name as the user gave it, for messages.
     fn name(&self, inputs: &[Input]) -> String {
         let input = inputs.get(self.given).map(Input::name).unwrap_or_default();
         match &self.archive {
@@ -343,7 +340,7 @@ impl Part {
         }
     }
 
-    /// An error about a path in it.
+    /// Prefixes the path in an error with this archive's path.
     fn named(&self, error: OpenError) -> OpenError {
         match (error, &self.archive) {
             (OpenError::Format { path, why }, Some(archive)) => {

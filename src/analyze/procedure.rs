@@ -54,7 +54,7 @@ pub fn procedure(
     let is_outage = matches!(procedure.name, "restore-backup" | "recover-from-member")
         || diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.verdict.impact == Impact::Outage);
     let plan = procedure.plan(Read { facts: &facts, members: &members, is_outage }, words);
-    // A report's own steps also have what its rule has measured.
+    // Prefer the report's own steps, which include the rule's measurements.
     let of_report = diagnosis.as_ref().filter(|_| choice.member.is_none() && choice.platform.is_none());
     let steps = match of_report.map(|diagnosis| findings_with_steps_of(procedure, diagnosis)).as_deref() {
         Some([finding]) => finding.steps.clone(),
@@ -87,7 +87,7 @@ fn findings_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis) -
     active.filter(|_| procedure.subject == Subject::Cluster).filter(includes).collect()
 }
 
-/// The member that a name, a host or an ID means. Of two rows with one name, it is the one in the member list.
+/// Finds a member by name, host or ID. If two share a name, prefers the one in the member list.
 fn find_member(facts: &Facts, given: &str) -> Result<MemberAt, UnknownMember> {
     let is_meant = |at: &MemberAt| {
         facts.member(*at).is_some_and(|member| {
@@ -108,7 +108,7 @@ fn member_names(facts: &Facts, words: &Words) -> String {
     listed(names.iter().map(String::as_str), between, last)
 }
 
-/// The member that the procedure is for if nobody chooses one. It is none where the evidence leaves a choice: a guess could cost the best copy.
+/// Returns the members that the procedure is for if the user chooses none. Empty if the evidence is ambiguous: a wrong guess could destroy the best copy of the data.
 fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) -> Vec<MemberAt> {
     let voters: Vec<MemberAt> = facts.expected().collect();
     let only = |members: Vec<MemberAt>| Some(members).filter(|members| members.len() == 1).unwrap_or_default();

@@ -1,11 +1,11 @@
-//! What a report says of a quoted line beside its words: whose it is, and what kind of evidence.
+//! Annotates the lines that a report quotes with their member and kind of evidence.
 
 use std::collections::BTreeSet;
 
 use super::Evidence as Read;
 use crate::{bundle::Quote, diagnosis::Evidence, facts::Facts, line::metric::is_metric_with_value, text::Untrusted};
 
-/// Completes quoted lines.
+/// Fills in the kind and member of each quoted line.
 pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, read: &Read) {
     for shown in evidence {
         shown.kind = Some(kind(shown, read));
@@ -15,7 +15,7 @@ pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, rea
     }
 }
 
-/// The member in whose folder it is. What one host was told of all members is nobody's own.
+/// Returns the member whose folder contains the quote. Output about all members belongs to none.
 fn whose(quote: &Quote, read: &Read) -> Option<Untrusted> {
     let path = quote.citation().path();
     let entry = read.entries.iter().find(|entry| entry.path() == path)?;
@@ -27,10 +27,10 @@ fn whose(quote: &Quote, read: &Read) -> Option<Untrusted> {
 
 fn key_of(facts: &Facts, name: &Untrusted) -> Untrusted {
     let is_it = |of: &Option<Untrusted>| of.as_ref() == Some(name);
-    // A second etcd on a host has a name of its own, and the host is still called as the first.
+    // Match names before hosts: a second etcd on a host has its own name, while the host shares the first one's.
     let by_name = facts.members.iter().find(|member| member.key == *name || is_it(&member.name));
     let member = by_name.or_else(|| facts.members.iter().find(|member| is_it(&member.host)));
-    // A log may call its host by the address alone; several members on one machine share that.
+    // A log may name its host only by address, which several members on one machine share.
     let at_address = || {
         let mut there = facts.members_at(name.raw());
         there.next().filter(|_| there.next().is_none())
@@ -38,7 +38,7 @@ fn key_of(facts: &Facts, name: &Untrusted) -> Untrusted {
     member.or_else(at_address).map_or_else(|| name.clone(), |member| member.key.clone())
 }
 
-/// Hosts whose evidence was read, by the keys of their members where these are known.
+/// Returns the hosts whose evidence was read, by member key where known.
 pub(super) fn hosts(read: &Read) -> Vec<Untrusted> {
     let all: BTreeSet<Untrusted> = read
         .entries
@@ -69,7 +69,7 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         None if has("etcdctl") || has("etcd's HTTP") => "answers",
         None if has("log of etcd") || kinds == ["log"] => "log",
         None if kinds == ["log of the system"] => "system-log",
-        // Nothing of a host: an error that a client was told, in whatever file.
+        // Not host output: a client's error message in an arbitrary file.
         None if kinds.is_empty() => "text",
         None => "host",
     }

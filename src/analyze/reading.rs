@@ -1,4 +1,4 @@
-//! One text: the layout says what was typed, the readers what was printed.
+//! Reads one text: the layout module finds prompts and commands, and the parsers read the output.
 
 use std::collections::BTreeSet;
 
@@ -20,29 +20,29 @@ use crate::{
     text::Untrusted,
 };
 
-/// What one entry said.
+/// The result of reading one entry.
 #[derive(Default)]
 pub(crate) struct Text {
-    /// What was understood. Many texts say nothing, and are moved all the same.
+    /// The parsed content. Boxed because many texts are empty and are still moved.
     pub extract: Box<Extract>,
-    /// Commands that were seen behind prompts.
+    /// The number of shell prompts seen.
     pub prompts: usize,
-    /// Why it is no manifest that can be used, though it is called and begins like one.
+    /// The error, if the file looks like a manifest but cannot be used.
     pub refused: Option<ManifestError>,
-    /// It is a report of this program.
+    /// Whether the text is a report of this program.
     pub is_report: bool,
-    /// The lines of a short file in which a form's writer or a host tells its own name.
+    /// The lines of a short file that identifies the host or the bundle's tool.
     pub told: Vec<Untrusted>,
-    /// What its lines say, if it has any: an archive can hold a hundred thousand empty files.
+    /// The observations, if the text has any lines. An archive can hold a hundred thousand empty files.
     pub said: Option<Box<Said>>,
 }
 
-/// What lines say beside what is read out of them.
+/// The results of scanning the lines, separate from parsing them.
 #[derive(Default)]
 pub(crate) struct Said {
-    /// By the tables of what is known.
+    /// The signs from the knowledge tables.
     pub heard: Heard,
-    /// Of the platform.
+    /// The mentions of the platform.
     pub mentions: Mentions,
 }
 
@@ -51,7 +51,7 @@ pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge) -> Text {
     read_with(lines, true, knowledge)
 }
 
-/// `familiar` says whether lines that look like earlier ones may be taken without a full reading. It changes only how long it takes.
+/// Reads a text. `use_fast_path` lets lines that resemble earlier ones skip the full parse; it affects only speed.
 fn read_with(lines: &mut Lines<'_>, familiar: bool, knowledge: &Knowledge) -> Text {
     if is_manifest(lines.source().path()) {
         return read_manifest(lines);
@@ -86,10 +86,10 @@ fn read_with(lines: &mut Lines<'_>, familiar: bool, knowledge: &Knowledge) -> Te
     }
     pods.finish();
     hear_pods(&mut reader, &mut ears, &mut pods);
-    // What a command of a collection complains of, tells of who ran it.
+    // The stderr of a collected command is about the collection, not about etcd.
     let is_strange = lines.source().path().ends_with(STDERR) || is_of_packages(lines.source().path());
     let extract = Box::new(reader.finish());
-    // Of what a collection wrote it is known what is missing: what people wrote earlier says nothing of it (`by_likeness.rs`).
+    // For collected files we know what is missing, so the classifier, trained on users' reports, does not apply.
     let is_compared = !is_collected(lines.source().path());
     let said = (extract.lines > 0 && !is_strange).then(|| {
         let heard = ears.listener.finish(lines.source(), is_compared, &extract.measured);
@@ -98,17 +98,17 @@ fn read_with(lines: &mut Lines<'_>, familiar: bool, knowledge: &Knowledge) -> Te
     Text { extract, prompts: transcript.prompts(), refused: None, told, said, is_report }
 }
 
-/// Who hears what lines say beside what they are read as.
+/// The scanners that see each line in addition to the parsers.
 struct Ears<'k> {
-    /// For the judge.
+    /// Finds signs for the heuristics.
     listener: Listener<'k>,
-    /// For what runs etcd.
+    /// Finds mentions of the platform that runs etcd.
     mentions: Mentions,
-    /// Lines that it heard, by the numbers that the judge has for them.
+    /// The scanner's keys of the lines seen so far.
     heard: BTreeSet<u64>,
 }
 
-/// Most lines of which it is remembered that they were heard.
+/// Maximum number of remembered line keys.
 const MOST_HEARD: usize = 4096;
 
 impl<'k> Ears<'k> {
@@ -129,7 +129,7 @@ impl<'k> Ears<'k> {
     }
 }
 
-/// Lets the others hear a line. False if it is a pod's, and nobody else reads it.
+/// Passes a line to the observers. Returns false if it belongs to a pod description, which only the pod parser reads.
 fn hear(line: Line<'_>, reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) -> bool {
     let is_heard = is_no_pods(line, reader, ears, pods);
     if is_heard {
@@ -138,7 +138,7 @@ fn hear(line: Line<'_>, reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pod
     is_heard
 }
 
-/// False if a line is a pod's, which nobody else reads.
+/// Offers a line to the pod parser. Returns whether the other parsers should read it too.
 fn is_no_pods(line: Line<'_>, reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) -> bool {
     let share = pods.line(line);
     if share == Share::Pod {
@@ -149,7 +149,7 @@ fn is_no_pods(line: Line<'_>, reader: &mut Reader, ears: &mut Ears<'_>, pods: &m
     share == Share::All
 }
 
-/// Hands over the pods of which all was read.
+/// Passes the completed pods to the observers and the reader.
 fn hear_pods(reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) {
     while let Some(pod) = pods.take() {
         pod.lines.iter().for_each(|held| ears.line(held.line()));
@@ -157,7 +157,7 @@ fn hear_pods(reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) {
     }
 }
 
-/// Takes the lines ahead, up to one that is not plain: as many at once as need no full reading.
+/// Consumes the buffered lines up to one that needs special handling, using the fast path where possible.
 fn take_ahead(lines: &mut Lines<'_>, transcript: &mut Transcript, reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) {
     while !pods.is_open()
         && let Some(mut block) = lines.block()
@@ -184,8 +184,7 @@ fn take_ahead(lines: &mut Lines<'_>, transcript: &mut Transcript, reader: &mut R
     }
 }
 
-/// A reader that has read the first part of a text, if that is nothing but metrics or rows of the kernel's files: then it is no paste either. Else one
-/// that has read nothing.
+/// Returns a reader that has consumed the first part of a text, if that is only metrics or rows of kernel files and therefore not a paste. Otherwise returns a fresh reader.
 fn begun(lines: &mut Lines<'_>) -> Reader {
     let path = lines.source().path();
     if is_hostname(path) || tells_of_writer(path) {
@@ -200,10 +199,10 @@ fn begun(lines: &mut Lines<'_>) -> Reader {
     reader
 }
 
-/// Most lines of a short file in which somebody tells a name that are kept.
+/// Maximum number of lines kept from a file that identifies a host or tool.
 const MOST_TOLD: usize = 32;
 
-/// Most bytes of a paste that are looked at together.
+/// Maximum number of bytes of a paste that are repaired together.
 const MOST_PASTED: usize = 1024 * 1024;
 
 fn read_paste(lines: &mut Lines<'_>, transcript: &mut Transcript, reader: &mut Reader, ears: &mut Ears<'_>, pods: &mut Pods) {
@@ -243,7 +242,7 @@ fn take(line: Line<'_>, transcript: &mut Transcript, reader: &mut Reader) {
     }
 }
 
-/// Counts the lines of a text that tells nothing of etcd.
+/// Counts the lines of a text that is unrelated to etcd.
 fn pass(lines: &mut Lines<'_>) -> Text {
     while lines.next_line().is_some() {}
     let extract = Extract { lines: lines.number(), understood: lines.number(), ..Extract::default() };

@@ -1,4 +1,4 @@
-//! Whether inputs that were given together are of one cluster, by the ids and addresses in them.
+//! Decides from IDs and addresses whether several inputs come from one cluster.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::{
     text::Untrusted,
 };
 
-/// What an input says of the cluster that it is from.
+/// The cluster identifiers found in one input.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Belonging {
     /// Ids of clusters.
@@ -23,7 +23,7 @@ pub(super) struct Belonging {
 }
 
 impl Belonging {
-    /// Of all that an input said.
+    /// Collects the identifiers from all texts of an input.
     pub(super) fn of<'a>(extracts: impl Iterator<Item = &'a Extract>) -> Self {
         let mut all = Self::default();
         for extract in extracts {
@@ -67,8 +67,7 @@ impl Belonging {
         self.places.extend(addresses.map(str::to_owned));
     }
 
-    /// Whether these inputs are surely of two clusters: their ids differ, and nobody is in both. A member that was started anew by mistake
-    /// has another cluster's id, too, and the addresses of this one: that is a fault to be found, not a wrong file.
+    /// Whether two inputs certainly come from different clusters: they share no cluster ID, member or address. A member that was bootstrapped again by mistake has a new cluster ID but the same addresses; that is a fault to diagnose, not a wrong file.
     fn differs(&self, other: &Self) -> bool {
         let is_known = |one: &Self| !one.clusters.is_empty() && !one.places.is_empty();
         is_known(self) && is_known(other) && !self.is_related(other)
@@ -82,23 +81,23 @@ impl Belonging {
             || self.places.intersection(&other.places).next().is_some()
     }
 
-    /// Takes in what another one of the same cluster says.
+    /// Adds the identifiers of another input of the same cluster.
     fn take_in(&mut self, other: Self) {
         self.clusters.extend(other.clusters);
         self.members.extend(other.members);
         self.places.extend(other.places);
     }
 
-    /// Whether an id proves that both are of one cluster.
+    /// Whether both inputs share a cluster ID.
     pub(super) fn is_same(&self, other: &Self) -> bool {
         self.clusters.intersection(&other.clusters).next().is_some()
     }
 }
 
-/// A cluster's ids, and the places of the inputs that are of it.
+/// A cluster's IDs and the indices of its inputs.
 type Cluster = (BTreeSet<u64>, Vec<usize>);
 
-/// The clusters of which inputs are, where two of them are surely of two. Those that show none stand together at the end, without an id.
+/// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a last group.
 pub(super) fn clusters(all: &[Belonging]) -> Option<Vec<Cluster>> {
     let pairs =
         || all.iter().enumerate().flat_map(|(at, one)| all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other)));
@@ -119,7 +118,7 @@ pub(super) fn clusters(all: &[Belonging]) -> Option<Vec<Cluster>> {
     named.sort_by(|(_, a), (_, b)| a.cmp(b));
     let mut out: Vec<Cluster> = named.into_iter().map(|(of, places)| (of.clusters, places)).collect();
     if out.len() < 2 {
-        // Something that names members of both stands between them.
+        // An input that mentions both clusters joined them into one group.
         return Some(vec![(one.clusters.clone(), vec![first]), (other.clusters.clone(), vec![second])]);
     }
     let mut unknown: Vec<usize> = unknown.into_iter().flat_map(|(_, places)| places).collect();
@@ -144,7 +143,7 @@ mod tests {
         let expected = [(vec![2], vec![0, 3]), (vec![1], vec![2, 4]), (vec![], vec![1])];
         assert_eq!(told, expected.map(|(ids, places)| (ids.into_iter().collect(), places)));
         assert_eq!(clusters(&all[2..]), None);
-        // A member that was started anew by mistake: another id, the same addresses.
+        // A member that was bootstrapped again by mistake: another ID, the same addresses.
         assert_eq!(clusters(&[of(&[1], &["a", "b"]), of(&[2], &["b"])]), None);
     }
 

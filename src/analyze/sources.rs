@@ -1,13 +1,13 @@
-//! Where rules look: the kinds of evidence that a rule reads, and those that are there.
+//! Compares the kinds of evidence that a rule reads with those that are present.
 
 use crate::{analyze::Evidence, rules::Rule};
 
 /// A kind of evidence.
 struct Source {
     name: &'static str,
-    /// How rules call it, as far as all such names begin alike.
+    /// The prefixes of the names that rules use for this kind.
     reads: &'static [&'static str],
-    /// What an entry that has it is said to hold (`parse::kinds`).
+    /// The matching entry kinds from `parse::kinds`.
     kinds: &'static [&'static str],
 }
 
@@ -15,7 +15,7 @@ const fn source(name: &'static str, reads: &'static [&'static str], kinds: &'sta
     Source { name, reads, kinds }
 }
 
-/// The first that fits a rule's name is it.
+/// All kinds of evidence. The first match wins.
 const SOURCES: &[Source] = &[
     source("log", &["etcd log", "a client's log"], &["log of etcd", "log"]),
     source("metrics", &["metrics", "/metrics"], &["metrics"]),
@@ -40,7 +40,7 @@ fn of_name(read: &str) -> Option<&'static Source> {
     SOURCES.iter().find(|source| source.reads.iter().any(|start| read.starts_with(start)))
 }
 
-/// The kinds of evidence that a rule reads, each once: those that are there, and those that are missing.
+/// Returns the kinds of evidence that a rule reads, split into present and missing.
 pub(super) fn of(rule: &Rule, evidence: &Evidence) -> (Vec<&'static str>, Vec<&'static str>) {
     let read = |source: &Source| rule.reads.iter().filter_map(|read| of_name(read)).any(|its| its.name == source.name);
     let is_there = |source: &Source| evidence.entries.iter().any(|e| e.kinds.iter().any(|kind| source.kinds.contains(kind)));

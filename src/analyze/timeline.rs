@@ -1,4 +1,4 @@
-//! From facts to the timeline of a report: what happened, to which finding it belongs, and where it stands on one axis.
+//! Builds the report's timeline from the facts: the events, their findings, and their positions on one time axis.
 
 use jiff::{SignedDuration, civil::DateTime, tz::Offset};
 
@@ -12,7 +12,7 @@ use crate::{
     words::Words,
 };
 
-/// What happened, with the finding it belongs to.
+/// Returns the events, each with the finding that cites it.
 pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Vec<Event> {
     let code_of = |quote: &Quote| {
         findings.iter().find(|f| f.evidence.iter().any(|e| e.quote.citation() == quote.citation())).map(|f| f.code)
@@ -48,7 +48,7 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
     happenings.into_iter().map(event).collect()
 }
 
-/// The dates that can be compared: those that say as much as most of them do.
+/// A time axis for the dates of the most common completeness, which are comparable with each other.
 struct Axis {
     knows: u8,
     first: DateTime,
@@ -57,7 +57,7 @@ struct Axis {
 impl Axis {
     fn of(places: &[(u8, DateTime)]) -> Option<Self> {
         let how_many = |knows: u8| places.iter().filter(|(of, _)| *of == knows).count();
-        // Of equally many those that know more: the lower key.
+        // In a tie, prefer the more complete dates, which have the lower key.
         let knows = places.iter().map(|(knows, _)| *knows).max_by_key(|knows| (how_many(*knows), u8::MAX - knows))?;
         let first = places.iter().filter(|(of, _)| *of == knows).map(|(_, at)| *at).min()?;
         Some(Self { knows, first })
@@ -68,7 +68,7 @@ impl Axis {
     }
 }
 
-/// When it was, by the clocks of the other members where its own is known to be off.
+/// Returns the sort key of an event, corrected for a known clock offset of its member.
 fn place(happening: &Happening, key: impl Fn(When) -> (u8, DateTime)) -> Option<(u8, DateTime)> {
     let (knows, at) = key(happening.mark.when?);
     if let Some(instant) = happening.instant() {

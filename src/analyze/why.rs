@@ -1,4 +1,4 @@
-//! Why the verdict is what it is: what the rules said of the causes that it does not name, and by what the named one stands before them.
+//! Explains a verdict: the rules' results for the other causes, and why the primary cause ranks above them.
 
 use std::cmp::Reverse;
 
@@ -12,21 +12,21 @@ use crate::{
     words::Words,
 };
 
-/// Most causes that a verdict is compared with.
+/// Maximum number of causes that a verdict is compared with.
 const MOST: usize = 8;
 
-/// What is weighed once more, to tell it.
+/// The rule results and signs, computed again for the explanation.
 struct Weighing<'a> {
     evidence: &'a Evidence,
     diagnosis: &'a Diagnosis,
     words: &'a Words,
-    /// What each rule says, the commoner cause first.
+    /// The result of each rule, the more common cause first.
     outcomes: Vec<(&'static Rule, Outcome)>,
-    /// What speaks for each cause among single lines, the likelier first.
+    /// The signs for each cause, the more likely cause first.
     weighed: Vec<Weighed>,
 }
 
-/// The reasons of a diagnosis that was made of this evidence.
+/// Explains a diagnosis that was made from this evidence.
 pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
     let weighing = Weighing {
         evidence,
@@ -42,13 +42,13 @@ pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
 }
 
 impl Weighing<'_> {
-    /// The finding that the verdict names.
+    /// Returns the verdict's primary finding.
     fn first(&self) -> Option<&Finding> {
         let code = self.diagnosis.verdict.primary?;
         self.diagnosis.findings.iter().find(|f| f.code == code)
     }
 
-    /// Causes that were found, too.
+    /// Returns the other causes that were found.
     fn found(&self) -> Vec<Other> {
         let first = self.first();
         let against = |f: &Finding| match (f.explained_by, f.state) {
@@ -56,7 +56,7 @@ impl Weighing<'_> {
             (None, State::Recovered) => Some(Against::Over { last: f.last_seen.as_ref().map(Into::into) }),
             (None, State::Active) => first.map(|first| Against::Behind { by: measure(first, f, &Kin) }),
         };
-        // That something is wrong is no reason why.
+        // Skip findings that are only symptoms of another one.
         let is_cause = |f: &&Finding| f.severity > Severity::Info && (f.explained_by.is_none() || Kin.says_why(f.code));
         let is_other = |f: &&Finding| first.is_none_or(|first| first.code != f.code);
         let mut out: Vec<Other> = Vec::new();
@@ -68,7 +68,7 @@ impl Weighing<'_> {
         out
     }
 
-    /// Causes that would look alike and were not found, the likeliest first. Where all is well, those of which nobody can tell.
+    /// Returns similar causes that were not found, most similar first. For a healthy cluster, returns the causes that could not be checked.
     fn not_found(&self) -> Vec<Other> {
         let is_open = |code: Code| self.diagnosis.undecided.iter().any(|gap| gap.code == code);
         let is_known = |code: Code| self.diagnosis.findings.iter().any(|f| f.code == code) || is_open(code);
@@ -82,8 +82,7 @@ impl Weighing<'_> {
         rivals.into_iter().filter_map(|(rule, outcome)| self.other(rule, outcome)).collect()
     }
 
-    /// How much a cause is like the one that is named: what it accounts for of all that was found, then what both lead to, then whether signs in single lines
-    /// fit it. Where none is named these alone count.
+    /// Rates a cause's similarity to the primary one: by the findings it would explain, then by shared symptoms, then by whether it has signs. Without a primary cause, only signs count.
     fn likeness(&self, rule: &Rule) -> (usize, usize, usize) {
         let signs = self.signs_of(rule.code);
         let Some(first) = self.first() else { return (0, 0, signs) };
@@ -99,7 +98,7 @@ impl Weighing<'_> {
 
     fn other(&self, rule: &Rule, outcome: &Outcome) -> Option<Other> {
         let (looked_at, missing) = sources::of(rule, self.evidence);
-        // Where some of it is there, only the rule knows what it lacks, and its command asks for that.
+        // If some evidence is present, only the rule knows what is missing, and its command asks for that.
         let missing = if looked_at.is_empty() { missing } else { Vec::new() };
         let ask = |gap: &Option<Gap>| match gap {
             Some(gap) => Some(gap.ask.clone()),
@@ -113,7 +112,7 @@ impl Weighing<'_> {
         Some(Other { code: rule.code, against })
     }
 
-    /// What speaks for each possible cause where none is named.
+    /// Returns the evidence for each possible cause if the verdict has no primary cause.
     fn leads(&self) -> Vec<Lead> {
         if self.diagnosis.verdict.primary.is_some() {
             return Vec::new();
@@ -130,7 +129,7 @@ impl Weighing<'_> {
         self.diagnosis.undecided.iter().filter(|gap| !gap.code.is_healthy()).filter_map(lead).collect()
     }
 
-    /// The kinds of evidence that are there, with the causes that each would have shown.
+    /// Returns the kinds of evidence that are present, each with the causes that it would have shown.
     fn looked_at(&self) -> Vec<Looked> {
         let mut out: Vec<Looked> = Vec::new();
         let is_cause = |rule: &Rule| rule.severity > Severity::Info;

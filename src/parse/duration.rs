@@ -16,11 +16,10 @@ const UNITS: [(&str, u128); 8] = [
     ("h", 3_600_000_000_000),
 ];
 
-/// Fraction digits that can still count: below, an hour's fraction is under a nanosecond.
+/// Maximum number of fraction digits used. Further digits are below a nanosecond, even for hours.
 const FRACTION_DIGITS: usize = 18;
 
-/// Reads a Go duration (`time.Duration.String` and what `time.ParseDuration` takes). Exact to the nanosecond, the rest is cut.
-/// Refuses what is negative, has no unit (but `0`), or is longer than Go can hold (some 292 years).
+/// Parses a Go duration, as `time.Duration.String` prints and `time.ParseDuration` accepts it, truncated to nanoseconds. Rejects negative values, values without a unit (except `0`), and values beyond Go's limit of about 292 years.
 pub fn go_duration(text: &str) -> Option<Duration> {
     short(text).or_else(|| of_any_length(text))
 }
@@ -44,13 +43,12 @@ fn of_any_length(text: &str) -> Option<Duration> {
     Some(Duration::from_nanos(nanos))
 }
 
-/// The same, where it is a short one.
+/// The fast path of [`go_duration`], for a text that [`leading_duration`] accepts in full.
 fn short(text: &str) -> Option<Duration> {
     leading_duration(text.as_bytes()).filter(|(_, length)| *length == text.len()).map(|(duration, _)| duration)
 }
 
-/// The short duration with which a text begins, and its length: one unit of a second at most, up to nine digits before and behind the point, as most
-/// that etcd logs.
+/// Parses a leading short duration and returns it with its length. Short means a single unit of at most a second, with up to nine digits on each side of the point, as in most of etcd's logs.
 #[inline]
 pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
     const MOST_DIGITS: usize = 9;
@@ -64,7 +62,7 @@ pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
         }
         _ => (0, 0, rest),
     };
-    // How many digits a nanosecond is behind the unit's point, and how long its name is.
+    // The decimal places of a nanosecond in this unit, and the length of the unit's name.
     let (places, name) = match unit {
         [b'm', b's', ..] => (6, 2),
         [b's', ..] => (9, 1),
@@ -80,7 +78,7 @@ pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
     Some((Duration::from_nanos(whole * POWERS.get(places)? + fraction), text.len() - unit.len() + name))
 }
 
-/// One number with its unit, in nanoseconds, and what follows it.
+/// Parses one number with its unit. Returns the nanoseconds and the rest.
 fn component(text: &str) -> Option<(u128, &str)> {
     let (whole, rest) = digits(text);
     let (fraction, rest) = match rest.strip_prefix('.') {

@@ -1,4 +1,4 @@
-//! All that was understood of one text, by what was typed before it.
+//! The parsed content of one text, grouped by the command that printed it.
 
 use std::ops::RangeInclusive;
 
@@ -21,76 +21,76 @@ use super::{
 };
 use crate::{bundle::Quote, text::Untrusted};
 
-/// What was printed behind one prompt, or the whole text where there is none.
+/// The output after one prompt, or the whole text if it has no prompts.
 #[derive(Clone, Debug, Default)]
 pub struct Passage {
     /// The host that the prompt names.
     pub host: Option<Untrusted>,
-    /// The container that wrote the lines, or the program.
+    /// The container or program that wrote the lines.
     pub container: Option<Untrusted>,
-    /// What was typed.
+    /// The line with the prompt and command.
     pub command: Option<Quote>,
-    /// The words that were typed.
+    /// The command without the prompt.
     pub typed: Option<Untrusted>,
-    /// Lines that were printed, blank ones aside.
+    /// The number of non-blank output lines.
     pub output_lines: u64,
-    /// Whether a prompt or a fence follows: the output is there to its end.
+    /// Whether a prompt or a code fence follows, so the output is complete.
     pub is_closed: bool,
-    /// What etcdctl said.
+    /// The output of etcdctl.
     pub answers: Vec<Said<Answer>>,
-    /// What etcd's HTTP endpoints said, or curl about them.
+    /// The responses of etcd's HTTP endpoints, and curl's errors about them.
     pub http: Vec<Said<http::Body>>,
     /// Metrics.
     pub metrics: Exposition,
-    /// Whose the metrics are, where they tell it themselves.
+    /// The instance that the metrics belong to, if they name it.
     pub instance: Option<Instance>,
-    /// When they were measured, where they tell it themselves.
+    /// The time of the metrics, if they include it.
     pub measured: Option<When>,
-    /// What `ps` said.
+    /// The output of `ps`.
     pub ps: Ps,
-    /// What `df` said.
+    /// The output of `df`.
     pub df: Df,
-    /// What managers of services said of etcd.
+    /// The state of etcd according to service managers.
     pub services: Services,
-    /// What screens of other tools said.
+    /// The output of other tools.
     pub screens: Vec<Said<Screen>>,
-    /// What `ls` said of a data directory.
+    /// The output of `ls` for a data directory.
     pub listing: Listing,
-    /// What the kernel counts.
+    /// The kernel's counters.
     pub kernel: Kernel,
-    /// Raft's clock, in files of settings.
+    /// Raft timing settings from configuration files.
     pub settings: Vec<Said<RaftSetting>>,
-    /// What `ping` said.
+    /// The output of `ping`.
     pub pings: Pings,
-    /// etcd's command line, where it stands alone or in etcd's own log.
+    /// etcd's command lines, standalone or from etcd's own log.
     pub flags: Vec<Said<EtcdFlags>>,
-    /// Members that are set up in it.
+    /// The member configurations in the passage.
     pub setups: Vec<Setup>,
 }
 
-/// All that was understood of one text.
+/// The parsed content of one text.
 #[derive(Clone, Debug, Default)]
 pub struct Extract {
-    /// What was printed, by prompt.
+    /// The output, split at prompts.
     pub passages: Vec<Passage>,
-    /// What logs said.
+    /// The summaries of the logs.
     pub logbook: Logbook,
-    /// Lines that hold measurements and nothing that anybody says, by rising number.
+    /// The ranges of lines that hold only measurements and no messages, in ascending order.
     pub measured: Vec<RangeInclusive<u64>>,
-    /// What prose quotes.
+    /// The messages quoted in prose.
     pub prose: Prose,
-    /// It is the report of etcd-diagnosis.
+    /// Whether the text is a report of etcd-diagnosis.
     pub is_etcd_diagnosis: bool,
-    /// A table of what was run.
+    /// The rows of a table of executed commands.
     pub commands: Vec<commands::Row>,
     /// The manifest of a bundle.
     pub planned: Option<Box<Planned>>,
-    /// Lines, blank ones aside.
+    /// The number of non-blank lines.
     pub lines: u64,
-    /// Lines that were understood.
+    /// The number of lines that were understood.
     pub understood: u64,
-    /// The first lines that were not.
+    /// The first lines that were not understood.
     pub missed: Vec<Quote>,
-    /// Passages that were not kept, beyond the limit.
+    /// The number of passages dropped because of the limit.
     pub dropped: u64,
 }

@@ -1,4 +1,4 @@
-//! What kinds of evidence a text holds, in words.
+//! Names the kinds of evidence in a text.
 
 use super::{
     extract::{Extract, Passage},
@@ -6,11 +6,11 @@ use super::{
     tool_output::Screen,
 };
 
-/// The kinds, each once, in a fixed order.
+/// Returns the kinds of evidence in a text, each once, in a fixed order.
 pub fn kinds(extract: &Extract) -> Vec<&'static str> {
     let has = |is_it: &dyn Fn(&Passage) -> bool| extract.passages.iter().any(is_it);
     let screen = |is_it: fn(&Screen) -> bool| has(&|passage| passage.screens.iter().any(|said| is_it(&said.what)));
-    // What no message is known for can be any program's.
+    // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
     let all = [
         ("manifest", extract.planned.is_some()),

@@ -1,4 +1,4 @@
-//! Bytes to records that know where they were read: one file for each kind of evidence.
+//! Parses bytes into records that cite their source, with one module for each kind of evidence.
 
 mod alerts;
 pub mod commands;

@@ -1,4 +1,4 @@
-//! What people write around their evidence: of it only the messages count that a sentence quotes, and they count little.
+//! Finds etcd messages quoted in the prose around the evidence. They count only as weak evidence.
 
 use super::logbook::{Log, Mark};
 use crate::{
@@ -6,13 +6,13 @@ use crate::{
     catalog::messages::{find_quoted, is_guide},
 };
 
-/// Distinct messages from which on a text is a collection of them: a runbook, a list of errors, a changelog.
+/// The number of distinct messages from which a text counts as a list of them, such as a runbook or changelog.
 const COLLECTION: usize = 3;
 
 /// The prose of a text.
 #[derive(Clone, Debug, Default)]
 pub struct Prose {
-    /// None where nothing is quoted, as in most texts.
+    /// The quoted messages; `None` if there are none, as in most texts.
     quoted: Option<Box<Log>>,
     is_guide: bool,
     /// The last line of prose.
@@ -20,7 +20,7 @@ pub struct Prose {
 }
 
 impl Prose {
-    /// A line that is no evidence by its form.
+    /// Reads a line that no other parser accepted.
     pub fn line(&mut self, line: Line<'_>) {
         let text = line.text().trim();
         self.is_guide |= is_guide(text);
@@ -30,12 +30,12 @@ impl Prose {
         text.clone_into(&mut self.before);
     }
 
-    /// A line that can quote nothing, and which only stands before the next.
+    /// Records a line that cannot quote a message, only as context for the next line.
     pub fn pass(&mut self, line: Line<'_>) {
         line.text().trim().clone_into(&mut self.before);
     }
 
-    /// The messages that its sentences quote as a case of their own; none where it is a guide.
+    /// Returns the quoted messages, or `None` if the text is a guide or a list of messages.
     pub fn quoted(&self) -> Option<&Log> {
         let quoted = self.quoted.as_deref()?;
         let distinct = quoted.sightings().count();
@@ -43,7 +43,7 @@ impl Prose {
     }
 }
 
-/// What leads from one line of prose to the next: its last sentence, unless that is over.
+/// Returns the last sentence of the previous line, if it is unfinished.
 fn lead(before: &str) -> &str {
     let is_over = before.ends_with(['.', '?', '!', '。', '？']);
     if is_over { "" } else { before.rsplit(". ").next().unwrap_or_default() }

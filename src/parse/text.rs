@@ -1,4 +1,4 @@
-//! One text, line by line: each line goes to the reader that knows it, and what was typed before it stays beside what it says.
+//! Reads one text line by line. Each line goes to the parser that accepts it, and output stays linked to the command that printed it.
 
 mod flags;
 mod run;
@@ -27,7 +27,7 @@ use super::{
 };
 use crate::{bundle::Line, text::Untrusted};
 
-/// What journalctl itself remarks between entries: `-- No entries --`, `-- Logs begin at … --`, `-- Reboot --`.
+/// Whether a line is one of journalctl's own notes: `-- No entries --`, `-- Logs begin at … --`, `-- Reboot --`.
 fn is_remark(text: &str) -> bool {
     let text = text.trim();
     let is_known = ["No entries", "Logs begin", "Journal begins", "Reboot", "Boot "].iter().any(|words| text.contains(words));
@@ -38,10 +38,10 @@ fn is_dated(text: &str) -> bool {
     LogLine::read(text).is_some_and(|read| read.stamp.is_some())
 }
 
-/// Most passages of one text; a pasted terminal has some dozens.
+/// Maximum number of passages per text; a pasted terminal session has a few dozen.
 const MOST_PASSAGES: usize = 2_000;
 
-/// Most lines that are kept though nothing in them was understood.
+/// Maximum number of lines kept as examples of lines that were not understood.
 const MOST_MISSED: usize = 5;
 
 /// Reads a text line by line.
@@ -58,30 +58,30 @@ pub struct Reader {
     spread: Spread,
     blocks: journal::Blocks,
     repeated: RepeatedLines,
-    /// The arguments in the log from which the newest command line of the passage was read: most starts have the same.
+    /// The logged arguments behind the passage's newest command line. Most starts have the same ones, so they are not parsed again.
     args: Option<Box<str>>,
-    /// Where the lines of the last run stand that others hear, with their numbers.
+    /// The numbers and byte ranges of the last run's lines that the heuristics scan.
     aloud: Vec<(u64, Range<usize>)>,
-    /// What the last lines were: only behind lines of a log come others that need no full reading.
+    /// The kind of the most recent lines, which selects the fast path.
     behind: Behind,
-    /// What they were before the line that is read.
+    /// The value of `context` before the current line.
     before: Behind,
-    /// Whether each line is read in full.
+    /// Whether the fast paths are disabled.
     is_full: bool,
-    /// From when to when the journal that is being read reaches.
+    /// The time range of the current journal.
     span: Option<Span>,
 }
 
-/// What stands right before a line.
+/// The kind of the lines directly before the current one.
 #[derive(Clone, Copy, Debug, Default)]
 struct Behind {
-    /// A line of a log.
+    /// The previous line was a log line.
     log: bool,
-    /// Nothing but lines of a log since one of them was text: no table and no block of fields is open any more.
+    /// Only log lines have followed a text log line, so no table or block of fields is open.
     text: bool,
-    /// A line of metrics.
+    /// The previous line was a metric.
     metrics: bool,
-    /// A row of one of the kernel's files.
+    /// The previous line was this row of a kernel file.
     row: Option<Row>,
 }
 
@@ -111,7 +111,7 @@ impl Default for Reader {
 }
 
 impl Reader {
-    /// A prompt with a command: what follows was printed by it.
+    /// Starts a passage at a prompt. The following lines are the output of `command`.
     pub fn prompt(&mut self, host: Option<&str>, command: &str, line: Line<'_>) {
         self.edge();
         self.extract.lines += 1;
@@ -125,12 +125,12 @@ impl Reader {
         }
     }
 
-    /// A heading: what follows is of this host, whatever printed it.
+    /// Starts a passage at a heading. The following lines come from `host`.
     pub fn heading(&mut self, host: &str, line: Line<'_>) {
         self.prompt(Some(host), "", line);
     }
 
-    /// What follows was written by this container, whose lines do not say so.
+    /// Starts a passage of a container whose lines do not name it.
     pub fn container(&mut self, name: &str) {
         self.edge();
         self.extract.lines += 1;
@@ -138,7 +138,7 @@ impl Reader {
         self.passage.container = Some(name.into());
     }
 
-    /// What was printed is over.
+    /// Ends the current passage.
     pub fn edge(&mut self) {
         self.span = None;
         self.behind = Behind::default();
@@ -189,7 +189,7 @@ impl Reader {
     fn keep(&mut self, passage: Passage) {
         if self.extract.passages.len() < MOST_PASSAGES {
             if self.extract.passages.is_empty() {
-                // Most texts have one, and room for more of them would be much.
+                // Most texts have one passage, and a passage is large.
                 self.extract.passages.reserve_exact(1);
             }
             self.extract.passages.push(passage);
@@ -198,7 +198,7 @@ impl Reader {
         }
     }
 
-    /// Whether nothing is open that the next line could belong to.
+    /// Whether no parser is in the middle of a multi-line item.
     fn is_calm(&self) -> bool {
         self.blocks.is_idle()
             && self.unwrapper.is_idle()
@@ -207,7 +207,7 @@ impl Reader {
             && self.commands.is_idle()
     }
 
-    /// A line of output, of a log, of prose.
+    /// Reads a line of command output, log or prose.
     pub fn line(&mut self, line: Line<'_>) {
         self.before = if self.is_full { Behind::default() } else { self.behind };
         self.behind = Behind::default();
@@ -216,7 +216,7 @@ impl Reader {
         self.behind.text |= self.before.text && self.behind.log;
     }
 
-    /// A reader to which no line is like another. It says the same.
+    /// Creates a reader without fast paths. It gives the same result.
     pub fn in_full() -> Self {
         Self { is_full: true, ..Self::default() }
     }
@@ -230,14 +230,14 @@ impl Reader {
             self.extract.lines += u64::from(!line.text().trim().is_empty());
             self.extract.understood += u64::from(!line.text().trim().is_empty());
         } else if line.text().contains('\r') && line.text().split('\r').any(is_dated) {
-            // A console that was recorded: a program wrote over its own line, and a log line came in between.
+            // In a recorded console, a program overwrote its own line and a log line came in between.
             line.text().split('\r').for_each(|piece| self.whole(line.with_text(piece)));
         } else {
             self.whole(line);
         }
     }
 
-    /// What lines of a journal gave, put together.
+    /// Records a journal entry that was assembled from several lines.
     fn take_entry(&mut self, taken: journal::Taken) {
         if let Some((entry, kept)) = taken.entry
             && let Some(read) = entry.line()
@@ -252,7 +252,7 @@ impl Reader {
         }
     }
 
-    /// A line that stands for itself.
+    /// Parses a line that is not part of a multi-line journal entry.
     fn whole(&mut self, line: Line<'_>) {
         let line = json_behind_meter(line.text()).map_or(line, |json| line.with_text(json));
         if line.text().trim().is_empty() {
@@ -278,7 +278,7 @@ impl Reader {
                 Part::Whole(text) => LogLine::read(&text).is_some_and(|read| self.keep_log(line, &read)),
             },
             Unwrapped::Piece => true,
-            // The quote stays the line as it stands in the file.
+            // Quote the original line, with its wrapper.
             Unwrapped::Line(inner, at) => {
                 let inner = match self.spread.line(&inner) {
                     Part::None => inner,
@@ -306,7 +306,7 @@ impl Reader {
         }
     }
 
-    /// A line of a pod, which is read with the whole of it.
+    /// Counts a line of a pod description, which is parsed separately as a whole.
     pub fn passed(&mut self, line: Line<'_>) {
         let is_any = u64::from(!line.text().trim().is_empty());
         self.extract.lines += is_any;
@@ -315,7 +315,7 @@ impl Reader {
         self.behind = Behind::default();
     }
 
-    /// What a pod said: a passage of its node's own, with the last lines that its containers logged.
+    /// Adds a pod as a separate passage of its node, with the last lines that its containers logged.
     pub fn pod(&mut self, pod: Pod) {
         let (host, typed) = (self.passage.host.clone(), self.passage.typed.clone());
         let (lines, understood) = (self.extract.lines, self.extract.understood);
@@ -325,12 +325,12 @@ impl Reader {
         pod.lines.iter().for_each(|held| self.line(held.line()));
         pod.container.into_iter().for_each(|said| self.screens.add(said));
         self.edge();
-        // They were counted where they stand.
+        // These lines were already counted when they were first read.
         (self.extract.lines, self.extract.understood) = (lines, understood);
         (self.passage.host, self.passage.typed) = (host, typed);
     }
 
-    /// What the text said.
+    /// Returns everything that was parsed from the text.
     pub fn finish(mut self) -> Extract {
         let taken = self.blocks.finish();
         self.take_entry(taken);

@@ -1,4 +1,4 @@
-//! A log that is read by what its lines have in common says the same as one that is read in full.
+//! Tests that the fast path gives the same result as parsing every line in full.
 
 #![expect(clippy::disallowed_methods, reason = "the fixtures are listed here, and the seed comes from the environment")]
 
@@ -21,7 +21,7 @@ fn of_text(text: &[u8], familiar: bool) -> String {
     read(&input, familiar).pop().map(|(_, said)| said).unwrap_or_default()
 }
 
-/// Where two readings differ first.
+/// Shows the first difference between two results.
 fn difference(one: &str, other: &str) -> Option<String> {
     if one == other {
         return None;
@@ -42,7 +42,7 @@ fn recordings() -> Vec<PathBuf> {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn recordings_say_the_same_read_in_full_and_by_what_lines_have_in_common() {
-    // Every sixteenth, with and without levels in the journal; all of them where the environment asks for it.
+    // Every sixteenth recording, which covers journals with and without levels; all of them if `ETCD_TRIAGE_ALL` is set.
     let step = if std::env::var_os("ETCD_TRIAGE_ALL").is_some() { 1 } else { 16 };
     let (mut texts, mut differ) = (0, Vec::new());
     for folder in recordings().into_iter().step_by(step) {
@@ -56,7 +56,7 @@ fn recordings_say_the_same_read_in_full_and_by_what_lines_have_in_common() {
     assert!(differ.is_empty(), "{}", differ.join("\n"));
 }
 
-/// Lines as etcd, its journal and its containers have them, with what interrupts them.
+/// Lines from etcd, its journal and its containers, and other lines that appear between them.
 const LINES: &[&str] = &[
     r#"{"level":"warn","ts":"2026-11-22T15:46:32.123456Z","caller":"etcdserver/util.go:170","msg":"apply request took too long","took":"152.3ms","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/a\" ","response":"range_response_count:1 size:9"}"#,
     r#"{"level":"warn","ts":"2026-11-22T15:46:32.223456Z","caller":"etcdserver/util.go:170","msg":"apply request took too long","took":"1.523s","expected-duration":"100ms","prefix":"","request":"key:\"/b\" ","response":"range_response_count:1500 size:2097152"}"#,
@@ -147,7 +147,7 @@ const LINES: &[&str] = &[
     "",
 ];
 
-/// Rows of the kernel's files and metrics, which a whole text may consist of, and what may stand beside them in such a file.
+/// Rows of kernel files and metrics, which can make up a whole text, and other lines found in such files.
 const ROWS: &[&str] = &[
     "MemTotal:       24683656 kB",
     "Active(anon):     487532 kB",
@@ -191,7 +191,7 @@ const ROWS: &[&str] = &[
     "",
 ];
 
-/// A source of numbers that a seed fixes.
+/// A seeded pseudo-random number generator.
 struct Dice(u64);
 
 impl Dice {
@@ -200,16 +200,16 @@ impl Dice {
         usize::try_from(self.0 >> 33).unwrap() % n
     }
 
-    /// Some lines, mostly of one kind in a row, of which some are damaged or moved in time.
+    /// Generates lines, mostly in runs of one kind. Some are damaged or have changed digits.
     fn text(&mut self) -> Vec<u8> {
         let mut text = Vec::new();
-        // What begins as rows do is mostly rows to its end; and some texts have both.
+        // Most texts have only rows or only log lines; some have both.
         let both = [LINES, ROWS].concat();
         let (kinds, damages) = [(ROWS, 40), (LINES, 6), (LINES, 6), (&both[..], 20)][self.below(4)];
         let mut kind = self.below(kinds.len());
-        // By way of Windows.
+        // Windows line endings.
         let other_ends = if self.below(4) == 0 { 2 } else { 60 };
-        // Some have many lines of one kind behind one another.
+        // Some texts have long runs of one kind.
         let stays = if self.below(2) == 0 { 3 } else { 12 };
         for _ in 0..4 + self.below(40) {
             if self.below(stays) == 0 {
@@ -217,7 +217,7 @@ impl Dice {
             }
             let mut line = kinds[kind].as_bytes().to_vec();
             if self.below(2) == 0 {
-                // Another moment: a digit of the date, of a number or of an id.
+                // Change one digit of the date, a number or an ID.
                 let digits: Vec<usize> = line.iter().enumerate().filter(|(_, b)| b.is_ascii_digit()).map(|(at, _)| at).collect();
                 if !digits.is_empty() {
                     line[digits[self.below(digits.len())]] = b'0' + u8::try_from(self.below(10)).unwrap();
@@ -274,7 +274,7 @@ fn a_date_that_is_cut_off_tells_nothing_of_the_lines_behind_it() {
     assert_eq!(difference(&of_text(text.as_bytes(), false), &of_text(text.as_bytes(), true)), None);
 }
 
-/// How many lines of a text are read in full.
+/// Counts the lines of a text that are parsed in full.
 fn read_in_full(text: String) -> u32 {
     let mut full = 0;
     let mut each = |lines: &mut Lines<'_>| {
@@ -299,9 +299,9 @@ fn read_in_full(text: String) -> u32 {
 
 #[test]
 fn most_lines_of_a_long_log_are_taken_without_a_full_reading() {
-    // What went by way of Windows has other line ends.
+    // Also with Windows line endings.
     for end in ["\n", "\r\n"] {
-        // So many that they go over the end of what is held at once.
+        // Enough lines to span more than one buffer.
         let full = read_in_full((0..5000).map(|n| LINES[2].replace("32.1", &format!("{:02}.1", n % 60)) + end).collect());
         assert!(full < 5, "{full} of 5000 lines were read in full");
     }

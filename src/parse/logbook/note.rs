@@ -380,7 +380,7 @@ impl Log {
 pub(in crate::parse) struct Tells {
     /// The ids of the member and of its cluster.
     ids: bool,
-    /// The member's name, its addresses and its settings.
+    /// The facts about a log that a message provides besides its sighting.
     setup: bool,
     /// Elections, the end of its log, or who belongs to the cluster.
     raft: bool,

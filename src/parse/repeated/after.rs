@@ -1,17 +1,17 @@
-//! What stands between the date and the record of a line: host, process and the number of the process, which is another one for each run of a program.
+//! Matches the text between a line's date and its record: host, process, and a PID that changes with each start.
 
 use super::words::Words;
 use crate::{catalog::messages::compare::behind, line::digits::leading_digits};
 
-/// Most digits of a process's number.
+/// Maximum number of digits in a PID.
 const MOST_DIGITS: usize = 10;
 
-/// Words, and numbers in brackets between them: ` db-1 sshd[`, a number, `]: `.
+/// A pattern of literal text and bracketed numbers: ` db-1 sshd[`, a number, `]: `.
 #[derive(Debug)]
 pub(super) struct After {
     first: Box<[u8]>,
     more: Vec<(Number, Box<[u8]>)>,
-    /// The whole of it as it stood there last: a program goes on under one number.
+    /// The last matched text, tried first because the PID rarely changes.
     often: Words,
 }
 
@@ -21,17 +21,17 @@ impl PartialEq for After {
     }
 }
 
-/// What a number counts.
+/// The kind of a bracketed number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Number {
-    /// The process: `[812]`.
+    /// A PID: `[812]`.
     Process,
     /// Seconds since the boot, as the kernel writes them: `[   12.345678]`.
     Boot,
 }
 
 impl After {
-    /// Of the text of a line that was read in full.
+    /// Builds the pattern from the text of a fully parsed line.
     pub(super) fn of(text: &str) -> Self {
         let mut words: Box<[u8]> = [].into();
         let mut more: Vec<(Number, Box<[u8]>)> = Vec::new();
@@ -56,12 +56,12 @@ impl After {
         Self { first: words, more, often: Words::new(text.as_bytes()) }
     }
 
-    /// Whether nothing stands there.
+    /// Whether the pattern is empty.
     pub(super) fn is_empty(&self) -> bool {
         self.first.is_empty() && self.more.is_empty()
     }
 
-    /// What stands behind it, where a text begins so.
+    /// Returns the rest of a text that begins with this pattern.
     #[inline]
     pub(super) fn behind<'t>(&mut self, text: &'t [u8]) -> Option<&'t [u8]> {
         self.often.behind(text).or_else(|| self.behind_parts(text))
@@ -79,7 +79,7 @@ impl After {
     }
 }
 
-/// The number at the beginning, up to its closing bracket, and how long it is.
+/// Returns the kind and length of a leading number that ends with `]`.
 fn number(text: &[u8]) -> Option<(Number, usize)> {
     let digits = leading_digits(text);
     if digits > 0 && text.get(digits) == Some(&b']') {

@@ -1,4 +1,4 @@
-//! Words that a program wrote without a header of its own, as capnslog and Go's last words stand in a journal.
+//! Checks text that has no logger header, such as capnslog output and Go crashes in a journal.
 
 use std::sync::LazyLock;
 
@@ -6,16 +6,15 @@ use memchr::memmem::Finder;
 
 use super::header::{Header, begins_with_address, begins_with_id};
 
-/// What a torn record of zap has.
+/// Finds zap's message key, which marks a truncated record.
 pub(super) static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"msg\":\""));
-/// What the line has in which etcd tells its own flags.
+/// Finds the field in which etcd logs its flags.
 static ARGS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"args\":["));
 
-/// First words of etcd and of Go that begin with a sign, and are no header.
+/// Starts of etcd and Go messages that begin with punctuation but are not headers.
 const SIGNED: [&str; 3] = ["[WARNING] ", "[signal ", "/health "];
 
-/// Whether a text begins with a word, and not with a header or a date: the first word of these has no small letter, or has a digit behind its blank, and
-/// compose puts a bar behind its names. Of programs that are not etcd an address may stand there.
+/// Whether a text begins with a message rather than a header or date. A header's first word has no lowercase letter or is followed by a digit, and compose puts `|` after its names. Programs other than etcd may begin with an address.
 pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
     let blank = memchr::memchr(b' ', text).unwrap_or(text.len());
     let behind_word = || text.get(blank..)?.iter().find(|byte| **byte != b' ').copied();
@@ -38,7 +37,7 @@ pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
     }
 }
 
-/// Whether a line of a goroutine's stack names a place in the source: `raft/log.go:237 +0x1ff`, `sync/once.go:45`.
+/// Whether a stack line is a source location: `raft/log.go:237 +0x1ff`, `sync/once.go:45`.
 fn is_place(text: &[u8]) -> bool {
     let blank = memchr::memchr(b' ', text).unwrap_or(text.len());
     let number = text.get(..blank).and_then(|place| place.rsplit(|byte| *byte == b':').next()).unwrap_or_default();
@@ -49,14 +48,14 @@ fn is_place(text: &[u8]) -> bool {
         && text.get(blank..).is_some_and(|rest| rest.is_empty() || rest.starts_with(b" +0x"))
 }
 
-/// Whether no other reader could want the words of a line: no JSON behind a date, no beginning of a sentence over several lines, no flags of etcd.
+/// Whether no other parser needs the line: it has no JSON after a date, starts no multi-line error, and has no etcd flags.
 pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
     const LONGEST_DATE: usize = 41;
     let is_whole = match (words.as_bytes().last(), words.chars().next_back()) {
         (Some(last), _) if last.is_ascii_graphic() => true,
         (_, last) => last.is_some_and(|last| !last.is_whitespace()),
     };
-    // Most words have neither of the brackets that others would look for, and of the header before them only one counts.
+    // Most messages contain neither `{` nor `[`. In the header, only `{` matters.
     if !header.has_brace && memchr::memchr2(b'{', b'[', words.as_bytes()).is_none() {
         return is_whole;
     }

@@ -1,4 +1,4 @@
-//! A date at a known place of lines that look alike: what changed since the last line is read, the rest is compared.
+//! Matches the dates of similar lines quickly: parses the part that changed since the last line and compares the rest.
 
 use crate::{
     catalog::messages::compare::behind,
@@ -6,28 +6,28 @@ use crate::{
     parse::log::{When, read_date},
 };
 
-/// How dates at one place look, and the minute of the last one.
+/// The layout of the dates at one position, and the minute of the last one.
 #[derive(Debug)]
 pub(super) struct Dates {
-    /// Up to the seconds, as the last line had it: a date of which this is the beginning is a date.
+    /// The last date up to its seconds. A text with this prefix needs no further validation of it.
     minute: Box<[u8]>,
-    /// What the next date looks like in that minute; none until one was met.
+    /// The pattern for the next date in that minute; `None` until one has matched.
     next: Option<Stencil>,
-    /// How long that is, and its beginning, by a date that was met whole: one that is cut may lack its zone.
+    /// The length of `minute` and its parsed value. Taken from a complete date, because a truncated one may lack its zone.
     when: Option<(usize, When)>,
-    /// What stands before the fraction, if the seconds have one.
+    /// The decimal separator, if the seconds have a fraction.
     point: Option<u8>,
-    /// The zone behind it.
+    /// The zone suffix.
     zone: Box<[u8]>,
 }
 
-/// The length up to the seconds, what stands before a fraction, the zone.
+/// The length up to the seconds, the decimal separator, and the zone.
 pub(super) type Layout<'a> = (usize, Option<u8>, &'a [u8]);
 
 impl Dates {
-    /// Of a date that was read; none where its layout is not one of those whose minute can be told from their seconds.
+    /// Learns the layout of a date. Returns `None` if the seconds cannot be separated from the minute.
     pub(super) fn of(date: &str) -> Option<Self> {
-        // `10:15:02`: the seconds stand behind the second colon, and a zone may have a third.
+        // `10:15:02`: the seconds follow the second colon; a zone may have a third.
         let (second, _) = date.match_indices(':').nth(1)?;
         let (minute, rest) = date.split_at_checked(second + 1)?;
         let (seconds, rest) = rest.split_at_checked(2)?;
@@ -36,19 +36,19 @@ impl Dates {
         let zone = fraction.trim_start_matches(|c: char| c.is_ascii_digit());
         let has_digits = zone.len() < fraction.len();
         let is_one = seconds.bytes().all(|b| b.is_ascii_digit()) && has_digits == point.is_some();
-        // Nothing may stand behind it, as in a string that is no date to its end.
+        // The whole string must be the date.
         let when = read_date(date).filter(|stamp| is_one && stamp.as_read() == date)?.when().round_down(MINUTE);
         let (minute, zone) = (minute.as_bytes(), zone.as_bytes());
         Some(Self { minute: minute.into(), next: None, when: Some((minute.len(), when)), point, zone: zone.into() })
     }
 
-    /// How long the date at the start of a text is, if it looks like those before.
+    /// Returns the length of the leading date, if it has this layout.
     #[inline]
     pub(super) fn meet(&mut self, text: &[u8]) -> Option<usize> {
         self.next.as_ref().and_then(|next| next.meet(text)).or_else(|| self.read(text))
     }
 
-    /// The same of one that differs from the last one in more than the digits of its seconds.
+    /// The slow path of [`Self::match_len`], for a date that differs from the last in more than its seconds.
     #[inline(never)]
     fn read(&mut self, text: &[u8]) -> Option<usize> {
         let seconds = behind(text, &self.minute).or_else(|| self.next_minute(text))?;
@@ -67,7 +67,7 @@ impl Dates {
         Some(length)
     }
 
-    /// What stands behind the zone. None where a date goes on there that is longer than those before.
+    /// Returns the text after the zone, or `None` if the date continues beyond this layout.
     fn behind_zone<'t>(&self, rest: &'t [u8]) -> Option<&'t [u8]> {
         let after = match (&*self.zone, rest) {
             ([], _) => rest,
@@ -82,18 +82,18 @@ impl Dates {
         is_over.then_some(after)
     }
 
-    /// Whether a text may begin with such a date, by the sign between day and time: a date that stands before other records may have a `T`.
+    /// Whether a text has this layout's separator between day and time. The date before another format may have a `T`.
     pub(super) fn may_begin(&self, text: &[u8]) -> bool {
         const SIGN: usize = "2026-11-22".len();
         text.get(SIGN) == self.minute.get(SIGN)
     }
 
-    /// The beginning of the minute of the last date, and how long such a date is up to its seconds.
+    /// Returns the length of a date up to its seconds, and the start of the last date's minute.
     pub(super) fn minute(&self) -> Option<(usize, When)> {
         self.when
     }
 
-    /// How long such dates are, where all of them are as long: a fraction may have fewer digits.
+    /// Returns the length of these dates if it is fixed. A fraction may vary in length.
     pub(super) fn fixed_length(&self) -> Option<usize> {
         self.point.is_none().then_some(self.minute.len() + 2 + self.zone.len())
     }
@@ -103,7 +103,7 @@ impl Dates {
         (self.minute.len(), self.point, &self.zone)
     }
 
-    /// Goes on to another minute of the same hour, if the text has such a date: that takes no reading of it.
+    /// Advances to the text's minute if it is in the same hour, which needs no date parsing.
     fn is_later_in_hour(&mut self, text: &[u8]) -> Option<()> {
         let hour = self.minute.len().checked_sub(b"46:".len())?;
         let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] = behind(text, self.minute.get(..hour)?)? else { return None };
@@ -114,7 +114,7 @@ impl Dates {
         Some(())
     }
 
-    /// Goes on to the minute of another date.
+    /// Advances to the minute of the text's date, and returns the text from its seconds on.
     fn next_minute<'a>(&mut self, text: &'a [u8]) -> Option<&'a [u8]> {
         if self.is_later_in_hour(text).is_some() {
             return text.get(self.minute.len()..);
@@ -132,18 +132,18 @@ impl Dates {
     }
 }
 
-/// Dates of one minute that are as long as one another, and the sign behind them: all bytes are looked at together.
+/// A byte pattern for equally long dates of one minute and the character after them. All bytes are checked at once.
 #[derive(Debug)]
 struct Stencil {
-    /// The least that each byte may be.
+    /// The minimum of each byte.
     least: [u8; LONGEST],
-    /// By how much it may be more.
+    /// The allowed excess of each byte over its minimum.
     more: [u8; LONGEST],
     length: usize,
 }
 
 impl Stencil {
-    /// Of the date with which a text begins: where its seconds stand, how long their fraction is with its point, and how long the whole.
+    /// Builds the pattern for the leading date from the offset of its seconds, the length of its fraction with the separator, and its total length.
     fn of(text: &[u8], seconds: usize, fraction: usize, length: usize) -> Option<Self> {
         let (mut least, mut more) = (*text.first_chunk()?, [u8::MAX; LONGEST]);
         more.get_mut(..=length)?.fill(0);
@@ -153,7 +153,7 @@ impl Stencil {
         Some(Self { least, more, length })
     }
 
-    /// How long the date at the start of a text is, if it is one of these.
+    /// Returns the length of the leading date, if it matches.
     #[inline]
     fn meet(&self, text: &[u8]) -> Option<usize> {
         let bytes = text.first_chunk::<LONGEST>()?.iter().zip(&self.least).zip(&self.more);

@@ -1,4 +1,4 @@
-//! Lines of docker's json-file, of which each has a line of the log as a string.
+//! The fast path for Docker's json-file format, which holds each log line as a JSON string.
 
 use super::{
     date::Dates,
@@ -9,25 +9,24 @@ use crate::catalog::messages::compare::behind;
 
 pub(super) const BEGIN: &[u8] = b"{\"log\":\"";
 
-/// Whether a line is one of docker's.
+/// Whether a line is in Docker's json-file format.
 pub(super) fn is_one(line: &[u8]) -> bool {
     line.starts_with(BEGIN)
 }
 
-/// What a line of docker's holds.
+/// The result of unwrapping a Docker line.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Unwrapped {
-    /// How long the line is that it holds.
+    /// The length of the inner line.
     pub length: usize,
-    /// Where docker's date stands.
+    /// The byte range of Docker's date.
     pub date: (usize, usize),
 }
 
-/// Puts the line that it holds to the beginning of `inner`. None where the line goes on in the next object, has signs that are seldom, or looks
-/// otherwise.
+/// Copies the unescaped inner line to the start of `inner`. Returns `None` if the line continues in the next object, has rare escapes, or has another layout.
 pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>) -> Option<Unwrapped> {
     let line = line.as_bytes();
-    // It is no longer than the line that holds it.
+    // The inner line is never longer than the outer one.
     if inner.len() < line.len() {
         inner.resize(line.len(), 0);
     }
@@ -44,13 +43,13 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
             }
             [b'\\', sign @ (b'\\' | b'/'), behind @ ..] => (*sign, behind),
             [b'\\', b't', behind @ ..] => (b'\t', behind),
-            // Go writes `<`, `>` and `&` so.
+            // Go escapes `<`, `>` and `&` this way.
             [b'\\', b'u', behind @ ..] => {
                 let (hex, behind) = behind.split_at_checked(4)?;
                 let hex = std::str::from_utf8(hex).ok().filter(|hex| !hex.starts_with('+'))?;
                 (u8::from_str_radix(hex, 16).ok().filter(|sign| (b' '..0x7f).contains(sign))?, behind)
             }
-            // A piece of a line, or more than one.
+            // A partial line, or several lines.
             _ => return None,
         };
         let (place, behind_place) = to.get_mut(plain..)?.split_first_mut()?;
@@ -61,7 +60,7 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
     let rest = STREAMS.iter().find_map(|begin| behind(rest, begin))?;
     let from = line.len() - rest.len();
     let end = memchr::memchr(b'"', rest).filter(|end| rest.get(*end..) == Some(b"\"}"))?;
-    // An instant: without a zone the line's own date may say more.
+    // Require a zone: without one, the inner line's date may be more complete.
     let date = rest.get(..end)?;
     if !date.ends_with(b"Z") && !date.contains(&b'+') {
         return None;
@@ -72,7 +71,7 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
     Some(Unwrapped { length, date: (from, from + end) })
 }
 
-/// How a text stands in the string. None where it has signs that are seldom.
+/// Escapes a text as Docker does. Returns `None` if it has control characters.
 pub(super) fn escaped(text: &[u8]) -> Option<Vec<u8>> {
     let mut escaped = Vec::with_capacity(text.len() * 2);
     for byte in text {
@@ -88,8 +87,7 @@ pub(super) fn escaped(text: &[u8]) -> Option<Vec<u8>> {
     Some(escaped)
 }
 
-/// Where a string of JSON ends that was opened before, and which stands in docker's string: where its quotation mark begins, which is escaped. None
-/// where there are signs that are seldom. One that is plain has nothing escaped of its own.
+/// Returns the offset of the escaped closing quote of an open JSON string nested in Docker's string. Returns `None` for rare escapes, and for any escape if `is_plain`.
 #[inline]
 pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
     let mut at = 0;
@@ -98,7 +96,7 @@ pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
         at += match text.get(at..)? {
             [b'\\', b'"', ..] => return Some(at),
             _ if is_plain => return None,
-            // What is escaped in the string itself.
+            // Escapes of the nested string itself.
             [b'\\', b'\\', b'\\', b'"' | b'\\', ..] => 4,
             [b'\\', b'\\', b'\\', ..] => return None,
             [b'\\', b'\\', sign, ..] if *sign >= b' ' && *sign != b'"' => 3,
@@ -108,7 +106,7 @@ pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
     }
 }
 
-/// The same of another value.
+/// Like [`string_end`], for a value that is not a string.
 pub(super) fn value_end(text: &[u8]) -> Option<usize> {
     if text.first() != Some(&b'[') {
         return record::value_end(text).filter(|_| text.first() != Some(&b'"')).map(|(length, _)| length);
@@ -124,7 +122,7 @@ pub(super) fn value_end(text: &[u8]) -> Option<usize> {
     }
 }
 
-/// The same as [`super::quotes::text_before`], of a text and of words that stand in docker's string.
+/// Like [`super::quotes::text_before`], for a text and `words` inside Docker's string.
 pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize> {
     const TORN: &[u8] = b"\\\"msg\\\":\\\"";
     let begin = words.first()?;
@@ -144,7 +142,7 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
     }
 }
 
-/// How long the rest of a line is behind the one that it holds, and where docker's date stands in it.
+/// Matches the end of a Docker line after the inner line. Returns its length and the byte range of Docker's date.
 pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usize))> {
     let rest = behind(text, b"\\n\"")?;
     let rest = STREAMS.iter().find_map(|begin| behind(rest, begin))?;
@@ -154,10 +152,10 @@ pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usiz
     Some((from + date + 2, (from, from + date)))
 }
 
-/// What stands before docker's date.
+/// The text that precedes Docker's date, for each stream.
 const STREAMS: [&[u8]; 2] = [b",\"stream\":\"stderr\",\"time\":\"", b",\"stream\":\"stdout\",\"time\":\""];
 
-/// Where a sign of the line that was unwrapped stands in the one that holds it. `shift` is how much further it stood there last time.
+/// Maps an offset in the inner line to the outer line. `shift` caches the number of bytes that escapes added last time.
 pub(super) fn place_in(line: &str, inner: usize, shift: &mut usize) -> Option<usize> {
     let bytes = line.as_bytes();
     if is_shifted_by(bytes, inner, *shift) {
@@ -175,7 +173,7 @@ pub(super) fn place_in(line: &str, inner: usize, shift: &mut usize) -> Option<us
     Some(at)
 }
 
-/// Whether so many signs stand before a place of which each is escaped by one backslash.
+/// Whether exactly `shift` escapes precede the offset, each adding one backslash.
 fn is_shifted_by(line: &[u8], inner: usize, shift: usize) -> bool {
     let Some(before) = line.get(BEGIN.len()..BEGIN.len() + inner + shift) else { return false };
     let escapes = before.iter().filter(|byte| **byte == b'\\').count();
@@ -244,7 +242,7 @@ mod tests {
                 assert_eq!(value_end(&text), Some(twice.len()), "{value}");
             }
         }
-        // The string around it ends first, or goes on in a line of its own.
+        // The outer string ends first, or contains an unsupported character.
         for text in [&b"no end\","[..], b"no \\n end\\\"", b"no \t end\\\"", b"\\u00e9\\\""] {
             assert_eq!(string_end(text, false), None, "{text:?}");
         }

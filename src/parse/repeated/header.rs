@@ -1,4 +1,4 @@
-//! What stands before a line's own record: the same on all lines of one writer, but for the date.
+//! Matches the header before a line's record. Except for the date, it is the same on all lines of one writer.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -21,64 +21,64 @@ use crate::{
     text::Untrusted,
 };
 
-/// A header, with what it tells of its lines.
+/// A learned header and the properties of its lines.
 #[derive(Debug)]
 pub(super) struct Header {
-    /// What it is known by, wherever it stands among the others.
+    /// A stable ID, independent of the position in the list of headers.
     pub number: usize,
     pub wrap: Wrap,
     before: Box<[u8]>,
     dates: Option<Dates>,
-    /// What stands behind the date.
+    /// The pattern that follows the date.
     pub after: After,
-    /// Whether a bracket stands in it with which JSON begins.
+    /// Whether the header contains `{`, which could start JSON.
     pub has_brace: bool,
-    /// What begins behind it.
+    /// The format of the record after the header.
     pub own: Own,
-    /// Whether the record's own date counts, and not the one before it.
+    /// Whether the record's own date is used instead of the header's.
     pub is_inner_date: bool,
-    /// Who writes.
+    /// The host and process.
     pub writer: Writer,
     /// Whether the lines can be etcd's own.
     pub is_etcd: bool,
     log: Option<usize>,
-    /// The entry for the newest line of its log.
+    /// The index of the entry that tracks the newest line of this header's log.
     pub last: Option<usize>,
-    /// Lines with it that were read.
+    /// The shapes learned from lines with this header.
     pub shapes: Shapes,
     id: Box<str>,
 }
 
-/// What a container's runtime put around a line.
+/// The container runtime's wrapper around a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::parse) enum Wrap {
-    /// Nothing.
+    /// No wrapper.
     Bare,
-    /// CRI's date, stream and tag before it.
+    /// A prefix of CRI's date, stream and tag.
     Cri,
-    /// docker's JSON, which has the line as a string.
+    /// Docker's JSON, which holds the line as a string.
     Docker,
 }
 
-/// The record behind a header.
+/// The format of the record after a header, with the layout of its dates.
 #[derive(Debug)]
 pub(super) enum Own {
-    /// zap's JSON; how its dates look.
+    /// zap's JSON.
     Zap(Dates),
-    /// capnslog; how its dates look.
+    /// capnslog.
     Capnslog(Dates),
-    /// raft's own logger below capnslog, in 3.4; how its dates look.
+    /// raft's own logger, which etcd 3.4 uses with capnslog.
     Raft(Dates),
-    /// Words alone, as capnslog writes to a journal.
+    /// Plain text, as capnslog writes to a journal.
     Words,
-    /// What is no line of etcd's, by its own header: klog's, or logrus's fields.
+    /// klog or logrus fields, which etcd does not write.
     Others,
-    /// A date and words, as many programs write; how its dates look. Whatever else such a line may be is known only of those that were read in full.
+    /// A date and text, as many programs write. Shapes are learned only from fully parsed lines.
     Dated(Dates),
 }
 
 impl Own {
-    /// How dates of the record look, and where they begin in it. `is_wrapped` says that it stands in docker's string.
+    /// Returns the offset and layout of the record's date. `is_wrapped` means the record is inside Docker's string.
     #[inline]
     pub(super) fn dates(&mut self, record: &[u8], is_wrapped: bool) -> Option<(usize, &mut Dates)> {
         match self {
@@ -89,7 +89,7 @@ impl Own {
         }
     }
 
-    /// What tells its records apart.
+    /// Returns the key that distinguishes records of this format.
     fn telling(&self, wrap: Wrap) -> Telling {
         match self {
             Own::Zap(_) if wrap == Wrap::Docker => Telling::CallerTwice,
@@ -108,10 +108,10 @@ impl Own {
     }
 }
 
-/// Where the date stands in a record of zap's, behind a level of four or five letters: `{"level":"warn","ts":"`.
+/// Returns the offset of the date in a zap record with a level of four or five letters: `{"level":"warn","ts":"`.
 #[inline]
 fn date_of_zap(record: &[u8], is_wrapped: bool) -> Option<usize> {
-    // In docker's string a backslash stands before each quotation mark.
+    // In Docker's string, each quote is preceded by a backslash.
     let (level, mark, date) = if is_wrapped { (13, b'\\', 12) } else { (10, b'"', 8) };
     let word = match record.get(level + 4..level + 6)? {
         [sign, _] if *sign == mark => 4,
@@ -121,7 +121,7 @@ fn date_of_zap(record: &[u8], is_wrapped: bool) -> Option<usize> {
     Some(level + word + date)
 }
 
-/// Whether a text begins with an address, as lines of proxies do: what else begins with a digit is a date.
+/// Whether a text begins with an IPv4 address, as proxy logs do. Other leading digits are taken for a date.
 pub(super) fn begins_with_address(text: &[u8]) -> bool {
     const LONGEST: usize = 16;
     let begin = text.get(..LONGEST).unwrap_or(text);
@@ -130,15 +130,15 @@ pub(super) fn begins_with_address(text: &[u8]) -> bool {
     address.is_some_and(|address| address.parse::<Ipv4Addr>().is_ok())
 }
 
-/// What stands right before the date of raft's own logger.
+/// The prefix before the date in raft's own format.
 pub(super) const RAFT: &str = "raft";
 
-/// Whether a line of raft's own logger begins there.
+/// Whether a text begins like a line of raft's own logger.
 fn is_rafts(text: &[u8]) -> bool {
     text.strip_prefix(RAFT.as_bytes()).and_then(<[u8]>::first).is_some_and(u8::is_ascii_digit)
 }
 
-/// Whether a text begins with the id of a member, which may begin with a digit as a date does.
+/// Whether a text begins with a member ID, which can start with a digit like a date.
 pub(super) fn begins_with_id(text: &[u8]) -> bool {
     const SHORTEST: usize = 12;
     let id = text.iter().take_while(|byte| byte.is_ascii_hexdigit());
@@ -147,10 +147,10 @@ pub(super) fn begins_with_id(text: &[u8]) -> bool {
     length >= SHORTEST && letters > 0 && text.get(length) == Some(&b' ')
 }
 
-/// How logrus's fields begin.
+/// The start of a logrus `key=value` line.
 const FIELDS: &[u8] = b"time=";
 
-/// Whether the header of another program may begin there: `E1122 15:46:43.826693`, `time="2026-11-22T15:46:43Z"`.
+/// Whether a text may begin with a klog or logrus header: `E1122 15:46:43.826693`, `time="2026-11-22T15:46:43Z"`.
 #[inline]
 fn may_be_others(text: &[u8]) -> bool {
     match text {
@@ -160,7 +160,7 @@ fn may_be_others(text: &[u8]) -> bool {
 }
 
 impl Header {
-    /// Of a line that was read in full.
+    /// Learns the header of a fully parsed line.
     pub(super) fn of(
         number: usize,
         text: &str,
@@ -169,7 +169,7 @@ impl Header {
         host: Option<&Untrusted>,
         bytes_of_shapes: &Rc<Cell<usize>>,
     ) -> Option<Self> {
-        // What stands for several lines has a header of its own.
+        // syslog's summary of repeated lines has an extra wrapper.
         if text.contains("message repeated ") {
             return None;
         }
@@ -235,7 +235,7 @@ impl Header {
         })
     }
 
-    /// Whether another one would meet the same lines.
+    /// Whether `other` matches the same lines.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let is_same_own = std::mem::discriminant(&self.own) == std::mem::discriminant(&other.own);
         is_same_own
@@ -246,14 +246,14 @@ impl Header {
             && self.own.layout() == other.own.layout()
     }
 
-    /// Where the record of a line begins that has this header, and where its outer date stands; it is empty where there is none.
+    /// Matches a line against this header. Returns the offset of the record and the range of the outer date, which is empty if there is none.
     #[inline(always)]
     pub(super) fn meet(&mut self, line: &[u8]) -> Option<(usize, (usize, usize))> {
         let rest = if self.before.is_empty() { line } else { behind(line, &self.before)? };
         let from = self.before.len();
         let (own, date) = match &mut self.dates {
             Some(dates) => {
-                // Writers of one journal have the same dates: who it is, is seen at once where all of these are as long.
+                // Writers of one journal share the date layout. If dates have a fixed length, check the writer first to fail early.
                 let expected = dates.fixed_length();
                 let own = match expected {
                     Some(length) => self.after.behind(rest.get(length..)?)?,
@@ -279,16 +279,16 @@ impl Header {
         begins.then_some((line.len() - own.len(), date))
     }
 
-    /// The place for the shape of a record whose date ends there, if one more like it is to be remembered.
+    /// Reserves a bucket for the shape of a record whose date ends at `date_to`, if the limits allow.
     pub(super) fn room(&mut self, record: &str, date_to: usize) -> Option<Room> {
-        /// So many bytes tell its place.
+        /// The number of bytes needed to compute the bucket.
         const TELLING: usize = 128;
         let text = record.as_bytes().get(date_to..)?;
         let text = text.get(..TELLING).unwrap_or(text);
         if self.wrap == Wrap::Docker { self.shapes.room(&docker::escaped(text)?) } else { self.shapes.room(text) }
     }
 
-    /// Remembers the shape of a record that counted so. `teach` tells what may differ in others.
+    /// Stores the shape of a record. `mark_varying` marks the parts that may differ in other records.
     pub(super) fn learn(
         &mut self,
         room: Room,
@@ -298,7 +298,7 @@ impl Header {
         teach: impl FnOnce(&mut VaryingParts<'_>) -> Option<()>,
     ) -> Option<()> {
         let is_wrapped = self.wrap == Wrap::Docker;
-        // The words of a line would have to be taken out of docker's string.
+        // The message would have to be unescaped from Docker's string.
         if is_wrapped && matches!(tells.says, ShapeSays::Words(..)) {
             return None;
         }
@@ -309,17 +309,17 @@ impl Header {
         Some(())
     }
 
-    /// Whether nothing stands before the record.
+    /// Whether nothing precedes the record.
     pub(super) fn is_empty(&self) -> bool {
         self.before.is_empty() && self.dates.is_none() && self.after.is_empty()
     }
 
-    /// The dates that stand before the record.
+    /// Returns the layout of the dates before the record.
     pub(super) fn outer_dates(&self) -> Option<&Dates> {
         self.dates.as_ref()
     }
 
-    /// Where the log of its writer stands; it is begun where there is none.
+    /// Returns the index of the writer's log, creating it if needed.
     #[inline]
     pub(super) fn log(&mut self, book: &mut Logbook) -> Option<usize> {
         if self.log.is_none() {
@@ -328,7 +328,7 @@ impl Header {
         self.log
     }
 
-    /// Notes the member's own id, where it is not the one that was noted last.
+    /// Records the member's own ID, unless it is the one recorded last.
     pub(super) fn note_id(&mut self, book: &mut Logbook, id: &str) -> Option<()> {
         if !is_equal(self.id.as_bytes(), id.as_bytes()) {
             let at = self.log(book)?;

@@ -1,4 +1,4 @@
-//! Lines of a run while they are looked at: where they stand, and when they were written.
+//! The position and date of the current line of a run.
 
 use super::{
     super::{
@@ -10,30 +10,30 @@ use super::{
 };
 use crate::bundle::Source;
 
-/// A line of a run.
+/// The position of a line in a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Place {
     pub number: u64,
     pub from: usize,
     pub to: usize,
-    /// Where its date stands, from the beginning of the line.
+    /// The byte range of the date, relative to the start of the line.
     pub date: (usize, usize),
 }
 
-/// What all lines of a run have in common.
+/// The context shared by all lines of a run.
 pub(super) struct Run<'a> {
     pub source: &'a Source,
     pub text: &'a str,
     pub span: Option<Span>,
-    /// The arguments of etcd's last start, as its line ends with them.
+    /// The end of the line with the arguments of etcd's last start.
     pub args: Option<&'a str>,
 }
 
-/// One line of a run, while it is looked at.
+/// The current line of a run.
 pub(super) struct Here<'a> {
     pub run: &'a Run<'a>,
     pub place: Place,
-    /// The minute of its date, and how long the date is up to its seconds.
+    /// The length of the date up to its seconds, and the start of its minute.
     pub minute: Option<(usize, When)>,
 }
 
@@ -42,8 +42,7 @@ impl<'a> Here<'a> {
         self.run.text.get(self.place.from..self.place.to)
     }
 
-    /// The date counts that stands there in the words that are read, which docker has as a string.
-    /// The shift is that of [`docker::place_in`].
+    /// Uses the date at offset `from` of the unwrapped line. For Docker lines, `shift` is passed to [`docker::outer_offset`].
     pub(super) fn date_at(&mut self, dates: &Dates, from: usize, length: usize, shift: Option<&mut usize>) -> Option<()> {
         let from = match shift {
             Some(shift) => docker::place_in(self.line()?, from, shift)?,
@@ -54,11 +53,11 @@ impl<'a> Here<'a> {
         Some(())
     }
 
-    /// Its time, where the minute is known, and no header of the journal has a say in it.
+    /// Returns the time from the cached minute, unless the journal's time range must supply the year.
     #[inline]
     fn within_minute(&self) -> Option<When> {
         let (seconds, minute) = self.minute.filter(|_| self.run.span.is_none())?;
-        // What stands behind the date is no digit.
+        // The character after the date is never a digit.
         within_minute(&minute, self.run.text.as_bytes().get(self.place.from + self.place.date.0 + seconds..)?)
     }
 

@@ -1,4 +1,4 @@
-//! What a record says: its message, the values that count, and what may differ in others that say the same.
+//! Interprets a zap record: its message, the values to record, and the parts that may vary.
 
 use std::borrow::Cow;
 
@@ -18,7 +18,7 @@ use crate::{
     line::digits::leading_digits,
 };
 
-/// Keys by which other readers would know a line as theirs, or that are read in another way.
+/// Keys that other parsers recognize, or that need special handling.
 const KEYS_OF_OTHERS: &[&str] = &[
     "__REALTIME_TIMESTAMP",
     "_raw",
@@ -37,13 +37,13 @@ const KEYS_OF_OTHERS: &[&str] = &[
     "ts",
 ];
 
-/// Fields that have hardly more than one value in a log: it is compared like a word.
+/// Fields that rarely have more than one value in a log. They are compared as constant text.
 const STEADY: &[&str] = &["expected-duration", "heartbeat-interval", "prefix", "server-name", "stream-reader-type"];
 
-/// Loggers whose lines are answers to etcdctl, and the message of those that name none.
+/// The logger names of etcdctl's client, and its message where it has no logger name.
 const CLIENTS: &[&str] = &["\"logger\":\"etcd-client\"", "\"logger\":\"client\"", "\"msg\":\"retrying of unary invoker failed\""];
 
-/// What all records of a kind say.
+/// The properties shared by all records of a kind.
 #[derive(Debug)]
 pub(super) struct Meaning {
     pub(super) level: Option<Level>,
@@ -55,7 +55,7 @@ pub(super) struct Meaning {
     /// The field with etcd's arguments.
     args: Option<usize>,
     wordings: Wordings,
-    /// The message, where no field decides it, and the fields that it carries.
+    /// The message and its captures, if `msg` alone determines it.
     only: Option<Only>,
 }
 
@@ -64,15 +64,15 @@ struct Only {
     message: &'static Message,
     wording: &'static Wording,
     captures: Vec<(&'static str, usize)>,
-    /// What is carried by the message itself, and so by all such records.
+    /// The captures from `msg` itself, which are the same in all such records.
     told: Vec<ToldByMsg>,
     /// The field that names a peer.
     peer: Option<usize>,
-    /// Which captures are measures.
+    /// The captures that are measurements.
     measured: Measured,
 }
 
-/// A record at hand.
+/// The current record.
 pub(super) struct Record<'r> {
     pub(super) kind: &'r Kind,
     pub(super) meaning: &'r Meaning,
@@ -81,13 +81,13 @@ pub(super) struct Record<'r> {
     pub(super) is_bad: bool,
 }
 
-/// What the catalogue knows of a record.
+/// The result of looking up a record in the catalogue.
 pub(super) enum Known<'r, 'a> {
-    /// Nothing.
+    /// No known message.
     Nothing,
-    /// This, which stands in it as it is meant.
+    /// A known message whose values have no escapes.
     Plain(Told<'r, 'a>),
-    /// This.
+    /// A known message that needed unescaping or a lookup by field.
     Hit(Hit<'a>),
 }
 
@@ -149,14 +149,14 @@ impl Meaning {
         let is_of = |name: &str| keys.iter().position(|key| name_of(key) == name.as_bytes());
         let is_others = KEYS_OF_OTHERS.iter().any(|name| is_of(name).is_some());
         let is_client = CLIENTS.iter().any(|client| head.contains(client));
-        // Without a level it is no record of zap's.
+        // A record without a level is not zap's.
         if is_others || is_client || level.is_none() || msg.is_empty() {
             return None;
         }
         let wordings = wordings_of_zap(msg);
         let only = wordings.only().filter(|(.., told)| told.iter().all(|(name, _)| !COUNTED.contains(name)));
         let only = only.map(|(message, wording, told)| {
-            // What nobody asks for need not be taken out of its quotation marks.
+            // Extract only the captures that are used.
             let counts = |capture: &str| Tells::of(message) != Tells::NOTHING || COUNTED.contains(&capture);
             let fields = wording.fields.iter().filter(|(capture, _)| counts(capture));
             let captures: Vec<_> = fields.filter_map(|(capture, field)| Some((*capture, is_of(field)?))).collect();
@@ -176,12 +176,12 @@ impl<'r> Record<'r> {
         self.values.get(self.meaning.own_id?)?.text(opened)
     }
 
-    /// The arguments that it tells.
+    /// Returns etcd's arguments, if the record has them.
     pub(super) fn args<'a>(&self, opened: &'a str) -> Option<&'a str> {
         self.values.get(self.meaning.args?)?.of(opened)
     }
 
-    /// What the catalogue knows of it. None where it takes the full reading to know.
+    /// Looks up the record in the catalogue. Returns `None` if that needs the full parse.
     pub(super) fn said<'a>(&self, opened: &'a str) -> Option<Known<'r, 'a>> {
         if let Some(only) = &self.meaning.only {
             let values = || only.captures.iter().filter_map(|(capture, at)| Some((*capture, self.values.get(*at)?)));
@@ -198,22 +198,21 @@ impl<'r> Record<'r> {
         };
         match self.meaning.wordings.hit(&field) {
             Some(hit) => Some(Known::Hit(hit)),
-            // Its error may have etcd's words.
+            // Its error may contain a known etcd message.
             None => self.meaning.error.is_none().then_some(Known::Nothing),
         }
     }
 }
 
 impl Record<'_> {
-    /// Where the message stands in the text of a record that has nothing else: no field says more.
+    /// Returns the byte range of the message, if the record has no fields.
     pub(super) fn only_words(&self, text: &str) -> Option<(usize, usize)> {
         const MSG: &str = "\"msg\":\"";
         let to = text.len().checked_sub("\"}".len()).filter(|_| self.kind.keys.is_empty())?;
         text.get(..to)?.rfind(MSG).map(|at| (at + MSG.len(), to))
     }
 
-    /// Says what may differ in other records that say the same: the wording, if they have one. The record begins so many bytes before what was opened,
-    /// and its date ends there.
+    /// Marks the parts that may differ in other records with this wording. The record starts `before` bytes ahead of `opened`, and its date ends at `date_to`.
     pub(super) fn teach(
         &self,
         varying: &mut VaryingParts<'_>,
@@ -222,12 +221,12 @@ impl Record<'_> {
         wording: Option<&'static Wording>,
     ) -> Option<()> {
         if let Some(number) = self.kind.number {
-            // Behind the date's quotation mark and a comma.
+            // Skip the date's closing quote and the comma.
             let from = date_to + 2 + number;
             varying.numbers(from, from + leading_digits(opened.as_bytes().get(from - before..)?))?;
         }
         let needed = self.meaning.wordings.needed(wording)?;
-        // What counts may stand in the message itself.
+        // The values to record may be inside the message itself.
         if wording.is_some() && needed.is_empty() && self.meaning.only.is_none() {
             return None;
         }
@@ -243,7 +242,7 @@ impl Record<'_> {
                 fields.iter().enumerate().filter(|(_, (capture, field))| *field == key && COUNTED.contains(capture));
             match captures.next() {
                 Some(_) if captures.next().is_some() => return None,
-                // `Get \"http://10.0.0.1:2380/version\": dial tcp …`: only lines with the same words are alike.
+                // An error with escapes must match exactly: `Get \"http://10.0.0.1:2380/version\": dial tcp …`.
                 Some((place, (capture, _))) if !value.is_plain => {
                     if measured.role(place) != Role::Name || *capture != "error" {
                         return None;
@@ -251,7 +250,7 @@ impl Record<'_> {
                     varying.names.push((*capture, value.text(opened)?.into()));
                 }
                 Some((place, (capture, _))) => {
-                    // What decides which message it is stays as it is.
+                    // A field that determines the message must not vary.
                     let free = Some(hole).filter(|hole| *hole == Hole::Quoted && !needed.contains(&key));
                     varying.counted(measured.role(place), capture, (from, to), free)?;
                 }

@@ -1,10 +1,8 @@
-//! Lines of a log that look like one that was read before: most of a long log. What is the same is compared, what differs is read, and nothing
-//! else is asked of them.
+//! The fast path for log lines that resemble an earlier one, as most lines of a long log do. It compares the constant parts and parses only the rest.
 //!
-//! A line is read in full by [`LogLine::read`] and the logbook first. From it a header is learned: what stands before etcd's own record, and how its
-//! dates look. A line with the same header then goes straight to what it says, by its keys or its wording, and leaves its shape. The next one of that
-//! shape is compared with it from end to end, and counted. Whatever is not quite the same is left to the step before, and last to the full reading, so
-//! this changes the time that a log takes and nothing else; a test holds them together over all recordings.
+//! A line is first parsed in full by [`LogLine::read`] and the logbook. That yields a *header*: the text before etcd's own record, and its date layout. A later line with that header is matched directly by its keys or wording, which yields a *shape*. Further lines of that shape are only compared with it and counted. A *run* is a sequence of lines handled this way.
+//!
+//! A line that does not match falls back to the previous step, and finally to the full parse. This module therefore affects only speed; a test compares both paths on all recordings.
 
 mod after;
 mod bare;
@@ -53,40 +51,39 @@ use crate::{
     text::Untrusted,
 };
 
-/// Most headers that are remembered: writers of one journal, and the layouts of their lines.
+/// Maximum number of cached headers: one for each writer and line layout of a journal.
 const MOST_HEADERS: usize = 64;
 
-/// So many headers are tried for a line that is an earlier one over again: etcd's own lines and raft's alternate in a journal, and others come between.
+/// Maximum number of headers tried when matching a shape. etcd's and raft's lines alternate in a journal, with other programs in between.
 const MOST_AT_ONCE: usize = 4;
 
-/// What was learned of one text.
+/// The headers and shapes learned from one text.
 #[derive(Debug, Default)]
 pub(super) struct RepeatedLines {
     headers: Vec<Header>,
-    /// How many there were.
+    /// The ID for the next new header.
     numbered: usize,
     /// Predicts the shape of the next line.
     sequence: Sequence<ShapeAt>,
-    /// From when to when the journal reached in the last run.
+    /// The journal's time range during the last run.
     span: Option<Span>,
-    /// How many shapes remember a line.
+    /// The number of shapes that cache a line.
     remembered: usize,
     bytes_of_shapes: Rc<Cell<usize>>,
     records: Records,
     texts: Alike,
     places: Places,
     samples: Samples,
-    /// The line that docker's JSON has as a string.
+    /// The buffer for the line unwrapped from Docker's JSON.
     inner: Vec<u8>,
-    /// How docker's dates look.
+    /// The layout of Docker's dates.
     docker_dates: Option<Dates>,
-    /// How much further the last date stood in docker's JSON than in the line that this holds.
+    /// The number of bytes by which escapes shifted the last date in Docker's JSON.
     docker_shift: usize,
 }
 
 impl RepeatedLines {
-    /// Learns from a line that was read in full and is one of a log.
-    /// `inner` is the text within docker's JSON, where it stands in such.
+    /// Learns from a fully parsed log line. `inner` is the unwrapped text if the line is Docker's JSON.
     pub(super) fn learn(&mut self, text: &str, inner: Option<&str>, read: &LogLine<'_>, wrap: Wrap, host: Option<&Untrusted>) {
         // Records of log shippers look alike, and may lack the date.
         if inner.is_some() && docker::unwrap(text, &mut self.inner, &mut self.docker_dates).is_none() {
@@ -112,7 +109,7 @@ impl RepeatedLines {
         }
     }
 
-    /// Remembers a line of words for which no message is known: others that differ from it in numbers alone are not read in full again.
+    /// Learns the shape of a text line with no known message, so that lines that differ only in numbers skip the full parse.
     fn learn_unknown(&mut self, text: &str, read: &LogLine<'_>) -> Option<()> {
         let Body::Text(words) = read.body else { return None };
         let header = self.headers.first_mut().filter(|header| matches!(header.own, Own::Words | Own::Dated(_)))?;
@@ -120,7 +117,7 @@ impl RepeatedLines {
         let record = text.get(own..)?;
         let date = if let Own::Dated(dates) = &mut header.own { (0, dates.meet(record.as_bytes())?) } else { (0, 0) };
         let behind = record.get(date.1..)?;
-        // With other numbers a time could be one that is none here, and another header end there; a bar is a part of headers, and a sign of control parts lines.
+        // Reject times: with other digits they could be valid and end another header. `|` is part of headers, and control characters split lines.
         let is_odd = |byte: u8| matches!(byte, b'{' | b'|') || byte.is_ascii_control();
         let has_time = behind.as_bytes().windows(4).any(|part| matches!(part, [b':', b'0'..=b'9', b'0'..=b'9', b':']));
         if has_time || behind.trim_ascii_start().starts_with(|c: char| c.is_ascii_digit()) || behind.bytes().any(is_odd) {
@@ -129,7 +126,7 @@ impl RepeatedLines {
         if !is_plain(text, behind, header) || may_quote(words) {
             return None;
         }
-        // To look for a message takes long, and is done only where there is room.
+        // The message lookup is slow, so do it only if the shape can be stored.
         let room = header.room(record, date.1).filter(|_| read.message().is_none())?;
         let is_bad = read.level.is_none_or(|level| level < Level::Warn) && is_trouble(read);
         let again = Again { level: read.level, form: read.form, is_dated: read.stamp.is_some(), is_bad };
@@ -140,13 +137,12 @@ impl RepeatedLines {
         })
     }
 
-    /// Forgets the headers: another host may speak from here on.
+    /// Forgets the headers, because the next lines may come from another host.
     pub(super) fn forget(&mut self) {
         self.headers.clear();
     }
 
-    /// Takes as many lines of a block as it knows, and says how many bytes and lines these are. `args` are those of etcd's last start, as its line ends
-    /// with them.
+    /// Consumes as many lines of a block as the fast path can, and returns the number of bytes and lines. `args` is the end of the line with the arguments of etcd's last start.
     pub(super) fn run(
         &mut self,
         block: &Block<'_>,
@@ -176,34 +172,34 @@ impl RepeatedLines {
         (at - block.at, number - block.number)
     }
 
-    /// Keeps the last lines that runs took of a block beyond its end.
+    /// Copies the last lines out of a block before it is discarded.
     pub(super) fn leave(&mut self, block: &Block<'_>, book: &mut Logbook) {
         let run = Run { source: block.source, text: block.text, span: self.span, args: None };
         self.places.tell_lasts(&run, book);
         self.samples.hold(&run);
     }
 
-    /// The lines of the last run that the judge hears, however long the text is: each by its number, and where it stands.
+    /// Drains the numbers and byte ranges of the last run's lines that the heuristics scan, however long the text is.
     pub(super) fn aloud(&mut self) -> Vec<(u64, Range<usize>)> {
         self.samples.aloud.drain(..).map(|place| (place.number, place.from..place.to)).collect()
     }
 
-    /// The last line of each kind that came again, with its number.
+    /// Returns the last line of each repeated kind.
     pub(super) fn lasts(&self) -> Vec<Sample<'_>> {
         self.samples.lasts()
     }
 
-    /// The last line of the last run in which etcd started once more, with the arguments that it had.
+    /// Returns the last line of the last run in which etcd restarted with unchanged arguments.
     pub(super) fn start(&mut self) -> Option<(u64, Range<usize>)> {
         self.places.start.take().map(|place| (place.number, place.from..place.to))
     }
 
-    /// Where the header with a number stands.
+    /// Returns the position of the header with an ID.
     fn header_at(&self, number: usize) -> Option<usize> {
         self.headers.iter().position(|header| header.number == number)
     }
 
-    /// Takes the next line if it is an earlier one over again, but for its moment and its values; then it is known where it ends.
+    /// Consumes the next line if it has a known shape. The match also finds the end of the line.
     #[inline]
     fn same(&mut self, book: &mut Logbook, here: &mut Here<'_>, with_text: bool, longest: usize) -> Option<()> {
         let expected = self.sequence.predicted().and_then(|next| self.header_at(next.header));
@@ -215,7 +211,7 @@ impl RepeatedLines {
         Some(())
     }
 
-    /// The same with one of the headers.
+    /// Like [`Self::match_shape`], for one header.
     #[inline]
     fn same_with(&mut self, at: usize, book: &mut Logbook, here: &mut Here<'_>, with_text: bool, longest: usize) -> Option<()> {
         let header = self.headers.get_mut(at).filter(|header| header.shapes.count() > 0)?;
@@ -271,7 +267,7 @@ impl RepeatedLines {
         Some(())
     }
 
-    /// Takes a line; none where it is left to the full reading.
+    /// Consumes a line that has a known header but no known shape. Returns `None` if it must be parsed in full.
     #[inline(never)]
     fn take(&mut self, book: &mut Logbook, here: &mut Here<'_>, with_text: bool) -> Option<()> {
         let line = here.line()?;
@@ -294,7 +290,7 @@ impl RepeatedLines {
         taken
     }
 
-    /// Takes a record that has no known shape, and has the judge hear it if it is the first of its kind.
+    /// Consumes a record without a known shape, and passes it to the heuristics if it is the first of its kind.
     fn sample(
         &mut self,
         book: &mut Logbook,
@@ -315,7 +311,7 @@ impl RepeatedLines {
         Some(())
     }
 
-    /// Takes the record that begins at a place of a line, behind a known header, and tells how its words begin.
+    /// Consumes the record at offset `own`, after a known header, and returns the start of its message.
     fn record(
         &mut self,
         book: &mut Logbook,
@@ -372,7 +368,7 @@ impl RepeatedLines {
                     return places.unknown(book, header, again, here).map(|()| Beginning::of(""));
                 }
                 let rest = line.get(own..).filter(|rest| is_plain(line, rest, header))?;
-                // Whatever may have a header of its own, is a torn record or Go's last words, is read in full.
+                // Possible inner headers, truncated records and Go panics need the full parse.
                 let may_have = ["panic: ", "msg: ", "message repeated "].iter().any(|begin| rest.starts_with(begin));
                 if !begins_as_words(rest.as_bytes(), header.is_etcd) || may_have || MSG.find(rest.as_bytes()).is_some() {
                     return None;
@@ -381,7 +377,7 @@ impl RepeatedLines {
                 say(book, header, (texts, places), (line, own, (0, 0)), words, again, here).map(|()| Beginning::of(words))
             }
             Own::Dated(_) => None,
-            // Such a line counts for what the catalogue knows, and for nothing else.
+            // Another program's line matters only if it has a known message.
             Own::Others => {
                 let rest = line.get(own..).filter(|rest| is_plain(line, rest, header) && embedded::take(rest).is_none())?;
                 others_line(rest).filter(|read| read.message().is_none()).map(|read| Beginning::of(read.words()))
@@ -389,13 +385,13 @@ impl RepeatedLines {
         }
     }
 
-    /// The header that a line has, where its own record begins, and where the outer date stands.
+    /// Returns the index of a line's header, the offset of its record, and the range of the outer date.
     fn header_of(&mut self, line: &str, is_docker: bool) -> Option<(usize, usize, (usize, usize))> {
-        // What has a date alone looks like a line of capnslog's.
+        // Skip date-only headers: they would also match capnslog lines.
         let may_be = |header: &Header| (header.wrap == Wrap::Docker) == is_docker && !matches!(header.own, Own::Dated(_));
         let mut headers = self.headers.iter_mut().enumerate().filter(|(_, header)| may_be(header));
         let (at, (own, date)) = headers.find_map(|(at, header)| Some((at, header.meet(line.as_bytes())?)))?;
-        // What is met often moves to the front.
+        // Frequently matched headers move to the front.
         let to = at.saturating_sub(1);
         if to < at {
             self.headers.swap(at, to);
@@ -404,7 +400,7 @@ impl RepeatedLines {
     }
 }
 
-/// Counts a line that has one of a header's shapes. What was found in it begins at a place of the run.
+/// Counts a line that matched one of a header's shapes. The offsets in `found` are relative to `begin` in the run's text.
 #[inline]
 fn count(
     book: &mut Logbook,
@@ -435,7 +431,7 @@ fn count(
     }
 }
 
-/// Takes zap's record that begins at a place of a line, behind a known header.
+/// Consumes the zap record at offset `own`, after a known header.
 fn take_zap(
     book: &mut Logbook,
     header: &mut Header,
@@ -483,7 +479,7 @@ fn take_zap(
         (None, _) => ShapeSays::Nothing,
         (_, Some(seat)) => ShapeSays::Counts(seat),
         _ => {
-            // What is told by the words alone can be read out of these again.
+            // A record with only a message can be matched against its wording in each line.
             let Some((from, to)) = record.only_words(own_record) else { return Some(()) };
             let Some(fit) = own_record.get(from..to).and_then(steady_fit_of_zap) else { return Some(()) };
             let says = ShapeSays::Words(fit.same_wording(), from - date.1, own_record.len() - to);
@@ -498,14 +494,14 @@ fn take_zap(
     Some(())
 }
 
-/// Whether an error names the port from which somebody tried to connect: each attempt has one of its own, so the words of each line count.
+/// Whether an error contains a source port. It differs for each attempt, so each line's text must be parsed.
 fn names_port(says: &impl Says) -> bool {
     const SHORT: usize = 4;
     let has_port = |text: &str| text.as_bytes().split(|byte| !byte.is_ascii_digit()).any(|digits| digits.len() > SHORT);
     says.captures().any(|(name, text)| name == "error" && has_port(text))
 }
 
-/// Takes in what a text says behind a known header.
+/// Consumes a text message after a known header, and learns its shape.
 fn say(
     book: &mut Logbook,
     header: &mut Header,

@@ -1,25 +1,24 @@
-//! A text over again, with other digits at some places: all that was found in it stands where it stood. Its bytes are looked at together, which the
-//! compiler does sixteen at a time, and nothing is asked of any of them.
+//! Matches texts that differ from a cached one only in certain digits, so that all offsets stay valid. The comparison has no branches, so the compiler vectorizes it sixteen bytes at a time.
 
 use std::ops::Range;
 
-/// So many bytes are looked at together.
+/// The number of bytes compared at once.
 const WIDTH: usize = 32;
 
-/// What stands for any digit: a zero with the highest bit, which no sign of ASCII has.
+/// The wildcard for any digit: `0` with the high bit set, which no ASCII character has.
 const DIGIT: u8 = b'0' | 0x80;
 
-/// After so many texts that were not like the remembered one, another is remembered: numbers grow longer, and other peers are named.
+/// The number of mismatches after which another text is cached: numbers grow longer, and peers change.
 const MOST_MISSED: u8 = 32;
 
-/// Whether each byte is the remembered one, or a digit where any may stand.
+/// Whether each byte equals the cached one, or is a digit at a wildcard.
 #[inline]
 fn is_like(bytes: &[u8; WIDTH], known: &[u8; WIDTH]) -> bool {
     let beyond = |(byte, known): (&u8, &u8)| byte.wrapping_sub(known & 0x7f).saturating_sub(known.saturating_sub(DIGIT - 9));
     bytes.iter().zip(known).map(beyond).fold(0, |all, beyond| all | beyond) == 0
 }
 
-/// What texts look like that are like a remembered one.
+/// A cached text with wildcards for digits.
 #[derive(Debug, Default)]
 pub(super) struct OtherDigits {
     text: Box<[u8]>,
@@ -27,24 +26,24 @@ pub(super) struct OtherDigits {
 }
 
 impl OtherDigits {
-    /// How long the remembered text is, if another one begins like it.
+    /// Returns the length of the pattern, if the text begins with it.
     #[inline(always)]
     pub(super) fn begins(&self, text: &[u8]) -> Option<usize> {
         let text = text.get(..self.text.len())?;
         let mut chunks = text.as_chunks().0.iter().zip(self.text.as_chunks().0);
-        // Whatever is longer or shorter shows at the end.
+        // Check the end first: any change in length shows there.
         (is_like(text.last_chunk()?, self.text.last_chunk()?) && chunks.all(|(bytes, known)| is_like(bytes, known)))
             .then_some(text.len())
     }
 
-    /// Notes a text that was not like it. True if it is time to remember that one.
+    /// Records a mismatch. Returns true if the text should replace the cached one.
     #[inline]
     pub(super) fn miss(&mut self) -> bool {
         self.missed = (self.missed + 1) % MOST_MISSED;
         self.missed == 1
     }
 
-    /// Remembers a text, if it is ASCII; none is like a very short one. Digits may be others in these parts of it.
+    /// Caches an ASCII text, with wildcards for the digits in `parts`. A text shorter than [`WIDTH`] never matches.
     pub(super) fn remember(&mut self, text: &[u8], parts: impl Iterator<Item = Range<usize>>) {
         self.text = if text.is_ascii() { text.into() } else { Box::default() };
         for part in parts {

@@ -1,4 +1,4 @@
-//! Where lines of a run are taken in: which sighting of which log, and whose last line is not told yet.
+//! Caches which sighting of which log the lines of a run belong to, and defers updating their last lines.
 
 use super::{
     super::logbook::{Again, Amounts, Logbook, Moment, Named},
@@ -7,25 +7,25 @@ use super::{
 };
 use crate::catalog::messages::{Message, Reason, Says};
 
-/// Most sightings whose last line is remembered; beyond, lines are read in full.
+/// Maximum number of tracked last lines. Beyond it, lines are parsed in full.
 const MOST_LASTS: usize = 1024;
 
-/// Most peers of one message that are looked through.
+/// Maximum number of peers searched per message.
 const MOST_PEERS: usize = 16;
 
-/// Where the sightings of a text stand.
+/// The logbook indices of the sightings of one text.
 #[derive(Debug, Default)]
 pub(super) struct Places {
     messages: Vec<OfMessage>,
-    /// Where in that list a message was last found, by [`slot_of`].
+    /// Cached indices into `messages`, by [`slot_of`].
     found: Vec<usize>,
-    /// Whose last line is not told yet.
+    /// Last lines that are not yet written to the logbook.
     lasts: Vec<Last>,
-    /// The last line of the run in which etcd starts once more, with the arguments that it had.
+    /// The last line of the run in which etcd restarts with unchanged arguments.
     pub start: Option<Place>,
 }
 
-/// Where the sightings of one message stand in one log.
+/// The sightings of one message in one log.
 #[derive(Debug)]
 struct OfMessage {
     message: &'static Message,
@@ -33,26 +33,26 @@ struct OfMessage {
     peers: Vec<OfPeer>,
 }
 
-/// Where one of these sightings stands.
+/// The sighting of a message for one peer.
 #[derive(Debug)]
 struct OfPeer {
     peer: Option<Box<str>>,
     sighting: usize,
-    /// Its entry in `lasts`, and those for the reasons that its lines give.
+    /// The sighting's index in `lasts`; `reasons` has one more for each reason.
     last: usize,
     reasons: Vec<(Reason, usize)>,
 }
 
-/// Where lines of a message are counted that say the same.
+/// Identifies a cached sighting.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seat {
-    /// In the list of messages.
+    /// The index into `messages`.
     message: usize,
-    /// In its list of peers.
+    /// The index into that message's `peers`.
     peer: usize,
 }
 
-/// A sighting, lines of it that give a reason, or a whole log, and the newest of its lines.
+/// The newest line of a log, a sighting, or one reason of a sighting.
 #[derive(Debug)]
 struct Last {
     log: usize,
@@ -62,7 +62,7 @@ struct Last {
 }
 
 impl Places {
-    /// Tells which lines of a block were the last ones.
+    /// Writes the last lines of a block to the logbook.
     pub(super) fn tell_lasts(&mut self, run: &Run<'_>, book: &mut Logbook) {
         for last in &mut self.lasts {
             if let Some(place) = last.line.take()
@@ -73,7 +73,7 @@ impl Places {
         }
     }
 
-    /// Takes in a line that no message is known for. None where it is to be read in full.
+    /// Records a line that matches no known message. Returns `None` if it must be parsed in full.
     #[inline(always)]
     pub(super) fn unknown(&mut self, book: &mut Logbook, header: &mut Header, again: Again, here: &Here<'_>) -> Option<()> {
         if !header.is_etcd {
@@ -84,7 +84,7 @@ impl Places {
         self.last_of_log(book, header, again, here)
     }
 
-    /// Takes in a line with a message. None where it is to be read in full.
+    /// Records a line with a known message. Returns `None` if it must be parsed in full.
     pub(super) fn known(
         &mut self,
         book: &mut Logbook,
@@ -120,13 +120,13 @@ impl Places {
         self.last_of_log(book, header, again, here)
     }
 
-    /// Whether a line tells arguments that etcd had at its last start, too: others want to know of other ones.
+    /// Whether `args` are those of etcd's last start. Changed arguments need a full parse.
     pub(super) fn is_start_again(&self, book: &mut Logbook, header: &mut Header, args: &str, here: &Here<'_>) -> bool {
         let ends_so = here.run.args.zip(here.line()).is_some_and(|(known, line)| line.ends_with(known));
         ends_so && header.log(book).and_then(|at| book.log_at(at)).is_some_and(|log| log.has_args(args))
     }
 
-    /// Where lines are counted that say the same as one that was taken in. None where they may say more than it.
+    /// Returns the slot for further lines like one already recorded, or `None` if they may affect more than the sighting.
     pub(super) fn seat(&mut self, book: &mut Logbook, header: &mut Header, says: &impl Says) -> Option<Seat> {
         let log = header.log(book)?;
         book.log_at(log).filter(|log| log.knows_the_rest(says))?;
@@ -135,7 +135,7 @@ impl Places {
         Some(Seat { message, peer })
     }
 
-    /// Takes in a line that says the same as an earlier one. None where it is to be read in full.
+    /// Records a line that differs from an earlier one only in its values. Returns `None` if it must be parsed in full.
     #[inline]
     pub(super) fn same(
         &mut self,
@@ -152,7 +152,7 @@ impl Places {
         last_of(&mut self.lasts, found, *place, reason, here)
     }
 
-    /// Where a message of a log stands in the list.
+    /// Returns the index in `messages` for a message of a log.
     fn position(&mut self, message: &'static Message, log: usize) -> Option<usize> {
         let is_it = |known: &OfMessage| std::ptr::eq(known.message, message) && known.log == log;
         if self.found.is_empty() {
@@ -165,7 +165,7 @@ impl Places {
         Some(*found)
     }
 
-    /// Notes the newest line of the log that a header's lines are of.
+    /// Records the current line as the newest of the header's log.
     #[inline]
     pub(super) fn last_of_log(&mut self, book: &mut Logbook, header: &mut Header, again: Again, here: &Here<'_>) -> Option<()> {
         if again.is_dated {
@@ -175,11 +175,11 @@ impl Places {
         Some(())
     }
 
-    /// The entry for the newest line of a header's log; it is begun where there is none.
+    /// Returns the index in `lasts` for the header's log, creating the entry if needed.
     #[cold]
     fn log_last(&mut self, book: &mut Logbook, header: &mut Header) -> Option<usize> {
         let log = header.log(book)?;
-        // Several headers may be of one log.
+        // Several headers may belong to one log.
         let last = self.lasts.iter().position(|last| last.log == log && last.sighting.is_none()).unwrap_or_else(|| {
             self.lasts.push(Last { log, sighting: None, reason: None, line: None });
             self.lasts.len() - 1
@@ -189,16 +189,16 @@ impl Places {
     }
 }
 
-/// Several times as many as there are messages in a log.
+/// The size of the lookup cache: several times the number of messages in a log.
 const FOUND: usize = 256;
 
-/// A place for a message of a log, below [`FOUND`]. It only spreads them.
+/// Hashes a message and log to an index below [`CACHE_SLOTS`].
 fn slot_of(message: &'static Message, log: usize) -> usize {
     let place = std::ptr::from_ref(message).addr() / size_of::<Message>();
     (place + log * 31) % FOUND
 }
 
-/// Notes the newest line of a sighting, and of those of its lines that gave that reason.
+/// Records the current line as the newest of a sighting and of its reason.
 #[inline]
 fn last_of(lasts: &mut Vec<Last>, of: &mut OfPeer, log: usize, reason: Option<Reason>, here: &Here<'_>) -> Option<()> {
     if let Some(last) = reason.map(|reason| reason_last(lasts, of, log, reason)) {
@@ -208,7 +208,7 @@ fn last_of(lasts: &mut Vec<Last>, of: &mut OfPeer, log: usize, reason: Option<Re
     Some(())
 }
 
-/// The entry for the newest line of a sighting that gives a reason; it is begun where there is none.
+/// Returns the index in `lasts` for one reason of a sighting, creating the entry if needed.
 fn reason_last(lasts: &mut Vec<Last>, of: &mut OfPeer, log: usize, reason: Reason) -> usize {
     if let Some((_, last)) = of.reasons.iter().find(|(known, _)| *known == reason) {
         return *last;

@@ -1,9 +1,8 @@
-//! Where a string of JSON ends: eight bytes are looked at together, since most strings of a log are short, and escapes are close together in
-//! those that hold JSON themselves.
+//! Finds the end of a JSON string, eight bytes at a time. Most strings in a log are short, and those that contain JSON have many escapes.
 
 use crate::catalog::messages::compare::behind;
 
-/// Bytes of which each is one of these: the lowest byte that is marked is, and those above it may be marked by the borrow.
+/// Masks for testing eight bytes at once. Only the lowest marked byte is reliable: the borrow can mark higher ones.
 const ONES: u64 = 0x0101_0101_0101_0101;
 const HIGHS: u64 = 0x8080_8080_8080_8080;
 
@@ -15,15 +14,15 @@ fn is(word: u64, byte: u8) -> u64 {
     less(word ^ (ONES * u64::from(byte)), 1)
 }
 
-/// What is marked in eight bytes, and the first byte that is.
+/// Returns the index of the first marked byte.
 fn first(marked: u64) -> Option<usize> {
     if marked == 0 { None } else { usize::try_from(marked.trailing_zeros() / 8).ok() }
 }
 
-/// Where the first quotation mark or backslash stands.
+/// Returns the offset of the first quote or backslash.
 #[inline]
 pub(super) fn quote_or_escape(text: &[u8]) -> Option<usize> {
-    /// From here on a search that takes longer to begin is faster.
+    /// Beyond this length, `memchr` is faster despite its startup cost.
     const SHORT: usize = 32;
     let mut at = 0;
     for chunk in text.as_chunks::<8>().0.iter().take(SHORT / 8) {
@@ -36,10 +35,10 @@ pub(super) fn quote_or_escape(text: &[u8]) -> Option<usize> {
     Some(at + memchr::memchr2(b'"', b'\\', text.get(at..)?)?)
 }
 
-/// How a key of zap's begins that stands within another program's words: such a line is read in full.
+/// zap's message key. A text line that contains it may be a truncated record, and is parsed in full.
 const TORN: &[u8] = b"\"msg\":\"";
 
-/// How long the text is up to the first place where these words stand. None where a bracket comes before it, a sign below another one, or a torn record.
+/// Returns the offset of the first occurrence of `words`. Returns `None` if `{`, `[`, a byte less than `below`, or zap's message key comes first.
 #[inline]
 pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize> {
     let first_of_words = *words.first()?;
@@ -47,7 +46,7 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
     loop {
         let rest = text.get(at..)?;
         let word = u64::from_le_bytes(*rest.first_chunk()?);
-        // Mostly the words begin with the quotation mark that is looked for anyway. A brace and a bracket differ in one bit.
+        // `words` usually begins with a quote, which is searched for anyway. `{` and `[` differ in one bit.
         let begins = if first_of_words == b'"' { 0 } else { is(word, first_of_words) };
         let stops = begins | is(word, b'"') | is(word | (ONES * 0x20), b'{') | less(word, below);
         let Some(plain) = first(stops) else {
@@ -66,7 +65,7 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
     }
 }
 
-/// How many bytes stand before the next quotation mark, backslash or control character.
+/// Returns the number of bytes before the next quote, backslash or control character.
 #[inline]
 pub(super) fn plain(text: &[u8]) -> Option<usize> {
     let mut at = 0;
@@ -82,15 +81,14 @@ pub(super) fn plain(text: &[u8]) -> Option<usize> {
 /// Marks quotation marks, backslashes and control characters.
 #[inline]
 fn strange(word: u64) -> u64 {
-    // With this bit turned, the quotation mark stands right behind the control characters, and the blank behind it.
+    // Flipping this bit moves the quote directly after the control characters, and the space after the quote.
     const TURNED: u64 = ONES * 2;
     less(word ^ TURNED, b'!') | is(word, b'\\')
 }
 
-/// Copies what stands before the next quotation mark or backslash to the beginning of `to`, and says how long it is. None where there is neither,
-/// where a control character stands, which JSON has in no string, and where `to` is shorter than the text.
+/// Copies the bytes before the next quote or backslash to the start of `to` and returns their number. Returns `None` if there is neither, if a control character (invalid in JSON strings) comes first, or if `to` is too short.
 ///
-/// What stands behind that in `to` may be overwritten.
+/// Later bytes of `to` may be overwritten.
 #[inline]
 pub(super) fn copy_plain(text: &[u8], to: &mut [u8]) -> Option<usize> {
     let mut at = 0;

@@ -1,4 +1,4 @@
-//! zap's records that have the message and the keys of one that was read before: only the values are new.
+//! Parses zap records that have the same message and keys as an earlier one, so that only the values are new.
 
 use std::borrow::Cow;
 
@@ -13,50 +13,50 @@ use crate::{
     line::digits::leading_digits,
 };
 
-/// Records that are remembered; more kinds take each other's places.
+/// The number of cached record kinds. Kinds with the same hash replace each other.
 const PLACES: usize = 1024;
 
-/// Most keys of a record that is remembered.
+/// Maximum number of keys in a cached record.
 const MOST_KEYS: usize = 64;
 
-/// What is remembered of records.
+/// A cache of record kinds.
 #[derive(Debug, Default)]
 pub(super) struct Records {
     places: Vec<Option<Box<Kind>>>,
-    /// By the first bytes behind the date, where the last record stands that had them: they name the caller, and most callers say one thing.
+    /// The slot last used for each hash of the caller. Most callers log only one message.
     guesses: Vec<usize>,
-    /// Where the values of the line at hand stand.
+    /// The positions of the values in the current line.
     values: Vec<Value>,
 }
 
-/// Where a value stands.
+/// The byte range of a value.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Value {
     pub from: usize,
     pub to: usize,
-    /// Whether it stands there as it is meant: no sign in it is escaped.
+    /// Whether the value contains no escapes.
     pub is_plain: bool,
 }
 
-/// Records that differ in their date and in their values alone.
+/// A kind of record. Its records differ only in date and values.
 #[derive(Debug)]
 pub(super) struct Kind {
     level_word: Box<[u8]>,
-    /// From behind the date to the end of the message: logger, caller, message. Of a trace the number is left out.
+    /// The text from the date to the end of the message: logger, caller, message. A trace's number is omitted.
     head: Box<[u8]>,
-    /// Where the number of a trace stands in it.
+    /// The offset of the omitted trace number in `head`.
     pub number: Option<usize>,
     /// `,"key":` of each field.
     pub keys: Vec<Box<[u8]>>,
-    /// Fields in which only digits differ from earlier ones, as from one start to the next; and where the values stand in them.
+    /// The fields of an earlier record, to match those that differ only in digits, as between two starts. `alike` has the positions of their values.
     other_digits: OtherDigits,
     alike: Vec<Value>,
-    /// None where such records are read in full.
+    /// `None` if such records must be parsed in full.
     meaning: Option<Meaning>,
 }
 
 impl Records {
-    /// Reads a record from behind `{"level":"`: where its date stands in it, and what kind it is. None where it is to be read in full.
+    /// Parses the text after `{"level":"`. Returns the offset and length of the date, and the record; `None` if it must be parsed in full.
     pub(super) fn record<'r>(&'r mut self, opened: &str, dates: &mut Dates) -> Option<((usize, usize), Record<'r>)> {
         let opened = opened.as_bytes();
         let level = memchr::memchr(b'"', opened.get(..LONGEST_LEVEL).unwrap_or(opened))?;
@@ -92,34 +92,34 @@ impl Records {
     }
 }
 
-/// Places for guesses: several times as many as there are callers in a log.
+/// The size of the guess table: several times the number of callers in a log.
 const GUESSES: usize = 256;
 
-/// Where the guess stands for a record, by the end of its caller: `"caller":"etcdserver/util.go:170"`.
+/// Hashes the end of a record's caller (`"caller":"etcdserver/util.go:170"`) to an index into the guess table.
 fn guess_of(behind: &[u8]) -> Option<usize> {
     const CALLER: usize = 16;
     let place = behind.get(CALLER..)?.first_chunk::<16>()?;
     let number = u128::from_le_bytes(*place);
     let (low, high) = (number & u128::from(u64::MAX), number >> 64);
-    // It only spreads them.
+    // Collisions are harmless.
     let mixed = (low ^ high.rotate_left(17)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 24;
     Some(usize::try_from(mixed % GUESSES as u128).unwrap_or_default())
 }
 
-/// `critical`, and the quotation mark behind it.
+/// Fits `critical` and its closing quote.
 const LONGEST_LEVEL: usize = 10;
 
-/// Logger, caller and message of a record. Of etcd's traces each has a number of its own in its message, which stands between the two parts.
+/// The logger, caller and message of a record. For etcd's traces, the two parts are the text before and after the trace number.
 struct Head<'a> {
     parts: [&'a [u8]; 2],
     length: usize,
 }
 
-/// How the message of a trace begins, with a number behind it (3.4 on).
+/// The start of a trace message; a number follows (since 3.4).
 const TRACE: &[u8] = b"trace[";
 
 impl<'a> Head<'a> {
-    /// From behind the date. None where other keys stand there, or a sign is escaped.
+    /// Parses the text after the date. Returns `None` if it has other keys or an escape.
     fn of(text: &'a [u8]) -> Option<Self> {
         let mut at = 0;
         loop {
@@ -140,9 +140,9 @@ impl<'a> Head<'a> {
         }
     }
 
-    /// A place in the table for records with it.
+    /// Returns the cache slot for records with this head.
     fn place(&self, level: &[u8]) -> usize {
-        // FNV's way, eight bytes at a time: the table is small, and a wrong guess costs only time.
+        // An FNV-style hash, eight bytes at a time: the table is small, and a collision costs only time.
         let mut hash = 0xcbf2_9ce4_8422_2325_u64 ^ level.first().copied().map_or(0, u64::from);
         for part in self.parts {
             let (whole, rest) = part.as_chunks::<8>();
@@ -190,13 +190,13 @@ impl Kind {
         })
     }
 
-    /// Whether a record is one of these; then, where its values stand.
+    /// Whether a record is of this kind. If so, fills `values` with the positions of its values.
     fn is_one(&mut self, level_word: &[u8], opened: &[u8], head_from: usize, values: &mut Vec<Value>) -> bool {
         let length = opened.get(head_from..).and_then(|text| self.head_in(text));
         is_equal(&self.level_word, level_word) && length.is_some_and(|length| self.values(opened, head_from + length, values))
     }
 
-    /// How long the head of such a record is in a text that begins with it.
+    /// Returns the length of this kind's head, if the text begins with it.
     fn head_in(&self, text: &[u8]) -> Option<usize> {
         let Some(number) = self.number else { return behind(text, &self.head).map(|_| self.head.len()) };
         let (first, second) = self.head.split_at_checked(number)?;
@@ -206,7 +206,7 @@ impl Kind {
         is_one.then_some(self.head.len() + digits)
     }
 
-    /// Where the values stand; false where the keys are others.
+    /// Fills `values` with the positions of the values. Returns false if the keys differ.
     fn values(&mut self, opened: &[u8], from: usize, values: &mut Vec<Value>) -> bool {
         const LONGEST: usize = 2048;
         values.clear();
@@ -241,7 +241,7 @@ impl Value {
         opened.get(self.from..self.to)
     }
 
-    /// A string without its quotes and escapes, anything else as it stands.
+    /// Returns a string unquoted and unescaped, and any other value verbatim.
     pub(super) fn text<'a>(&self, opened: &'a str) -> Option<Cow<'a, str>> {
         let value = self.of(opened)?;
         if !self.is_plain
@@ -258,7 +258,7 @@ pub(super) fn bare(value: &str) -> &str {
     value.strip_prefix('"').and_then(|inner| inner.strip_suffix('"')).unwrap_or(value)
 }
 
-/// Where the value at the start ends, and whether no sign in it is escaped. None for objects, which are read in full, and for what is torn.
+/// Returns the length of the leading value and whether it has no escapes. Returns `None` for objects, which are parsed in full, and for truncated values.
 #[inline]
 pub(super) fn value_end(text: &[u8]) -> Option<(usize, bool)> {
     match text.first()? {
@@ -274,13 +274,13 @@ pub(super) fn value_end(text: &[u8]) -> Option<(usize, bool)> {
                 }
             }
         }
-        // A number, or a word like `true`; blanks are etcd's never.
+        // A number or a word like `true`. etcd never writes spaces here.
         b'-' | b'0'..=b'9' | b'a'..=b'z' => Some((text.iter().position(|b| matches!(b, b',' | b'}'))?, true)),
         _ => None,
     }
 }
 
-/// Where the string at the start ends, behind its closing quotation mark, and whether no sign in it is escaped.
+/// Returns the offset after the closing quote of the leading string, and whether it has no escapes.
 #[inline]
 fn string_end(text: &[u8]) -> Option<(usize, bool)> {
     let (mut at, mut is_plain) = (1, true);

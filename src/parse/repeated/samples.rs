@@ -1,5 +1,4 @@
-//! Which lines of a long log the judge hears: the first and the last of each kind. The first may be the only one that tells of a fault, and the last says
-//! whether that goes on, or what ended it.
+//! Selects the lines of a long log that the heuristics scan: the first and the last of each kind. The first may be the only evidence of a fault; the last shows whether it continues or what ended it.
 
 use std::collections::BTreeMap;
 
@@ -8,17 +7,17 @@ use super::{
     telling::but_for_digits,
 };
 
-/// Most kinds of etcd's own lines, and as many of other programs': these must not take the room of those.
+/// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot crowd out etcd.
 const MOST_KINDS: usize = 2048;
 
-/// So much of a last line is held.
+/// Maximum number of bytes kept of a last line.
 const LONGEST: usize = 2048;
 
-/// The place of a kind of lines.
+/// The index of a kind of line.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct KindAt(usize);
 
-/// What tells kinds of lines apart that have no shape: how their words begin, but for digits.
+/// The key for lines without a shape: the start of the message, ignoring digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Beginning([u64; 4]);
 
@@ -35,38 +34,38 @@ impl Beginning {
 pub(super) struct Samples {
     lasts: Vec<Last>,
     by_beginning: BTreeMap<Beginning, KindAt>,
-    /// How many kinds are of other programs.
+    /// The number of kinds from programs other than etcd.
     of_others: usize,
-    /// Kinds that have a line in the present block.
+    /// The kinds that have a line in the current block.
     met: Vec<KindAt>,
-    /// Lines of the run that are heard at once, in their order.
+    /// The lines of the run that the heuristics scan immediately, in order.
     pub aloud: Vec<Place>,
 }
 
 /// The last line of a kind.
 #[derive(Debug, Default)]
 struct Last {
-    /// In the present block.
+    /// The last line in the current block.
     place: Option<Place>,
-    /// Before it, with its number.
+    /// The number and text of the last line in earlier blocks.
     held: (u64, String),
-    /// Lines of the kind behind its first.
+    /// The number of lines after the first.
     times: u64,
 }
 
-/// The last line of a kind that came again.
+/// The last line of a kind that occurred more than once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Sample<'t> {
-    /// Its number in the text.
+    /// The line number.
     pub number: u64,
-    /// Its words, or their beginning.
+    /// The text, possibly truncated.
     pub text: &'t str,
-    /// How many lines of that kind the text has.
+    /// The number of lines of this kind in the text.
     pub count: u64,
 }
 
 impl Samples {
-    /// Begins a kind, if there is room for it.
+    /// Adds a kind, unless the limit is reached.
     pub(super) fn open(&mut self, is_etcd: bool) -> Option<KindAt> {
         let taken = if is_etcd { self.lasts.len() - self.of_others } else { self.of_others };
         (taken < MOST_KINDS).then(|| {
@@ -76,7 +75,7 @@ impl Samples {
         })
     }
 
-    /// Notes a further line of a kind.
+    /// Records another line of a kind.
     #[inline(always)]
     pub(super) fn again(&mut self, kind: KindAt, place: Place) {
         let Some(last) = self.lasts.get_mut(kind.0) else { return };
@@ -87,7 +86,7 @@ impl Samples {
         last.place = Some(place);
     }
 
-    /// Notes a line that has no shape.
+    /// Records a line that has no shape.
     pub(super) fn shapeless(&mut self, beginning: Beginning, is_etcd: bool, place: Place) {
         if let Some(kind) = self.by_beginning.get(&beginning) {
             self.again(*kind, place);
@@ -97,7 +96,7 @@ impl Samples {
         }
     }
 
-    /// Keeps the last lines of a block beyond its end.
+    /// Copies the last lines out of a block before it is discarded.
     pub(super) fn hold(&mut self, run: &Run<'_>) {
         for KindAt(at) in self.met.drain(..) {
             if let Some(Last { place, held: (number, text), .. }) = self.lasts.get_mut(at)
@@ -110,7 +109,7 @@ impl Samples {
         }
     }
 
-    /// The last line of each kind that came again, in their order.
+    /// Returns the last line of each repeated kind, in line order.
     pub(super) fn lasts(&self) -> Vec<Sample<'_>> {
         let again = self.lasts.iter().filter(|last| !last.held.1.is_empty());
         let mut all: Vec<_> =

@@ -1,7 +1,6 @@
-//! What lines have in common that say the same at another moment, with other values: the words of a whole line, and what may stand between them.
+//! Shapes: patterns of constant text and placeholders for lines that differ only in date and values.
 //!
-//! A line that was read by its header and its wording, or by its keys, leaves its shape. The next one of the kind is held against that from end to
-//! end, in one go, and asks for nothing else.
+//! A shape is learned from a line that was matched by its header and its wording or keys. Later lines of that kind are matched against the shape in a single pass.
 
 use std::{cell::Cell, ops::Range, rc::Rc};
 
@@ -24,46 +23,46 @@ use crate::{
     line::digits::{leading_digits, leading_number},
 };
 
-/// How many records are looked at for the shapes of one place.
+/// Maximum number of attempts to learn a shape per bucket.
 const MOST_TRIED: usize = 16;
 
-/// Most values of a line whose shape is remembered.
+/// Maximum number of varying parts in a shape.
 const MOST_SPANS: usize = 64;
 
-/// Most bytes of all shapes of a text, without what their lists keep in reserve. Lines beyond it are read the slow way.
+/// Maximum size of all shapes of a text, excluding spare capacity. Beyond it, new kinds of lines take the slower path.
 const MOST_BYTES: usize = 12 << 20;
 
-/// Most lines of a text that shapes remember, and most bytes of each.
+/// Maximum number of lines that the shapes of a text cache, and maximum bytes of each.
 const MOST_ALIKE: (usize, usize) = (2048, 512);
 
-/// What may stand between the words.
+/// The kind of value between the constant parts of a shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hole {
     /// Digits.
     Digits,
-    /// Digits behind `0x`.
+    /// Hex digits after `0x`.
     Hex,
-    /// The duration that counts.
+    /// The duration to record.
     Took,
-    /// The keys of an answer.
+    /// The number of keys in a response.
     Keys,
-    /// The bytes of an answer.
+    /// The size of a response in bytes.
     Bytes,
-    /// What is left of a string of JSON.
+    /// The content of a JSON string.
     Quoted,
-    /// Another value of JSON.
+    /// Any other JSON value.
     Value,
-    /// What is left of a string that stands in docker's.
+    /// The content of a JSON string inside Docker's string.
     QuotedTwice,
-    /// Another value there.
+    /// Any other JSON value inside Docker's string.
     ValueTwice,
-    /// Any text without brackets, up to the first place where the next words stand: so many bytes of them.
+    /// Any text without brackets, up to the next constant part. Holds the number of bytes of that part to search for.
     Text(usize),
-    /// The same without blanks.
+    /// Like `Text`, without spaces.
     Word(usize),
-    /// Both in docker's string.
+    /// Like `Text`, inside Docker's string.
     TextTwice,
-    /// See `TextTwice`.
+    /// Like `Word`, inside Docker's string.
     WordTwice,
 }
 
@@ -73,16 +72,16 @@ pub(super) struct Span {
     pub from: usize,
     pub to: usize,
     pub hole: Hole,
-    /// What the line names with it.
+    /// The named value that this part holds, if any.
     pub named: Option<Naming>,
 }
 
-/// What a line names, where others name another one.
+/// A named value that differs from line to line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Naming {
-    /// An address.
+    /// The remote address.
     Remote,
-    /// Why something failed: it has the port from which somebody tried to connect.
+    /// The error, which contains the source port.
     Error,
 }
 
@@ -92,68 +91,68 @@ impl Span {
     }
 }
 
-/// What a line of a shape says.
+/// The meaning of the lines of a shape.
 #[derive(Debug)]
 pub(super) struct Tells {
-    /// How it counts.
+    /// The properties of each line.
     pub again: Again,
     pub says: ShapeSays,
-    /// What such lines name, which is the same in all of them; none where nothing is named that counts.
+    /// The named values shared by all such lines; `None` if the sighting records none.
     pub names: Option<Vec<(&'static str, Box<str>)>>,
-    /// Whether the judge hears each of them, as lines that are read in full.
+    /// Whether the heuristics scan every such line, as they do fully parsed lines.
     pub is_aloud: bool,
 }
 
 impl Tells {
-    /// What lines say of which it is not known yet whether they name anything.
+    /// Creates a meaning whose named values are not known yet.
     pub(super) fn new(again: Again, says: ShapeSays) -> Self {
         Self { again, says, names: None, is_aloud: false }
     }
 }
 
-/// What lines of a shape say.
+/// The message in the lines of a shape.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum ShapeSays {
-    /// Nothing that the catalogue knows.
+    /// No known message.
     Nothing,
-    /// What is counted there, and nothing else.
+    /// A message that only updates this sighting.
     Counts(Seat),
-    /// Each something of its own, in the same words: these begin so many bytes behind the date, and so many stand between them and the line's end.
+    /// A wording that is matched again in each line. Holds its distance in bytes from the date and from the end of the line.
     Words(SameWording, usize, usize),
 }
 
-/// A shape. What each line needs stands first and together: hundreds of shapes do not stay in the processor's nearest memory.
+/// A shape. The fields needed for every line come first, because hundreds of shapes do not fit in the CPU's nearest cache.
 #[derive(Debug)]
 #[repr(C)]
 pub(super) struct Shape {
-    /// Behind the record's own date, up to the first hole.
+    /// The text from the record's date to the first placeholder.
     first: Words,
-    /// Up to that date.
+    /// The text before the record's date.
     begin: Words,
-    /// Lines in which only digits differ from an earlier one, as in most.
+    /// A cached line, for the common case that only digits differ.
     other_digits: OtherDigits,
-    /// Where its last line is kept for the judge.
+    /// The sample slot that keeps the last line for the heuristics.
     pub kind: Option<KindAt>,
     /// The position of its last line in the sequence of recent shapes.
     pub last_index: Option<usize>,
     pub tells: Tells,
-    /// Holes, each with the words behind it.
+    /// The placeholders, each with the constant text after it.
     steps: Box<[Step]>,
-    /// Where the address and the error stand in lines that differ in digits alone; none until one is remembered.
+    /// The ranges of the address and the error in the cached line; `None` until a line is cached.
     named: Option<Box<[Option<Place>; 2]>>,
-    /// Where the holes of the wording are in them, once that is known.
+    /// The positions of the wording's placeholders in the cached line, once known.
     pub fit: Option<Box<Fit<'static>>>,
 }
 
-/// From where to where something stands.
+/// A byte range.
 type Place = (usize, usize);
 
-/// Where a shape stands.
+/// Identifies a shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ShapeAt {
-    /// The number of its header.
+    /// The ID of its header.
     pub header: usize,
-    /// Its place among the shapes of that.
+    /// Its index among that header's shapes.
     pub shape: usize,
 }
 
@@ -161,29 +160,28 @@ pub(super) struct ShapeAt {
 struct Step {
     hole: Hole,
     named: Option<Naming>,
-    /// What stands behind the hole.
+    /// The constant text after the placeholder.
     words: Words,
-    /// The beginning of that which is looked for, where the hole may be any text.
+    /// The prefix of that text to search for, if the placeholder is free text.
     sought: Box<[u8]>,
 }
 
-/// What was found in a line.
+/// The result of matching a line against a shape.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Found {
-    /// How far it goes.
+    /// The offset at which the match ends.
     pub end: usize,
-    /// Whether all stands where it does in the line that its shape remembers.
+    /// Whether all positions are the same as in the shape's cached line.
     pub is_alike: bool,
     pub amounts: Amounts,
-    /// Where the address stands that it names.
+    /// The range of the remote address.
     pub remote: Option<Place>,
-    /// Where the error stands.
+    /// The range of the error.
     pub error: Option<Place>,
 }
 
 impl Shape {
-    /// Of a record that ends with its line, where its own date stands in it, and what may differ behind that, in its order. `is_wrapped` says that such
-    /// records stand in docker's string.
+    /// Builds the shape of a record that extends to the end of its line. `date` is the range of its date, `spans` are the varying parts after it in order, and `is_wrapped` means that such records are inside Docker's string.
     pub(super) fn of(record: &str, date: (usize, usize), spans: &[Span], tells: Tells, is_wrapped: bool) -> Option<Self> {
         if spans.len() > MOST_SPANS {
             return None;
@@ -220,30 +218,30 @@ impl Shape {
         })
     }
 
-    /// What lines of this shape name, with the address and the error of the one at hand.
+    /// Returns the shape's named values, with the address and error of the current line.
     pub(super) fn named<'n>(&'n self, remote: Option<&'n str>, error: Option<&'n str>) -> Option<Named<'n>> {
         let names = self.tells.names.as_ref()?.iter().map(|(name, text)| (*name, &**text));
         Some(Named::of(names.chain(remote.map(|remote| ("remote", remote))).chain(error.map(|error| ("error", error)))))
     }
 
-    /// Whether a text has this shape from behind its date to the end of its line; then `found` tells what stands in it.
+    /// Whether the text from the date to the end of the line has this shape. If so, fills `found`.
     fn is_of(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) -> bool {
-        // Words are not met right at the end of what is held.
+        // Literals cannot be matched at the very end of the buffer.
         if let Some(length) = self.other_digits.begins(text).filter(|length| text.len() >= length + CHUNK) {
             let [remote, error] = self.named.as_deref().filter(|_| self.tells.names.is_some()).copied().unwrap_or_default();
             *found = Found { end: length - 1, is_alike: true, amounts: Amounts::default(), remote, error };
             return true;
         }
-        // In docker's string the line's end is escaped.
+        // In Docker's string the newline is escaped.
         let is_met = self.meet(text, found, |_, _| {}).is_some() && matches!(text.get(found.end), Some(b'\n' | b'\\'));
-        // Amounts are read in each line.
+        // Lines with amounts are not cached, because these must be parsed each time.
         if is_met && self.other_digits.miss() && found.end < MOST_ALIKE.1 && found.amounts == Amounts::default() {
             self.remember(text, found, remembered);
         }
         is_met
     }
 
-    /// Remembers a line that has this shape, in the place of the last one or as one more of so many.
+    /// Caches a line of this shape, replacing the previous one or counting towards the limit.
     #[cold]
     fn remember(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) {
         if self.named.is_none() && *remembered >= MOST_ALIKE.0 {
@@ -252,7 +250,7 @@ impl Shape {
         *remembered += usize::from(self.named.is_none());
         let mut parts = Vec::new();
         self.meet(text, found, |step, part| {
-            // Other digits could be what is looked for, or another sign that is escaped.
+            // Other digits could match the searched text or form a different escape.
             let has_escape = text.get(part.clone()).is_some_and(|part| part.windows(2).any(|pair| pair == b"\\u"));
             parts.extend((!has_escape && !step.sought.iter().any(u8::is_ascii_digit)).then_some(part));
         });
@@ -261,7 +259,7 @@ impl Shape {
         (self.named, self.fit) = (Some(Box::new([found.remote, found.error])), None);
     }
 
-    /// Whether a text begins with its words and what may stand between them; `each` is told where that stands.
+    /// Matches the start of a text against the shape, and calls `each` with the range of every placeholder.
     #[inline]
     fn meet(&self, text: &[u8], found: &mut Found, mut each: impl FnMut(&Step, Range<usize>)) -> Option<()> {
         let mut rest = self.first.behind(text)?;
@@ -303,7 +301,7 @@ impl Shape {
     }
 }
 
-/// Where a string ends that was opened before. One that counts has nothing escaped.
+/// Returns the offset of the closing quote of an open string. With `is_plain`, for values that are recorded, any escape fails.
 #[inline]
 fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
     let mut at = 0;
@@ -325,7 +323,7 @@ pub(super) struct Shapes {
     all: Vec<Shape>,
     places: Vec<Alike>,
     telling: Telling,
-    /// The bytes of these, and of those of all headers.
+    /// The size of these shapes; `all_bytes` is the total for all headers.
     bytes: usize,
     all_bytes: Rc<Cell<usize>>,
 }
@@ -336,33 +334,32 @@ impl Drop for Shapes {
     }
 }
 
-/// Shapes whose records begin alike.
+/// The shapes whose records have the same hash.
 #[derive(Debug, Default)]
 struct Alike {
-    /// Their places, of which so many are taken.
+    /// The indices of the shapes, and how many are in use.
     shapes: ([u16; MOST_TRIED], u8),
-    /// How many records were looked at for theirs: some have none that others share.
+    /// The number of attempts to learn a shape. Some records yield none that others share.
     tried: u8,
 }
 
 impl Shapes {
-    /// None yet.
+    /// Creates an empty set.
     pub(super) fn new(telling: Telling, all_bytes: &Rc<Cell<usize>>) -> Self {
         Self { all: Vec::new(), places: Vec::new(), telling, bytes: 0, all_bytes: Rc::clone(all_bytes) }
     }
 
-    /// How many there are.
+    /// Returns the number of shapes.
     pub(super) fn count(&self) -> usize {
         self.all.len()
     }
 
-    /// One of them.
+    /// Returns a shape by its index.
     pub(super) fn at(&mut self, at: usize) -> Option<&mut Shape> {
         self.all.get_mut(at)
     }
 
-    /// The place of the shape that a record has whose date stands there; the expected one is tried first. `found` tells what stands in it, from behind
-    /// the date on. `remembered` counts the lines that shapes remember.
+    /// Returns the index of the record's shape, trying `expected` first. Fills `found` with offsets from the end of `date`. `remembered` counts the lines that shapes cache.
     #[inline(always)]
     pub(super) fn find(
         &mut self,
@@ -373,7 +370,7 @@ impl Shapes {
         remembered: &mut usize,
     ) -> Option<usize> {
         let text = record.get(date.1..)?;
-        // A record whose date stands at the same place begins as far before it.
+        // If the date is at the same offset, the text before it has the same length.
         let mut is_it = |at: usize| {
             let shape = self.all.get_mut(at).filter(|shape| shape.first.may_begin(text) && shape.begin.behind(record).is_some());
             shape.is_some_and(|shape| shape.is_of(text, found, remembered))
@@ -385,7 +382,7 @@ impl Shapes {
         alike.iter().take((*count).into()).map(|at| usize::from(*at)).find(|at| Some(*at) != expected && is_it(*at))
     }
 
-    /// The place for the shape of one more record, if there is room. `text` is what stands behind its date.
+    /// Reserves a bucket for one more shape, if the limits allow. `text` is the record after its date.
     pub(super) fn room(&mut self, text: &[u8]) -> Option<Room> {
         self.places.resize_with(PLACES, Alike::default);
         let at = self.telling.place(text).filter(|_| self.all_bytes.get() < MOST_BYTES)?;
@@ -394,7 +391,7 @@ impl Shapes {
         Some(Room(at))
     }
 
-    /// Remembers the shape of a record of so many bytes.
+    /// Stores the shape of a record of `length` bytes.
     pub(super) fn learn(&mut self, Room(at): Room, shape: Shape, length: usize) {
         if let Some(Alike { shapes: (alike, count), .. }) = self.places.get_mut(at)
             && let (Some(place), Ok(at)) = (alike.get_mut(usize::from(*count)), self.all.len().try_into())
@@ -408,6 +405,6 @@ impl Shapes {
     }
 }
 
-/// A place for a shape.
+/// The index of a bucket reserved for a new shape.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Room(usize);

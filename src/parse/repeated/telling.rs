@@ -1,27 +1,27 @@
-//! Which bytes of a record tell apart what it may say: the place where its shape is remembered.
+//! Hashes the distinguishing bytes of a record to the bucket that stores its shape.
 
 use crate::catalog::messages::compare::behind;
 
-/// How many places there are.
+/// The number of buckets.
 pub(super) const PLACES: usize = 256;
 
-/// Which bytes of a record tell its shapes apart, from behind its date on.
+/// Selects the bytes after the date that distinguish the shapes of a format.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Telling {
-    /// The end of zap's caller, with its line: `","caller":"etcdserver/util.go:170"`. All lines of raft's have one caller, and are told apart by their words.
+    /// The end of zap's caller with its line number: `","caller":"etcdserver/util.go:170"`. All raft lines share one caller, so their message is used instead.
     Caller,
-    /// The same in docker's string: `\",\"caller\":\"etcdserver/util.go:170\"`.
+    /// The caller inside Docker's string: `\",\"caller\":\"etcdserver/util.go:170\"`.
     CallerTwice,
-    /// The first words of capnslog, but for their numbers: ` W | etcdserver: read-only range`.
+    /// The first words of a capnslog line, ignoring digits: ` W | etcdserver: read-only range`.
     BehindLevel,
-    /// The first words of raft's own logger behind a member's id, but for their numbers: ` INFO: 8e9e05c52164694d became follower`.
+    /// The words after the member ID in raft's own format, ignoring digits: ` INFO: 8e9e05c52164694d became follower`.
     BehindId,
-    /// The first words, but for their numbers.
+    /// The first words, ignoring digits.
     Words,
 }
 
 impl Telling {
-    /// A place for what stands there. It only spreads them.
+    /// Returns the bucket for a text. Different shapes may share a bucket.
     #[inline]
     pub(super) fn place(self, text: &[u8]) -> Option<usize> {
         const LENGTH: usize = 16;
@@ -40,16 +40,16 @@ impl Telling {
     }
 }
 
-/// How zap's lines of raft's go on behind the date. Then a member's id follows, mostly of sixteen digits.
+/// The text after the date in raft's zap lines. A member ID follows, usually of sixteen digits.
 const OF_RAFT: &[u8] = br#"","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":""#;
 
-/// A place for a number.
+/// Maps a hash to a bucket.
 #[inline]
 fn place_of(number: u64) -> Option<usize> {
     usize::try_from(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (u64::BITS - PLACES.ilog2())).ok()
 }
 
-/// A number for the first words of a line, but for their numbers.
+/// Hashes the first words of a line, ignoring digits.
 fn first_words(text: &[u8]) -> Option<u64> {
     const MOST: usize = 32;
     let begin = text.get(..MOST).unwrap_or(text);
@@ -62,13 +62,13 @@ fn first_words(text: &[u8]) -> Option<u64> {
     (!line.is_empty()).then(|| words.iter().chain([&last]).fold(0, sum))
 }
 
-/// Whether nothing but a path stands there, as at the beginning of a frame of a stack: many of these begin with the same folders.
+/// Whether the text is only a path, as at the start of a stack frame. Many frames share their first folders.
 fn is_path(begin: &[u8]) -> bool {
     let begin = begin.trim_ascii_start();
     memchr::memchr(b'/', begin).is_some() && memchr::memchr(b' ', begin).is_none()
 }
 
-/// The path and what is called there, up to the first address: `github.com/coreos/bbolt.(*DB).freepages(0x`.
+/// Returns the path and function name, up to the first address: `github.com/coreos/bbolt.(*DB).freepages(0x`.
 fn path(text: &[u8]) -> &[u8] {
     const MOST: usize = 96;
     let text = text.get(..MOST).unwrap_or(text);
@@ -76,7 +76,7 @@ fn path(text: &[u8]) -> &[u8] {
     text.get(..end.unwrap_or(text.len())).unwrap_or(text)
 }
 
-/// Eight bytes with a zero for each digit, and for the few signs behind the nine.
+/// Replaces each digit in eight bytes with `0`, and likewise the six characters after `9`.
 #[inline]
 pub(super) fn but_for_digits(word: u64) -> u64 {
     const ONES: u64 = 0x0101_0101_0101_0101;
@@ -96,11 +96,11 @@ mod tests {
         assert_eq!(behind("trace[1063760554] range"), behind("trace[9999999999] range"));
         assert_ne!(behind("trace[1063760554] range"), behind("saved snapshot at index 7"));
         assert_eq!(place(Telling::Words, "compact 1000385 and more"), place(Telling::Words, "compact 9876543 and more"));
-        // Each line of the source says something else.
+        // Each source line logs a different message.
         let caller = |line: u32| place(Telling::Caller, &format!(r#"","caller":"etcdserver/server.go:{line}","msg":"x""#));
         assert_ne!(caller(2047), caller(2088));
         assert_eq!(place(Telling::Words, "main.main()"), place(Telling::Words, "main.main()\nand the next line"));
-        // What is called is told apart, and not with which arguments.
+        // The function matters, its arguments do not.
         let frame = |call: &str| place(Telling::Words, &format!("github.com/coreos/etcd/etcdserver.{call}, 0x1)\nmore"));
         assert_eq!(frame("newBackend(0xc0000e8000"), frame("newBackend(0xc00014a0f0"));
         assert_ne!(frame("newBackend(0xc0000e8000"), frame("openBackend(0xc0000e8000"));

@@ -1,4 +1,4 @@
-//! What may differ in a line that says the same as one that was read: of a record its fields tell that, of a text its wording.
+//! Determines which parts of a line may differ in other lines with the same meaning: the fields of a zap record, or the placeholders of a wording.
 
 use super::{
     super::logbook::COUNTED,
@@ -10,15 +10,15 @@ use crate::{
     text::is_number,
 };
 
-/// What an answer's size is told by.
+/// The labels of a response's key count and size.
 const KEYS: &str = "range_response_count:";
 const BYTES: &str = "size:";
 
-/// A record of a line, and what was found of it so far.
+/// A record and its varying parts found so far.
 pub(super) struct VaryingParts<'t> {
     text: &'t str,
     pub spans: Vec<Span>,
-    /// What it names, that counts.
+    /// The constant named values that the sighting records.
     pub names: Vec<(&'static str, Box<str>)>,
 }
 
@@ -27,7 +27,7 @@ impl<'t> VaryingParts<'t> {
         Self { text, spans: Vec::new(), names: Vec::new() }
     }
 
-    /// The numbers of a part of it may be others.
+    /// Marks the numbers in a range as varying.
     pub(super) fn numbers(&mut self, from: usize, to: usize) -> Option<()> {
         let part = self.text.as_bytes().get(from..to)?;
         let mut at = 0;
@@ -41,7 +41,7 @@ impl<'t> VaryingParts<'t> {
         Some(())
     }
 
-    /// The same, and numbers like `0xc0001a2070`, of a text that begins at a place of it.
+    /// Marks decimal and hexadecimal (`0xc0001a2070`) numbers as varying, in a text at offset `from` of the record.
     pub(super) fn figures(&mut self, from: usize, text: &str) -> Option<()> {
         const HEX: &str = "0x";
         let mut at = 0;
@@ -54,7 +54,7 @@ impl<'t> VaryingParts<'t> {
         self.numbers(from + at, from + text.len())
     }
 
-    /// Something that counts, by its role and its name. None where it takes more than a look to know what it says.
+    /// Marks a capture that the sighting records. Returns `None` if the fast path cannot interpret it.
     pub(super) fn counted(
         &mut self,
         role: Role,
@@ -68,11 +68,11 @@ impl<'t> VaryingParts<'t> {
             Role::Count if is_number(text) => self.spans.push(Span::new(from, to, Hole::Keys)),
             Role::Size if is_number(text) => self.spans.push(Span::new(from, to, Hole::Bytes)),
             Role::Result => self.size(text, from)?,
-            // Of addresses each line has another one.
+            // The remote address differs in each line.
             Role::Name if name == "remote" => {
                 self.spans.push(Span { named: Some(Naming::Remote), ..Span::new(from, to, free?) });
             }
-            // The same of errors, where they may be told apart from what follows.
+            // So may the error, if its end can be found.
             Role::Name if name == "error" && free.is_some() => {
                 self.spans.push(Span { named: Some(Naming::Error), ..Span::new(from, to, free?) });
             }
@@ -83,7 +83,7 @@ impl<'t> VaryingParts<'t> {
         Some(())
     }
 
-    /// `range_response_count:500 size:1048576`, or the bytes alone behind other words.
+    /// Marks the numbers in `range_response_count:500 size:1048576`, or only the size after other text.
     fn size(&mut self, result: &str, from: usize) -> Option<()> {
         let (before, bytes) = result.rsplit_once(BYTES)?;
         if !is_number(bytes) || before.contains(BYTES) {
@@ -102,8 +102,7 @@ impl<'t> VaryingParts<'t> {
     }
 }
 
-/// What may differ in a text whose wording is read in each line: what stands in its holes, but for ids, of which there are few. It begins at a place of the
-/// record.
+/// Marks the placeholders of a wording that is matched again in each line. IDs stay fixed, because there are few. The text is at offset `from` of the record.
 pub(super) fn of_holes(varying: &mut VaryingParts<'_>, from: usize, text: &str, fit: &Fit<'_>, scope: Scope) -> Option<()> {
     if text.contains('{') {
         return None;
@@ -120,8 +119,7 @@ pub(super) fn of_holes(varying: &mut VaryingParts<'_>, from: usize, text: &str, 
     Some(())
 }
 
-/// What may stand in a hole of a wording that a text has behind so many bytes, if others may have other words there. What such a hole does not take in
-/// this text is no reason to read the next one like it in full: then only numbers may differ.
+/// Returns the pattern for a placeholder that may hold any text, in a wording at offset `begin`. Returns `None` if this text does not fit the pattern; then only numbers may vary, which still avoids a full parse.
 fn free_hole(scope: Scope, hole: &InHole, begin: usize, text: &str) -> Option<Hole> {
     let (told, below, free) = match scope {
         Scope::Texts(told) => (told, b' ', Hole::Text(hole.behind)),
@@ -129,14 +127,13 @@ fn free_hole(scope: Scope, hole: &InHole, begin: usize, text: &str) -> Option<Ho
         Scope::Words(told) if hole.name != Some("error") => (told, b' ' + 1, Hole::Word(hole.behind)),
         _ => return None,
     };
-    // A hole at the very start is one word, which others may not have.
+    // A placeholder at the very start must be one word, which other lines may violate.
     let is_free = hole.from > 0 && hole.behind > 0 && begin + hole.from >= told;
     let there = text.as_bytes().get(begin + hole.from..begin + hole.to)?;
     (is_free && there.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'['))).then_some(free)
 }
 
-/// What may differ in a text without a wording, of which an address may be a part, as in a frame of a stack: each crash has other ones. It begins at a
-/// place of the record.
+/// Marks the numbers and addresses of a stack frame, which differ in each crash. The frame is at offset `from` of the record.
 pub(super) fn of_frame(varying: &mut VaryingParts<'_>, from: usize, frame: &str) -> Option<()> {
     Scope::of(frame, None)?;
     varying.figures(from, frame)
@@ -147,9 +144,9 @@ fn is_id(text: &str) -> bool {
     text.len() >= SHORTEST && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// What may differ in a text that has a wording, or in one that has none. `from` is where it begins in the record.
+/// Marks the varying parts of a message, with or without a known wording. `from` is its offset in the record.
 pub(super) fn of_words(varying: &mut VaryingParts<'_>, from: usize, words: &str, fit: Option<&Fit<'_>>) -> Option<()> {
-    // What has a brace may be JSON, by its place in the line.
+    // A text with a brace may be JSON, depending on its position in the line.
     if words.contains('{') {
         return None;
     }

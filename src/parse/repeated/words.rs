@@ -1,13 +1,13 @@
-//! Words that are held against many texts: sixteen bytes at a time, without a loop where there are few, as mostly.
+//! Matches a literal prefix against many texts, sixteen bytes at a time. Short literals, the usual case, need no loop.
 
-/// Words.
+/// A literal prepared for fast prefix matching.
 #[derive(Debug)]
 pub(super) struct Words {
-    /// The first bytes, and which of them count: most words have no more.
+    /// The first chunk and a mask of its used bytes. Most literals fit in it.
     first: (Chunk, Chunk),
-    /// The last bytes of longer words. They may be among the others too.
+    /// The last chunk of a longer literal. It may overlap the others.
     last: Chunk,
-    /// What stands between these.
+    /// The chunks between the first and the last.
     between: Box<[Chunk]>,
     length: usize,
 }
@@ -18,13 +18,13 @@ type Chunk = u128;
 pub(super) const CHUNK: usize = size_of::<Chunk>();
 
 impl Words {
-    /// Of a text.
+    /// Prepares a literal.
     pub(super) fn new(text: &[u8]) -> Self {
         let (chunks, rest) = text.as_chunks::<CHUNK>();
         let mut short = [0; CHUNK];
         short.iter_mut().zip(rest).for_each(|(to, byte)| *to = *byte);
         let counts = Chunk::MAX.checked_shr(u32::try_from(8 * (CHUNK - rest.len())).unwrap_or_default()).unwrap_or_default();
-        // The last sixteen bytes are compared by themselves.
+        // The last sixteen bytes are compared separately.
         let between = (text.len().saturating_sub(1) / CHUNK).saturating_sub(1);
         let mut chunks = chunks.iter().map(|chunk| Chunk::from_le_bytes(*chunk));
         Self {
@@ -35,13 +35,13 @@ impl Words {
         }
     }
 
-    /// Whether a text may begin with them, by their last bytes.
+    /// Whether a text may begin with the literal, checking only the last chunk.
     #[inline]
     pub(super) fn may_begin(&self, text: &[u8]) -> bool {
         text.get(..self.length).and_then(<[u8]>::last_chunk).is_none_or(|last| Chunk::from_le_bytes(*last) == self.last)
     }
 
-    /// What stands behind them in a text that begins with them. None also where hardly anything does: a text that ends there is left to others.
+    /// Returns the rest of a text that begins with the literal. Also returns `None` for a text shorter than one chunk, which is left to the slow path.
     #[inline]
     pub(super) fn behind<'t>(&self, text: &'t [u8]) -> Option<&'t [u8]> {
         let (first, rest) = text.split_first_chunk()?;

@@ -1,4 +1,4 @@
-//! The command lines of etcd that one passage of a text has.
+//! Collects the etcd command lines of one passage.
 
 use crate::{
     bundle::Quote,
@@ -8,21 +8,21 @@ use crate::{
     },
 };
 
-/// Most command lines of one passage.
+/// Maximum number of command lines per passage.
 const MOST_FLAGS: usize = 256;
 
-/// Keeps a command line; of those that a log tells, the first and the last of each: a member that ends again and again tells its own at each start.
+/// Stores a command line. Of identical ones from a log, keeps only the first and the last: a crash-looping member logs it at each start.
 pub(super) fn keep_flags(all: &mut Vec<Said<EtcdFlags>>, said: Said<EtcdFlags>) {
     let is_same = |other: &Said<EtcdFlags>| said.what.origin == Origin::Log && other.what == said.what;
     let again = all.iter().enumerate().filter(|(_, other)| is_same(other)).nth(1).map(|(at, _)| at);
-    // The newest counts most.
+    // Always keep the newest, which matters most.
     if let Some(at) = again.or((all.len() >= MOST_FLAGS).then(|| all.len() - 1)) {
         all.remove(at);
     }
     all.push(said);
 }
 
-/// The same for the newest one of a log, where the next start has it too.
+/// Records that the newest command line of a log was logged again at `quote`.
 pub(super) fn keep_flags_again(all: &mut Vec<Said<EtcdFlags>>, quote: Quote) {
     let Some((last, before)) = all.split_last_mut() else { return };
     if before.iter().any(|other| other.what == last.what) {

@@ -1,4 +1,4 @@
-//! Lines that pass by most readers, since what stands before them, or what they look like, tells that only one of them would take them.
+//! Fast paths for lines whose context or form shows that only one parser can accept them.
 
 use std::ops::Range;
 
@@ -8,23 +8,23 @@ use crate::{
     parse::repeated::Sample,
 };
 
-/// How much of a block was taken.
+/// The amount consumed from a block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Taken {
-    /// Bytes, line ends among them.
+    /// The number of bytes, including newlines.
     pub bytes: usize,
-    /// Lines.
+    /// The number of lines.
     pub lines: u64,
 }
 
-/// What a line is that needs no full reading.
+/// The result of a fast path for one line.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Quick {
-    /// It was understood.
+    /// The line was understood.
     Known,
-    /// It was not.
+    /// The line was not understood.
     Unknown,
-    /// Nothing stands there.
+    /// The line is blank.
     Blank,
 }
 
@@ -33,14 +33,14 @@ fn line_at<'b>(block: &Block<'b>, (number, place): &(u64, Range<usize>)) -> Opti
 }
 
 impl Reader {
-    /// Takes as many lines of a block as need no full reading.
+    /// Consumes the leading lines of a block that need no full parse.
     pub fn run(&mut self, block: &Block<'_>) -> Taken {
         self.aloud.clear();
         match self.behind {
             _ if self.is_full || !self.is_calm() => Taken::default(),
             Behind { log: true, .. } => self.run_of_log(block),
             Behind { metrics: true, .. } => self.run_of(block, Self::sample),
-            // Below its header the reader of `ps` counts all lines.
+            // After its header, the `ps` parser must count all lines.
             Behind { row: Some(last), .. } if self.passage.ps.header.is_none() => {
                 self.run_of(block, |reader, line| reader.row(row(line.text()).filter(|next| next.is_like(last))?, line))
             }
@@ -48,13 +48,12 @@ impl Reader {
         }
     }
 
-    /// Keeps what is needed of the lines that runs took of a block: before the next one.
+    /// Copies out the needed lines of a block. Call this before the next block.
     pub fn leave(&mut self, block: &Block<'_>) {
         self.repeated.leave(block, &mut self.extract.logbook);
     }
 
-    /// Takes the first part of a text, if it is nothing but metrics, or nothing but rows of the kernel's files, as most of a bundle's files are. If it
-    /// is something else, this reader is spoilt, and another one must begin anew.
+    /// Consumes the first part of a text if it has only metrics or only rows of kernel files, as most files of a bundle do. On `None`, discard this reader and start again with a new one.
     pub fn begin(&mut self, block: &Block<'_>) -> Option<Taken> {
         let is_metrics = block.text.starts_with("# ");
         let mut opening = Opening::default();
@@ -70,13 +69,12 @@ impl Reader {
         (taken.bytes == block.text.len() && !self.is_full).then_some(taken)
     }
 
-    /// The lines of the last run that somebody hears in a long text, too, by their numbers and places: the first of each kind, those in which etcd tells
-    /// its arguments once more, and those that only look like one that was read in full.
+    /// Returns the numbers and byte ranges of the last run's lines that the heuristics scan even in a long text: the first of each kind, repeats of etcd's arguments, and lines whose shape was learned from a fully parsed unknown line.
     pub fn aloud(&self) -> &[(u64, Range<usize>)] {
         &self.aloud
     }
 
-    /// The last line of each kind that came again in a run, with its number.
+    /// Returns the last line of each kind that was repeated in a run.
     pub fn lasts(&self) -> Vec<Sample<'_>> {
         self.repeated.lasts()
     }
@@ -92,7 +90,7 @@ impl Reader {
         Taken { bytes, lines }
     }
 
-    /// Behind a line of metrics, or a row, every other reader has closed what it had open.
+    /// Consumes lines while `take` accepts them. After a metrics line or a row, no other parser has anything open.
     fn run_of(&mut self, block: &Block<'_>, mut take: impl FnMut(&mut Self, Line<'_>) -> Option<Quick>) -> Taken {
         let (mut taken, mut known, mut blank) = (Taken::default(), 0, 0);
         for text in block.whole_lines() {

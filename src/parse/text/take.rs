@@ -1,4 +1,4 @@
-//! Which reader takes a line, and what is kept of it.
+//! Dispatches a line to the parser that accepts it.
 
 use super::{
     Behind, Reader,
@@ -20,11 +20,11 @@ use crate::{
     },
 };
 
-/// Most settings of raft's clock of one passage; a member has two.
+/// Maximum number of raft timing settings per passage; a member has two.
 const MOST_SETTINGS: usize = 64;
 
 impl Reader {
-    /// Offers a line to the readers. Those with the strictest shape come first; a line of a server's log is never an answer.
+    /// Offers a line to the parsers, strictest format first. A server's log line is never etcdctl output.
     pub(super) fn take(&mut self, line: Line<'_>) -> bool {
         self.screens.look_at(line);
         self.reported.line(line);
@@ -91,7 +91,7 @@ impl Reader {
 
     fn take_service(&mut self, line: Line<'_>) -> bool {
         let is_one = self.passage.services.line(line);
-        // systemd shows how it started the process, be it that it has ended.
+        // systemd shows the command line even after the process has exited.
         if is_one && line.text().contains("ExecStart=") {
             self.setups.line(line);
         }
@@ -125,7 +125,7 @@ impl Reader {
             Some(container) if read.process.is_none() => LogLine { process: Some(container.raw()), ..read },
             _ => read,
         };
-        // klog and others write JSON too; only what has a message or etcd's keys is a log.
+        // klog and others write JSON too; require a message or a level.
         if matches!(&read.body, Body::Zap(zap) if zap.msg.is_empty() && zap.level.is_none()) {
             return false;
         }
@@ -136,13 +136,13 @@ impl Reader {
         is_kept
     }
 
-    /// Learns from a line of a log how the next ones may look.
+    /// Trains the fast path on a log line.
     fn learn(&mut self, line: Line<'_>, read: &LogLine<'_>) {
         self.behind = Behind { log: true, text: matches!(read.body, Body::Text(_)), ..Behind::default() };
         self.repeated.learn(line.text(), None, read, Wrap::Bare, self.passage.host.as_ref());
     }
 
-    /// The same of one that a container's runtime wrapped.
+    /// Like [`Self::learn`], for a line wrapped by a container runtime.
     pub(super) fn learn_wrapped(&mut self, line: Line<'_>, inner: &str, read: &LogLine<'_>) {
         self.behind.log = true;
         let (inner, wrap) = if line.text().starts_with('{') { (Some(inner), Wrap::Docker) } else { (None, Wrap::Cri) };
@@ -169,7 +169,7 @@ impl Reader {
         }
     }
 
-    /// A log line behind some prose: `error: Aug 28 09:36:01 host etcd: …`.
+    /// Parses a log line that follows prose: `error: Aug 28 09:36:01 host etcd: …`.
     fn take_quoted_log(&mut self, line: Line<'_>) -> bool {
         let Some(inner) = find_syslog(line.text()).filter(|at| *at > 0).and_then(|at| line.text().get(at..)) else {
             return false;
@@ -177,13 +177,13 @@ impl Reader {
         self.take_log(line.with_text(inner))
     }
 
-    /// A record with its own header inside a sentence, or behind a sign of markup; only one that the catalogue knows.
+    /// Parses a record inside a sentence or after markup, if it has a known message.
     fn take_quoted_record(&mut self, line: Line<'_>) -> bool {
         let Some(inner) = find_record(line.text()).and_then(|(from, to)| line.text().get(from..to)) else { return false };
         LogLine::read(inner).is_some_and(|read| read.message().is_some() && self.keep_log(line.with_text(inner), &read))
     }
 
-    /// Prose is nothing that is understood; what it quotes is kept apart from what logs say.
+    /// Records prose, which does not count as understood. Messages quoted in it are kept separate from logs.
     fn take_prose(&mut self, line: Line<'_>) -> bool {
         self.extract.prose.line(line);
         self.passage.metrics.names_only(line.text(), || Some(line.quote()));
