@@ -375,14 +375,14 @@ impl Log {
     }
 }
 
-/// What a message tells beside itself.
+/// The facts about a log that a message provides besides its sighting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::parse) struct Tells {
-    /// The ids of the member and of its cluster.
+    /// The member and cluster IDs.
     ids: bool,
-    /// The facts about a log that a message provides besides its sighting.
+    /// The member's name, addresses and settings.
     setup: bool,
-    /// Elections, the end of its log, or who belongs to the cluster.
+    /// Elections, the end of the raft log, or membership.
     raft: bool,
 }
 
