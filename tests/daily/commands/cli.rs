@@ -1,4 +1,4 @@
-//! The command line as its users meet it: exit codes, messages, outputs that fail.
+//! Tests the command line: exit codes, messages and failing outputs.
 
 use std::{
     io::Write,
@@ -43,7 +43,7 @@ fn with_stdin(arguments: &[&str], bytes: &[u8]) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program starts");
-    // A program that ends before it read all closes the pipe; that is its right.
+    // The program may exit before it has read everything, which closes the pipe.
     let _ = child.stdin.take().expect("a pipe").write_all(bytes);
     child.wait_with_output().expect("it ends")
 }
@@ -127,7 +127,7 @@ fn a_folder_of_which_nothing_may_be_read_is_no_empty_one() {
     let denied = |input: &Path| {
         let mut command = command(&own);
         command.current_dir(folder.path()).arg("analyze").arg(input);
-        // Root reads all the same.
+        // Root ignores file permissions.
         if rustix::process::geteuid().is_root() {
             command.uid(65_534).gid(65_534);
         }
@@ -151,7 +151,7 @@ fn no_report_is_written_over_what_it_is_made_from() {
     let log = file(folder.path(), "etcd.log", DOWN.as_bytes());
     let map = file(folder.path(), "map.json", b"{}");
     let (log, map, inputs) = (log.display().to_string(), map.display().to_string(), folder.path().display().to_string());
-    // Spelled otherwise it is the same file.
+    // A different spelling of the same path.
     let same = format!("{inputs}/./etcd.log");
     for arguments in [
         &["analyze", &log, "-o", &same][..],
@@ -257,7 +257,7 @@ fn a_reader_that_closes_the_pipe_is_no_error_of_any_command() {
             program().args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program starts");
         drop(child.stdout.take());
         let output = child.wait_with_output().unwrap();
-        // With -v it says how it is confined; a broken pipe is no word more.
+        // With `-v` the program reports its sandbox. A broken pipe must add no message.
         let told: Vec<String> = err(&output).lines().filter(|line| !line.contains("confined: ")).map(str::to_owned).collect();
         assert_eq!((code(&output), told), (0, Vec::new()), "{arguments:?}");
     }
@@ -271,7 +271,7 @@ fn completions_and_manual_pages_know_every_command() {
         .skip_while(|line| *line != "Commands:")
         .skip(1)
         .take_while(|line| !line.is_empty())
-        // What a command is for goes on in lines that stand further in.
+        // Skip the continuation lines of a description, which are indented further.
         .filter_map(|line| line.strip_prefix("  ").filter(|line| !line.starts_with(' '))?.split_whitespace().next())
         .filter(|word| *word != "help")
         .collect();
@@ -280,7 +280,7 @@ fn completions_and_manual_pages_know_every_command() {
         let script = out(&run(&["completions", shell]));
         assert!(commands.iter().all(|command| script.contains(command)), "{shell}");
     }
-    // What bash offers, by the words before the cursor; nothing means files.
+    // Returns bash's completions for a command line. An empty result means file completion.
     let script = out(&run(&["completions", "bash"]));
     let offered = |line: &str| {
         let words: Vec<String> = line.split(' ').map(|word| format!("'{word}'")).collect();
@@ -371,7 +371,7 @@ fn explain_knows_codes_and_alerts_and_rules_lists_them() {
     assert!(etcd_triage::rules::RULES.iter().all(|entry| rules.contains(entry.code.as_str())), "{rules}");
 }
 
-/// What a terminal of 72 columns shows, where somebody types `typed`.
+/// Runs the program in a 72-column terminal, types `typed`, and returns the screen text.
 fn on_terminal(arguments: &str, typed: &[u8]) -> String {
     let line = format!("stty cols 72; '{}' {arguments}", env!("CARGO_BIN_EXE_etcd-triage"));
     let mut child = command(Path::new("script"))

@@ -1,4 +1,4 @@
-//! `analyze --each`: inputs that have nothing to do with each other, a line for each.
+//! Tests `analyze --each`, which prints one JSON line for each independent input.
 
 #![expect(clippy::disallowed_methods, reason = "the program is run on files that are made here")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]

@@ -1,4 +1,4 @@
-//! What is gathered, held against what rules read.
+//! Checks that the collection plan matches the evidence that the rules read.
 
 #![expect(clippy::disallowed_methods, reason = "hosts are made up here")]
 
@@ -9,7 +9,7 @@ use etcd_triage::{
     rules::RULES,
 };
 
-/// Words of what rules say they read, and the rows that hold it.
+/// Phrases from the rules' `reads` lists, each with the bundle paths that provide that evidence.
 const READ_BY_RULES: &[(&str, &[&str])] = &[
     (
         "etcd log",
@@ -74,11 +74,10 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
     ("timedatectl", &["host/timedatectl.txt"]),
 ];
 
-/// Rows that the format of the bundle promises to people: which disk it is, and how busy; and whether etcd wants a login, by which the collector decides
-/// what else it asks.
+/// Bundle paths that no rule reads. The bundle format promises them to human readers: which disk etcd uses and how busy it is. `login.txt` shows whether etcd requires a login, which decides the collector's further requests.
 const READ_BY_PEOPLE: &[&str] = &["host/mounts.txt", "host/diskstats-1.txt", "host/diskstats-2.txt", "etcdctl/login.txt"];
 
-/// A host on which etcd runs as a unit.
+/// The files of a host that runs etcd as a systemd unit.
 const UNIT: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
     (
@@ -88,7 +87,7 @@ const UNIT: &[(&str, &str)] = &[
     ("proc/812/cgroup", "0::/system.slice/etcd.service\n"),
 ];
 
-/// A host of kubeadm: etcd and the API server are static pods.
+/// The files of a kubeadm host, where etcd and the API server are static pods.
 const POD: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
     ("proc/812/cmdline", "etcd\0--data-dir=/var/lib/etcd\0"),
@@ -98,7 +97,7 @@ const POD: &[(&str, &str)] = &[
     ("var/lib/kubelet/config.yaml", ""),
 ];
 
-/// The rows that are planned for a host with these tools and files.
+/// Returns the bundle paths planned for a host with these tools and files.
 fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
     let root = tempfile::tempdir().expect("a folder can be made");
     let write = |path: &str, text: &str| {
@@ -117,7 +116,7 @@ fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
     let options = Options { window, dial_timeout: time, command_timeout: time, ..Options::default() };
     let site = Site::look_below(root.path(), None);
     let mut plan = Plan::new(&site, &options);
-    // Beside the host what `--kubectl` adds: of a pod, and where none is found.
+    // Add the steps of `--kubectl`, both with a pod and with none found.
     plan.add_pods(&site, &Pods::default().example(), String::new(), &options);
     plan.add_pods(&site, &[], String::new(), &options);
     plan.steps.into_iter().map(|step| step.path).collect()

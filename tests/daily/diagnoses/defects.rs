@@ -1,4 +1,4 @@
-//! Tests made of the table of published defects: each is the cause where a release that has it shows its sign, and never on a release that is mended.
+//! Tests generated from the table of published defects. A defect is the cause when an affected release shows its sign, and never on a fixed release.
 
 use std::sync::Arc;
 
@@ -15,14 +15,14 @@ use crate::analysis::input_of;
 
 const CODE: &str = "version.known-bug";
 
-/// A row of the table with the texts that etcd prints.
+/// A row of `defects.tsv`.
 struct Row {
     id: &'static str,
     since: Vec<&'static str>,
     fixed: Vec<&'static str>,
     kind: &'static str,
     needs: Vec<&'static str>,
-    /// Texts and states, and whether they need what the defect needs beside them.
+    /// Log texts and states, each with whether it counts only if the defect's `needs` are also met.
     signs: Vec<(&'static str, bool)>,
 }
 
@@ -46,7 +46,7 @@ fn rows() -> Vec<Row> {
     rows.collect()
 }
 
-/// A line of etcd's log, the `second` after its start.
+/// Returns a JSON log line with the timestamp 16:00:`second`.
 fn line(second: usize, level: &str, rest: &str) -> String {
     format!("{{\"level\":\"{level}\",\"ts\":\"2026-11-22T16:00:{second:02}.929Z\",\"caller\":\"x/y.go:1\",{rest}}}\n")
 }
@@ -61,7 +61,7 @@ fn start(release: &str) -> String {
     )
 }
 
-/// What a log holds of a cluster that uses or met this.
+/// Returns log lines that show the feature or event `need`.
 fn used(need: &str) -> String {
     let msg = |text: &str| line(5, "info", &format!("\"msg\":\"{text}\""));
     match need {
@@ -93,7 +93,7 @@ fn flag(name: &str) -> String {
     line(5, "info", &format!("\"msg\":\"Running: \",\"args\":[\"etcd\",\"--name=db-1\",\"--{name}=x\"]"))
 }
 
-/// The line of a text or a state.
+/// Returns the log line that shows a sign, given as a text or a state.
 fn sign(text: &str) -> String {
     let said = match text {
         "(differ)" => "\"msg\":\"found hash mismatch\",\"revision-1\":39,\"hash-1\":1,\"revision-2\":39,\"hash-2\":2".to_owned(),
@@ -109,7 +109,7 @@ const TWICE: &str = "\
 91bc3c398fb3c146, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 ";
 
-/// The second one votes at first.
+/// Two member lists: db-2 is a voter in the first and a learner in the second.
 const DEMOTED: &str = "\
 8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false
@@ -118,7 +118,7 @@ $ etcdctl --endpoints=10.0.0.2:2379 member list
 91bc3c398fb3c146, unstarted, , http://10.0.0.2:2380, , true
 ";
 
-/// The member list that shows a state.
+/// Returns the member list that shows `state`, if it is a membership state.
 fn listed(state: &str) -> Option<String> {
     let rows = match state {
         "(doubled)" => TWICE,
@@ -128,7 +128,7 @@ fn listed(state: &str) -> Option<String> {
     Some(format!("$ etcdctl member list\n{rows}"))
 }
 
-/// Its end tells whether the second one is a learner.
+/// A member list that lacks its last cell. The caller appends whether db-2 is a learner.
 const LEFT: &str = "\
 8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, ";
@@ -138,7 +138,7 @@ fn judge(files: &[(&str, String)], knowledge: &Arc<Knowledge>) -> Diagnosis {
     analyze::judge(&read, &EN)
 }
 
-/// A log with the sign of a defect on a release, and what the defect needs where the sign alone tells nothing.
+/// Diagnoses evidence with a defect's sign on `release`. If `needs_more` is set, the log also meets the defect's `needs`.
 fn shown(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
     let needs: String = if needs_more { row.needs.iter().map(|need| used(need)).collect() } else { String::new() };
     let mut files = vec![];
@@ -157,7 +157,7 @@ fn shown(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
     judge(&files, &Knowledge::built_in())
 }
 
-/// How somebody tells of a sign that no program prints; one without words here fails the test of its row.
+/// Returns a user's description of a sign that no program prints. A sign that is missing here fails the test of its row.
 fn told(sign: &str) -> &'static str {
     match sign {
         "[removed-return]" => "Since yesterday's reboot the removed members are back in the list, and nothing can be written.",
@@ -180,7 +180,7 @@ fn accused(diagnosis: &Diagnosis) -> Vec<&str> {
     loud.flat_map(|finding| &finding.defects).map(|defect| defect.id.as_str()).collect()
 }
 
-/// What an old release left behind stops the next minor one.
+/// Returns the release that shows the defect. For an upgrade defect, that is the minor release after `release`.
 fn stopped(row: &Row, release: &str) -> String {
     if row.kind != "upgrade" {
         return release.to_owned();
@@ -198,11 +198,11 @@ fn a_defect_with_its_sign_is_the_cause_on_a_release_that_has_it() {
             for release in &row.since {
                 tried += 1;
                 let came = shown(row, text, *needs_more, &stopped(row, release));
-                // Two defects can print one text: either is right.
+                // Two defects can print the same text. Either one is accepted.
                 let alike =
                     |id: &&str| rows.iter().any(|other| other.id == *id && other.signs.iter().any(|(own, _)| own == text));
                 let is_named = accused(&came).iter().any(|id| *id == row.id || alike(id));
-                // A full disk is the cause there, and the defect makes a crash of it.
+                // The full disk is the cause; the defect only turns it into a crash.
                 let cause = if text.ends_with("no space left on device") { "disk.full" } else { CODE };
                 if came.verdict.primary.map(|code| code.as_str()) != Some(cause) || !is_named {
                     wrong.push(format!("{} on {release}, {text}: {:?}, {:?}", row.id, came.verdict.primary, accused(&came)));
@@ -245,7 +245,7 @@ fn an_upgrade_is_not_put_down_to_an_old_release_that_is_mended() {
     }
 }
 
-/// The names of the defects that a note tells of, where no other defect is known.
+/// Returns the defect ids in info findings, when `defect` is the only known defect.
 fn noted(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
     let mut only = (*Knowledge::built_in()).clone();
     only.defects = vec![defect.clone()].into();

@@ -1,4 +1,4 @@
-//! Whatever mail, chats, documents and terminals do to what was pasted, the answer is the same, and quotes are what stands in the file.
+//! Checks that reformatting by mail, chats, documents and terminals does not change the diagnosis, and that quotes match the file.
 
 use etcd_triage::diagnosis::{Code, Diagnosis};
 use proptest::{prelude::*, test_runner::RngSeed};
@@ -11,7 +11,7 @@ fn index(line: u64) -> usize {
     usize::try_from(line).expect("a line's number is small")
 }
 
-/// The answer to a text; every quote of it must stand where it is cited.
+/// Diagnoses `text` and asserts that every quote is on the line it cites.
 fn answer(text: &str) -> Diagnosis {
     let diagnosis = diagnose_file("paste.txt", text);
     let grounds = diagnosis.verdict.grounds.iter().flat_map(|ground| &ground.evidence);
@@ -39,7 +39,7 @@ fn same(disguised: &str) {
     assert_eq!(identities(&got), identities(&expected), "{disguised}");
 }
 
-/// What is known of the members and their disks, but for the places where it stands.
+/// Summarizes the members and measurements, without their source locations.
 fn identities(diagnosis: &Diagnosis) -> String {
     let members: Vec<_> =
         diagnosis.members.iter().map(|m| (&m.key, &m.id, &m.host, &m.addresses, &m.endpoints, m.health)).collect();
@@ -51,7 +51,7 @@ fn each_line(change: impl Fn(&str) -> String) -> String {
     PASTE.lines().map(|line| change(line) + "\n").collect()
 }
 
-/// As a terminal of so many columns shows it; an ideograph takes two.
+/// Wraps `text` like a terminal of `columns` columns. A non-ASCII character takes two.
 fn wrapped(text: &str, columns: usize) -> String {
     let mut out = String::new();
     for line in text.lines() {
@@ -74,7 +74,7 @@ fn in_entities(line: &str) -> String {
     line.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// A chat: each fence becomes a message, with the header that says who wrote it.
+/// Formats the paste as a chat: each code fence becomes a message header with the sender's name.
 fn as_chat() -> String {
     let headers = ["张三 14:03", "李四 2026/11/22 14:03:05", "张三 昨天 下午2:03", "[14:03] 王五:", "Alice, Nov 22, 2:03 PM"];
     let mut next = headers.iter().cycle();
@@ -169,7 +169,7 @@ fn a_wrapped_line_is_cited_with_all_its_lines() {
     assert_eq!(place.end_line(), place.line() + 1);
 }
 
-/// A session on a host that is no member, as people write it: an answer through kubectl over three lines, and the log of a pod.
+/// A typical session on a host that is not a member: a three-line `kubectl exec` command and a pod's log.
 const SESSION: &str = r#"ops@jump:~$ kubectl -n kube-system exec etcd-node1 -- etcdctl \
 >   --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379 \
 >   endpoint health

@@ -1,4 +1,4 @@
-//! The first customer's question, answered from what was pasted: does `wal: file not found` on one node hurt?
+//! Tests the first customer's paste and question: is `wal: file not found` on one node harmful?
 
 use etcd_triage::{
     analyze,

@@ -1,5 +1,4 @@
-//! A healthy verdict has to be earned: by a good answer of every voter, with nothing left that speaks against it. And what is harmless, or over, is no
-//! alarm.
+//! Tests the healthy verdict. It requires a healthy answer from every voter and no contrary evidence. Harmless or resolved problems raise no alarm.
 
 use etcd_triage::{
     diagnosis::{Code, Confidence, Diagnosis, Severity},
@@ -30,7 +29,7 @@ fn all_voters_answered_and_nothing_speaks_against_it() {
     let verdict = one(&format!("{MEMBERS}{HEALTHY}")).verdict;
     assert_eq!(verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"));
     assert!(verdict.headline.starts_with("All 3 members are healthy."), "{verdict:?}");
-    // Only a log tells of what comes and goes.
+    // Only a log reveals intermittent problems.
     assert_eq!(verdict.confidence, Confidence::Low);
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n";
     let verdict = diagnose_files(&[("a.txt", format!("{MEMBERS}{HEALTHY}")), ("journal.txt", log.to_owned())]).verdict;
@@ -55,7 +54,7 @@ fn the_only_member_is_healthy_that_writes_up_to_the_end_of_its_log() {
                  \"recovered-remote-peer-id\":\"b733f0822b44ee75\",\"recovered-remote-peer-urls\":[\"https://10.0.0.1:2380\"]";
     let of = |last: &str| one(&log(last, alone)).verdict;
     assert_eq!((of("19:10:20.300000").primary, of("19:10:20.300000").confidence), (Some(Code::HEALTHY), Confidence::Medium));
-    // Then nothing shows that it still writes.
+    // After a gap of four hours, nothing shows that the member still writes.
     assert_eq!(of("23:10:20.300000").confidence, Confidence::Low);
 }
 
@@ -125,7 +124,7 @@ fn what_a_sound_host_prints_is_no_trouble() {
         "etcdctl version: 3.5.30\nAPI version: 3.5\n",
         "{\"etcdserver\":\"3.6.5\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}\n",
         "/usr/local/bin/etcd --name etcd-1 --data-dir /var/lib/etcd/data --listen-peer-urls http://10.0.0.1:2380\n",
-        // The frames of Debian's etcdctl.
+        // Debian's etcdctl draws tables with these characters.
         "│        ID        │ STATUS  │  NAME  │       PEER ADDRS      │      CLIENT ADDRS     │ IS LEARNER │\n\
          ├──────────────────┼─────────┼────────┼───────────────────────┼───────────────────────┼────────────┤\n\
          │  5a4d6a3a2515bc2 │ started │ etcd-2 │ http://10.0.0.2:2380  │ http://10.0.0.2:2379  │      false │\n",
@@ -258,7 +257,7 @@ fn of_two_answers_the_newer_one_counts() {
     assert_eq!(found.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"), "{:?}", found.undecided);
 }
 
-/// Two answers of each member, by who asked.
+/// Returns two outputs of `endpoint health`, with the given latencies for db-3.
 fn answers(of_db_3: [&str; 2]) -> [String; 2] {
     of_db_3.map(|took| HEALTHY.replace("2.2ms", took))
 }
@@ -445,7 +444,7 @@ fn what_3_6_says_as_it_starts_and_stops_is_no_trouble() {
     for text in [
         r#"{"level":"error","ts":"2026-12-24T04:35:15.327Z","caller":"version/monitor.go:120","msg":"failed to update storage version","cluster-version":"3.6.0","error":"cannot detect storage schema version: missing term information","stacktrace":"go.etcd.io/etcd/server/v3/etcdserver/version.(*Monitor).UpdateStorageVersionIfNeeded"}"#,
         r#"{"level":"info","ts":"2026-12-24T05:29:11.438Z","caller":"membership/cluster.go:605","msg":"Detected member only in v3store but missing in v2store","member":"{ID:3041ceb9197ec5cd RaftAttributes:{PeerURLs:[http://10.0.0.1:2380] IsLearner:false} Attributes:{Name:db-1 ClientURLs:[http://10.0.0.1:2379]}}"}"#,
-        // A port is no status of HTTP.
+        // The port number must not be read as an HTTP status.
         r#"{"level":"error","ts":"2026-12-24T04:02:29.610Z","caller":"embed/etcd.go:912","msg":"setting up serving from embedded etcd failed.","error":"accept tcp 127.0.0.1:34042: use of closed network connection","stacktrace":"go.etcd.io/etcd/server/v3/embed.(*Etcd).errHandler"}"#,
     ] {
         let found = one(&format!("{text}\n"));
@@ -454,7 +453,7 @@ fn what_3_6_says_as_it_starts_and_stops_is_no_trouble() {
     }
 }
 
-/// What `collect` writes of one command that failed, with what etcd answered.
+/// Diagnoses a bundle in which one command failed with the error `answer`.
 fn refused(command: &str, answer: &str) -> Diagnosis {
     let row = format!(
         r#"{{"path":"nodes/db-1/etcdctl/{command}","kind":"etcdctl","argv":["etcdctl"],"state":"failed","exit_code":1,"started":"2026-12-24T05:09:36Z","ms":90}}"#
@@ -500,7 +499,7 @@ fn whoever_asks_anew_with_the_right_certificate_finds_the_cluster() {
                    member 3a77b0 is healthy: got healthy result from https://10.0.0.3:2379\ncluster is healthy\n\n";
     let primary = |text: String| one(&text).verdict.primary.map(|code| code.to_string());
     assert_eq!(primary(format!("{found_none}{healthy}")).as_deref(), Some("healthy"));
-    // What was found last counts.
+    // The last result counts.
     assert_ne!(primary(format!("{healthy}{found_none}")).as_deref(), Some("healthy"));
 }
 

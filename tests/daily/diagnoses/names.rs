@@ -1,4 +1,4 @@
-//! Whose log it is where only the names of files tell.
+//! Tests attributing logs to members when only the file names identify them.
 
 use crate::analysis::diagnose_files;
 
@@ -9,7 +9,7 @@ const WELL: &str = "2021-05-11 14:22:53.536488 I | etcdmain: etcd Version: 3.4.1
 const EARLIER: &str = "2021-05-10 14:22:53.536488 I | etcdmain: etcd Version: 3.4.16\n\
     2021-05-10 14:28:54.537896 N | embed: ready to serve client requests\n";
 
-/// The members of the damaged log, and all members.
+/// Returns the members of the `wal.corrupt` finding, and all members.
 fn told(files: &[(&str, &str)]) -> (Vec<String>, Vec<String>) {
     let diagnosis = diagnose_files(files);
     let finding = diagnosis.findings.iter().find(|finding| finding.code.as_str() == "wal.corrupt").expect("a log is damaged");

@@ -12,7 +12,7 @@ fn diagnose(lines: &[&str]) -> Diagnosis {
     diagnose_file("etcd.log", lines.join("\n") + "\n")
 }
 
-/// The cause, the findings, and whether no problem was found. The id would say more, but the names of months sway the leads from similar reports.
+/// Returns the cause, the findings, and whether no problem was found. The diagnosis id would be stricter, but month names affect the classifier's suggestions.
 fn answer(lines: &[&str]) -> (Option<Code>, Vec<(Code, State)>, bool) {
     let Diagnosis { verdict, findings, .. } = diagnose(lines);
     (verdict.primary, findings.iter().map(|f| (f.code, f.state)).collect(), verdict.headline.starts_with("No "))

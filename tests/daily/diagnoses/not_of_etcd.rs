@@ -1,4 +1,4 @@
-//! What says nothing of etcd gives no verdict, and never a healthy one; what does not say its year gets none.
+//! Checks that input unrelated to etcd gives no verdict, least of all a healthy one, and that no year is guessed for a date without one.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program on standard input")]
 #![expect(clippy::indexing_slicing, reason = "what fails here fails the test, with the text's name")]
@@ -109,7 +109,7 @@ fn what_is_no_text_is_named_with_what_to_send_instead() {
     }
 }
 
-/// The times of the first finding's evidence: what stood there, and the instant where it is known.
+/// Returns the times of the first finding's evidence: the original text, and the instant if known.
 fn times(files: &[(&str, &str)]) -> Vec<(String, Option<String>)> {
     let evidence = read_files(files);
     let diagnosis = serde_json::to_value(analyze::judge(&evidence, &EN)).expect("JSON");
@@ -123,13 +123,13 @@ fn a_short_date_gets_no_year_from_the_texts_beside_it() {
     let short = "Nov 22 15:46:57 db-1 etcd[812]: open wal error: wal: file not found\n";
     let iso = "2026-11-22T15:40:00.000001Z db-1 etcd[811]: {\"level\":\"info\",\"ts\":\"2026-11-22T15:40:00.000001Z\",\"caller\":\"embed/serve.go:125\",\"msg\":\"ready to serve client requests\"}\n";
     let listing = "-rw------- 1 root root 64000000 2026-11-22 15:46:02.104512345 +0000 0000000000000000-0000000000000000.wal\n";
-    // A journal that was never rotated can hold that day of several years.
+    // A journal that was never rotated can contain that day in several years.
     for beside in [&[][..], &[("nodes/db-1/iso.log", iso)], &[("nodes/db-1/iso.log", iso), ("nodes/db-1/ls.txt", listing)]] {
         let all = [&[("nodes/db-1/journal.txt", short)], beside].concat();
         let of_short: Vec<_> = times(&all).into_iter().filter(|(read, _)| read.starts_with("Nov")).collect();
         assert_eq!(of_short, [("Nov 22 15:46:57".to_owned(), None)], "{} texts", all.len());
     }
-    // The record itself says it, within the journal's short date.
+    // The JSON record has the year, although the journal's prefix does not.
     let both = "Nov 22 15:46:57 db-1 etcd[812]: {\"level\":\"fatal\",\"ts\":\"2026-11-22T15:46:57.123Z\",\"caller\":\"etcdserver/storage.go:95\",\"msg\":\"failed to open WAL\",\"error\":\"wal: file not found\"}\n";
     assert_eq!(
         times(&[("journal.txt", both)]),
@@ -137,7 +137,7 @@ fn a_short_date_gets_no_year_from_the_texts_beside_it() {
     );
 }
 
-/// In a whole log other programs' troubles stand too, with whatever they wanted to reach or to start: nobody chose these lines.
+/// A complete log also contains the errors of other programs, because the user did not select its lines.
 #[test]
 fn others_troubles_in_a_whole_log_are_none_of_etcd() {
     let words = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa", "lambda"];

@@ -1,4 +1,4 @@
-//! The cases on the pages of the rules are run: each page proves where its rule fires, stays quiet, and owns up to not knowing.
+//! Runs the cases on the rule pages, which show when each rule fires, stays quiet or cannot decide.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ fn word(value: impl serde::Serialize) -> String {
     serde_json::to_value(value).ok().and_then(|v| v.as_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// What one key of an expectation came to.
+/// Returns the actual value for one key of a case's expectations.
 fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
     let found = finding(came, rule);
     let list = |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
@@ -48,7 +48,7 @@ fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
     }
 }
 
-/// These words, if a command of the finding's steps has them; else all of the commands.
+/// Returns `words` if a command in the finding's steps contains them, and otherwise all those commands.
 fn run_by_steps(came: &PageCase, rule: &Rule, words: &str) -> String {
     let commands: Vec<&str> =
         finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
@@ -62,7 +62,7 @@ fn never_run(came: &PageCase, rule: &Rule, list: &str) -> String {
     commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
 }
 
-/// What is wrong with a case, if anything.
+/// Returns the reason why a case fails, if it does.
 fn complaint(came: &PageCase) -> Option<String> {
     let PageCase { rule, case, .. } = came;
     let active = finding(came, rule).is_some_and(|f| f.state == State::Active);
@@ -178,7 +178,7 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
             let message =
                 etcd_triage::catalog::messages::by_id(*id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
             let seen = message.wordings.iter().any(|wording| !wording.sample.is_empty());
-            // What clients are told is seen in their output; the forms that were never recorded are listed here until they are.
+            // Errors returned to clients are recorded from client output. Messages without a recorded sample are listed here until they have one.
             let not_recorded = [
                 "answer-too-large",
                 "auth-revision-old",
@@ -237,7 +237,7 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
 
 #[test]
 fn every_alert_of_the_etcd_mixin_leads_to_a_page() {
-    // contrib/mixin and Documentation/etcd-mixin of 3.3 to 3.7; the last ones are of 2.3 to 3.2, without etcd's name.
+    // From contrib/mixin and Documentation/etcd-mixin of 3.3 to 3.7. The last three are from 2.3 to 3.2 and lack the `etcd` prefix.
     let alerts = [
         "etcdMembersDown",
         "etcdInsufficientMembers",
@@ -261,7 +261,7 @@ fn every_alert_of_the_etcd_mixin_leads_to_a_page() {
     for alert in alerts {
         assert!(etcd_triage::rules::find(alert).is_some(), "no page has `Alerts: {alert}`");
     }
-    // This one waits for the page of its code.
+    // This alert resolves only if the rule `leader.flapping` exists.
     let is_there = RULES.iter().any(|rule| rule.code.as_str() == "leader.flapping");
     assert_eq!(etcd_triage::rules::find("etcdHighNumberOfLeaderChanges").is_some(), is_there);
     assert!(etcd_triage::rules::find("etcd").is_none());

@@ -1,4 +1,4 @@
-//! Every recorded line of the catalogue is found in every wrapper in which lines of logs are sent.
+//! Checks that every sample line in the catalog is recognized inside every log wrapper.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use etcd_triage::{catalog::messages, rules::RULES};
 
 use crate::analysis::read_files;
 
-/// Samples that begin with a header of etcd's own, as its standard error has them: those can be put into any wrapper.
+/// Returns the samples that begin with etcd's own header, as on its standard error. These fit into any wrapper.
 fn samples() -> Vec<(&'static str, &'static str)> {
     let is_bare = |sample: &str| {
         let is_capnslog = sample.get(..20).is_some_and(|head| head.starts_with("20") && head.as_bytes().get(10) == Some(&b' '));
@@ -17,7 +17,7 @@ fn samples() -> Vec<(&'static str, &'static str)> {
     messages::all().flat_map(of).filter(|(_, sample)| is_bare(sample)).collect()
 }
 
-/// The messages that are found in a text.
+/// Returns the ids of the messages found in `text`.
 fn found_in(text: String) -> BTreeSet<String> {
     let files = [("etcd.log", text)];
     let evidence = read_files(&files);
@@ -72,13 +72,13 @@ fn no_wording_that_a_rule_needs_is_passed_over_for_its_telling_words() {
         for wording in message.wordings.iter().filter(|wording| wording.form == messages::Form::Text) {
             let text = filled(wording.text);
             let hit = messages::find_text(&text).unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
-            // The words of several messages can fit: then the one with most words wins, and it is one that says more.
+            // If several messages match, the longest and most specific wording wins.
             assert!(hit.message.id == message.id || hit.wording.text.len() > wording.text.len(), "{text}: {}", hit.message.id);
         }
     }
 }
 
-/// A wording with something in each of its holes.
+/// Fills each placeholder of a wording with a dummy value.
 fn filled(template: &str) -> String {
     let mut parts = template.split('{');
     let first = parts.next().unwrap_or_default().to_owned();

@@ -1,4 +1,4 @@
-//! Bundles of one cluster that were made at different times: the newest tells how it is, and what an earlier one told stays told.
+//! Tests bundles collected from one cluster at different times. The newest gives the current state, and earlier findings are still reported.
 
 use etcd_triage::{
     analyze,
@@ -9,7 +9,7 @@ use etcd_triage::{
 
 use crate::analysis::input_of;
 
-/// A host's bundle: what etcdctl and `ps` said at a minute past ten.
+/// Returns a host's bundle with the output of etcdctl and `ps` at 10:`minute`.
 fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
     let command = "etcdctl endpoint health --cluster";
     let row = |path: &str, typed: &str| {

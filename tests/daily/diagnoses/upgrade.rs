@@ -1,4 +1,4 @@
-//! Whether a cluster may be upgraded: the answer, and what stands in the way, from what people send.
+//! Tests the upgrade check: whether a cluster can be upgraded, and which requirements block it.
 
 #![expect(clippy::disallowed_methods, reason = "what people send is written to a folder here")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
@@ -13,7 +13,7 @@ use etcd_triage::{
     words::EN,
 };
 
-/// Three members that answer healthy, each with its release and its flags.
+/// Returns the evidence of three healthy members with the given releases and flags.
 fn cluster(releases: [&str; 3], flags: &str) -> Vec<(String, String)> {
     let mut files = Vec::new();
     let mut status = String::from(
@@ -47,12 +47,12 @@ fn check(files: &[(String, String)], to: &str) -> Upgrade {
 
 const CLEAN: &str = "$ etcdutl check v2store --data-dir=/tmp/copy\nNo custom content found in both v2store and WAL records.\n";
 
-/// A clean check of each member.
+/// Returns a clean `etcdutl check v2store` result for each member.
 fn no_old_data() -> Vec<(String, String)> {
     (1..=3).map(|n| (format!("nodes/m{n}/v2.txt"), CLEAN.to_owned())).collect()
 }
 
-/// What is not in order, by name.
+/// Returns the name and state of each requirement that is not met.
 fn open(upgrade: &Upgrade) -> Vec<(&str, Readiness)> {
     let open = upgrade.requirements.iter().filter(|requirement| requirement.state != Readiness::Ready);
     open.map(|requirement| (requirement.name, requirement.state)).collect()
@@ -270,7 +270,7 @@ fn an_upgrade_that_has_begun_goes_on() {
     assert_eq!((upgrade.answer, open(&upgrade)), (Readiness::Ready, vec![]), "{upgrade:#?}");
     let version = upgrade.requirements.iter().find(|requirement| requirement.name == "version").unwrap();
     assert!(version.says.contains("Already on 3.6: m1. Upgrade m2, m3 next."), "{version:?}");
-    // The other members' way to the next release but one is not that.
+    // The members on 3.5 still cannot skip to 3.7.
     let skipped = check(&files, "3.7");
     assert_eq!(skipped.answer, Readiness::NotYet);
 }
@@ -295,7 +295,7 @@ fn three_seven_needs_a_snapshot_of_each_member_behind_what_three_five_wrote_or_i
     assert!(!open(&check(&files, "3.7.3")).iter().any(|(name, _)| *name == "snapshot"));
 }
 
-/// A cluster with one more file of its first member.
+/// Returns a cluster's evidence with one more file for its first member.
 fn with_file(release: &str, name: &str, text: &str) -> Vec<(String, String)> {
     [cluster([release; 3], ""), vec![(format!("nodes/m1/{name}"), text.to_owned())]].concat()
 }

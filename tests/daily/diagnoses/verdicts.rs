@@ -1,4 +1,4 @@
-//! Small pastes as a support desk gets them, and what must, and must not, be concluded from each.
+//! Tests the conclusions drawn from small pastes, like those sent to support.
 
 use etcd_triage::{
     diagnosis::{Code, Diagnosis, Impact, State},
@@ -19,7 +19,7 @@ fn primary(text: &str) -> String {
     of(text).verdict.primary.map_or_else(|| "none".to_owned(), |code: Code| code.to_string())
 }
 
-/// The paste does not end in a healthy verdict, nor in "not hurt".
+/// Asserts that the verdict is not healthy and the impact is not `Impact::None`.
 fn is_not_healthy(text: &str) {
     let verdict = of(text).verdict;
     assert!(verdict.primary.is_none_or(|code| !code.as_str().starts_with("healthy")), "{text}\n{verdict:?}");

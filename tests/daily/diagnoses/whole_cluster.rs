@@ -1,4 +1,4 @@
-//! What is said of the cluster as a whole: its majority, who led, who cannot reach whom, and whose log reaches furthest.
+//! Tests the cluster summary: quorum, leader history, broken peer links, and the member with the newest raft log.
 
 use etcd_triage::diagnosis::{ClusterRow, Diagnosis};
 
@@ -8,7 +8,7 @@ fn cluster(diagnosis: &Diagnosis) -> &ClusterRow {
     diagnosis.cluster.as_ref().expect("the evidence tells of a cluster")
 }
 
-/// A member's journal: raft's own line at a start, and the lines behind it.
+/// Returns the path and text of a member's journal: the `newRaft` startup line, followed by `more`.
 fn journal(name: &str, id: u64, last: u64, term: u64, more: &[(&str, &str)]) -> (String, String) {
     let mut text = format!(
         "2026-11-22T10:00:00.000000+0000 {name} etcd[9]: newRaft {id:x} [peers: [], term: {term}, commit: {last}, applied: 0, \
@@ -26,7 +26,7 @@ const LIST: &str = "1a: name=db-1 peerURLs=http://10.0.0.1:2380 clientURLs=http:
     2b: name=db-2 peerURLs=http://10.0.0.2:2380 clientURLs=http://10.0.0.2:2379 isLeader=false\n\
     3c: name=db-3 peerURLs=http://10.0.0.3:2380 clientURLs=http://10.0.0.3:2379 isLeader=false\n";
 
-/// db-2 and db-3 do not run; db-1 runs, has no leader, and stands at index 212.
+/// Diagnoses a cluster in which db-2 and db-3 are down, and db-1 runs without a leader at index 212.
 fn two_of_three_gone(journals: Vec<(String, String)>) -> Diagnosis {
     let status = "Failed to get the status of endpoint http://10.0.0.2:2379 (context deadline exceeded)\n\
         Failed to get the status of endpoint http://10.0.0.3:2379 (context deadline exceeded)\n\
@@ -54,7 +54,7 @@ fn dangerous_step(diagnosis: &Diagnosis) -> String {
 
 #[test]
 fn whose_log_reaches_furthest_is_named_where_the_others_surely_end_before() {
-    // Both ended at that start: what raft said then is where their logs end.
+    // Both exited during that start, so their `newRaft` lines show where their logs end.
     let gone = two_of_three_gone(vec![journal("db-2", 0x2b, 180, 4, &[NOT_FOUND]), journal("db-3", 0x3c, 311, 4, &[NOT_FOUND])]);
     assert_eq!(cluster(&gone).furthest.as_ref().map(|key| key.raw()), Some("db-3"));
     assert_eq!(cluster(&gone).margin, Some(-2));
@@ -153,7 +153,7 @@ fn each_term_has_one_leader_by_its_own_log_first() {
     );
 }
 
-/// db-3's clock is seven minutes ahead: it blames both others. db-1 ends at 10:05 by the common clock, and db-3 says at "10:10" that it lost it.
+/// Returns two timeline events with their clock offsets. db-3's clock is seven minutes ahead, and it logs the difference to the peers in `blames`. db-1 stops at 10:05 real time, and db-3 logs the lost connection at 10:10 by its own clock.
 fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
     let blamed: Vec<(&str, String)> = blames
         .iter()
@@ -184,7 +184,7 @@ fn where_only_one_other_was_measured_nothing_tells_whose_clock_is_wrong_and_time
 
 #[test]
 fn a_line_from_before_the_clock_was_set_stays_where_it_is() {
-    // db-3 stops at 10:02 by the common clock; then its clock is set seven minutes ahead, which the others' logs do not reach back to.
+    // db-3 stops at 10:02 real time, and its clock is then set seven minutes ahead. Correcting that line would move it before the start of all logs.
     let set = [
         ("2026-11-22T10:02:00", "received terminated signal, shutting down..."),
         ("2026-11-22T10:11:00", "the clock difference against peer 1a is too high [7m0.0002s > 1s]"),
@@ -210,11 +210,11 @@ fn a_host_of_operators_on_which_no_etcd_runs_is_no_member_and_a_members_host_is(
         diagnose_files(&files).members.iter().map(|member| member.key.raw().to_owned()).collect()
     };
     assert_eq!(keys(&[("nodes/jump-1/host/ps.txt", PS), ("nodes/db-3/host/ps.txt", PS)]), ["db-1", "db-2", "db-3"]);
-    // Its data lies there: an etcd that stands still, whoever it is.
+    // A host with an etcd data directory counts as a stopped member.
     let df = "Filesystem     1024-blocks    Used Available Capacity Mounted on\n/dev/sdb1         10218772 5093252   4586628      53% /var/lib/etcd\n";
     let with_data = keys(&[("nodes/store-3/host/ps.txt", PS), ("nodes/store-3/host/df.txt", df)]);
     assert_eq!(with_data, ["db-1", "db-2", "db-3", "store-3"]);
-    // Nobody else is known: somebody looked for etcd on this host, and it should run there.
+    // With no other member known, assume that etcd should run on the host where the user looked for it.
     let alone = diagnose_files(&[("nodes/db-1/host/ps.txt", PS.to_owned())]);
     assert_eq!(alone.members.first().map(|member| member.key.raw()), Some("db-1"));
 }

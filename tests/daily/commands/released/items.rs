@@ -1,8 +1,8 @@
-//! The stable items of the library in each release, and the two macros in which they are listed. Nothing here runs: it has to compile.
+//! Lists the stable library items of each release, using two macros. Nothing here runs; it only has to compile.
 
 #![expect(clippy::type_complexity, reason = "a signature is written out as it was released")]
 
-/// The struct has these public fields, of these types. It may have more.
+/// Asserts at compile time that a struct has these public fields and types. It may have more.
 macro_rules! fields {
     ($of:ty { $($name:ident: $type:ty),+ $(,)? }) => {
         let _ = |it: &$of| {
@@ -11,7 +11,7 @@ macro_rules! fields {
     };
 }
 
-/// The type implements these traits.
+/// Asserts at compile time that a type implements these traits.
 macro_rules! traits {
     ($of:ty: $($name:path),+) => {{
         fn implements<T>() where $(T: $name),+ {}

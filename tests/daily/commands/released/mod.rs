@@ -1,5 +1,4 @@
-//! What was released stays: a program written against the library, command lines with their exit codes, the schema, and stored bundles. Each
-//! released commit has a folder below `tests/released/`, which is never changed to suit a later release.
+//! Tests compatibility with earlier releases: the library API, command lines and their exit codes, the schema, and stored bundles. Each released commit has a folder in `tests/released/`, which is never changed to suit a later release.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program, and look at what it wrote")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
@@ -26,7 +25,7 @@ use crate::page_cases::{self, PageCase};
 use crate::program;
 use crate::site::{self, Run, Site};
 
-/// The released commits, oldest first. Both call themselves 0.1.0.
+/// The released commits, oldest first. Both have version 0.1.0.
 const RELEASES: [&str; 2] = ["9a234a5", "3a19ae31"];
 
 /// Bundles that the releases wrote from real clusters, with the number of members and the cause.
@@ -47,7 +46,7 @@ fn stored(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(name)
 }
 
-/// How the program ends on a line whose words are separated by blanks.
+/// Runs `command` with the space-separated arguments in `line`, after replacing the placeholders in `names`.
 fn end_of(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
     let word = |word: &str| names.iter().fold(word.to_owned(), |word, (name, path)| word.replace(name, path));
     command.args(line.split(' ').map(word)).stdin(Stdio::null());
@@ -128,7 +127,7 @@ fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
 
 #[test]
 fn a_stored_case_with_a_corrected_finding_fails() {
-    // 9a234a5 reported changes of the leader in a cluster that had one term.
+    // 9a234a5 reported leader changes in a cluster that had only one term.
     let run = site::run(&["verify", &path("9a234a5/cases/lab-heartbeat-unequal-3.5.16")]);
     assert!(run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"), "{}", run.told());
 }
@@ -143,7 +142,7 @@ fn bless_stores_changed_details_too() {
     assert_eq!([verify("--strict"), verify("--bless"), verify("--strict")], [1, 0, 0]);
 }
 
-/// Runs the lines in their order, with a new folder as `OUT`.
+/// Runs the command lines in order, with a new folder as `OUT`, and checks their exit codes.
 fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
     let out = tempfile::tempdir().unwrap();
     let mut names: Vec<_> = files.iter().map(|(name, file)| (*name, path(file))).collect();
@@ -261,7 +260,7 @@ fn the_schema_changed_by_addition_only() {
         let broken = schema::broken(&schema::released(commit), &schema::present(), "");
         assert!(broken.is_empty(), "docs/diagnosis.schema.json broke what {commit} released:\n{}", broken.join("\n"));
     }
-    // A made-up fault of each kind is seen.
+    // Check that each kind of breaking change is detected.
     for (place, value) in [
         ("/properties/id", Value::Null),
         ("/$defs/finding/required", json!(["code"])),

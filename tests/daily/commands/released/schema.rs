@@ -1,13 +1,13 @@
-//! The schema of each release, and what may be added to it: a reader of then passes over what it does not know.
+//! Compares the current schema with the released ones. Additions are allowed, because older readers ignore unknown fields.
 
 use std::{fs, path::Path};
 
 use serde_json::Value;
 
-/// Values that may be added to an `enum`: whose evidence it is.
+/// The JSON pointer of the only `enum` that may gain values: the input layout.
 const GROWS: &str = "/properties/input/properties/layout/enum";
 
-/// Words for people, which may be mended.
+/// Keys that hold documentation, which may change.
 const PROSE: &[&str] = &["description", "title"];
 
 fn read(path: &str) -> Value {
@@ -15,17 +15,17 @@ fn read(path: &str) -> Value {
     serde_json::from_str(&text).expect("it is JSON")
 }
 
-/// As it was released.
+/// Returns the schema released at `commit`.
 pub(crate) fn released(commit: &str) -> Value {
     read(&format!("tests/released/{commit}/diagnosis.schema.json"))
 }
 
-/// As it is now.
+/// Returns the current schema.
 pub(crate) fn present() -> Value {
     read("docs/diagnosis.schema.json")
 }
 
-/// The released schema as a reader applies it who passes over new fields and new layouts.
+/// Returns the released schema, relaxed to accept new fields and new layouts.
 pub(crate) fn for_a_reader(commit: &str) -> Value {
     let mut schema = released(commit);
     open(&mut schema);
@@ -46,7 +46,7 @@ fn open(schema: &mut Value) {
     }
 }
 
-/// What the first schema promises and the second does not.
+/// Lists the guarantees of `released` that `present` breaks. `at` is the JSON pointer of both values.
 pub(crate) fn broken(released: &Value, present: &Value, at: &str) -> Vec<String> {
     match (released, present) {
         (Value::Object(released), Value::Object(present)) => {
@@ -55,7 +55,7 @@ pub(crate) fn broken(released: &Value, present: &Value, at: &str) -> Vec<String>
                 .flat_map(|(name, value)| broken(value, present.get(name).unwrap_or(&Value::Null), &format!("{at}/{name}")))
                 .collect()
         }
-        // Fields that were always there, and the values that one can have.
+        // The lists of required fields and of layouts may grow, but not shrink.
         (Value::Array(released), Value::Array(present)) if at.ends_with("/required") || at == GROWS => {
             released.iter().filter(|value| !present.contains(value)).map(|value| format!("{at} lacks {value}")).collect()
         }

@@ -1,8 +1,10 @@
-//! `src/heuristics/classifier/classifier.tsv` is learned from reports whose cause is known, and goes on learning: what the present table knows stays.
+//! Trains `src/heuristics/classifier/classifier.tsv` on reports with known causes. Training is incremental: it starts from the current table.
 //!
-//! `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::likeness -- --nocapture` writes it anew. A place is a folder with one folder a report, its texts in
-//! `input/` and the code of its cause as `primary` in `expected.toml` (`accept` may hold further codes that are as right); or a table like those in
-//! `tests/daily/diagnoses/likeness/written/`: code, accepted codes, and the text with ` / ` for a line end. A table is taken for one that a model wrote.
+//! To rewrite the table, run `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::likeness -- --nocapture`. Each `PLACE` is a folder or a table.
+//!
+//! A folder has one subfolder per report, with the texts in `input/` and the code of the cause as `primary` in `expected.toml`. `accept` may list further correct codes.
+//!
+//! A table has the columns of those in `tests/daily/diagnoses/likeness/written/`: code, accepted codes, and the text with ` / ` for a line break. Its reports are assumed to be written by a model.
 
 #![expect(clippy::disallowed_methods, reason = "a test of files reads and writes them, where the environment asks for it")]
 #![expect(clippy::disallowed_macros, reason = "who learns a table wants to know how often it is right")]
@@ -26,16 +28,16 @@ use etcd_triage::{
     rules::RULES,
 };
 
-/// Fewest reports that hold a word of the table: others are names, or chance.
+/// The minimum number of reports that must contain a word. Rarer words are names or noise.
 const FEWEST_REPORTS: usize = 2;
 
-/// Most bytes of a text in which words are looked for: what people write of a fault is shorter.
+/// The maximum number of bytes per text that are searched for words. Written fault descriptions are shorter.
 const MOST_BYTES: usize = 50_000;
 
-/// Parts into which the reports are divided, to learn from all but one and try on that one.
+/// The number of cross-validation folds.
 const PARTS: usize = 6;
 
-/// How much a report counts that a model wrote, beside one that somebody had.
+/// The weight of a model-written report, relative to a real one.
 const WRITTEN: f64 = 0.3;
 
 const HEAD: &str = "\
@@ -47,7 +49,7 @@ fn table() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/heuristics/classifier/classifier.tsv")
 }
 
-/// Somebody's report, and what it turned out to be.
+/// A user's report and its known cause.
 struct Told {
     files: Vec<(String, Vec<u8>)>,
     cause: String,
@@ -55,7 +57,7 @@ struct Told {
     weight: f64,
 }
 
-/// All reports of a folder or a table.
+/// Reads all reports from a folder or a table.
 fn told(place: &Path) -> Vec<Told> {
     if place.is_file() {
         let rows = fs::read_to_string(place).expect("a table of reports");
@@ -86,7 +88,7 @@ fn of_folder(folder: &Path) -> Option<Told> {
     Some(Told { files: if input.is_dir() { texts(&input, "") } else { return None }, cause, accepted, weight: 1.0 })
 }
 
-/// All texts below a folder, with their paths.
+/// Reads all files under `folder`, recursively, with their relative paths.
 fn texts(folder: &Path, below: &str) -> Vec<(String, Vec<u8>)> {
     let mut entries: Vec<_> = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry")).collect();
     entries.sort_by_key(fs::DirEntry::file_name);
@@ -97,7 +99,7 @@ fn texts(folder: &Path, below: &str) -> Vec<(String, Vec<u8>)> {
     entries.into_iter().flat_map(read).collect()
 }
 
-/// The names of all features that these reports or the present table have, and the program's knowledge with a table of them without weights.
+/// Returns the names of all features in the reports or the current table, and a `Knowledge` that has these features without weights.
 fn vocabulary(reports: &[Told], present: &Present) -> (Vec<String>, Arc<Knowledge>) {
     let known = Knowledge::built_in();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
@@ -122,7 +124,7 @@ fn report(told: Told, knowledge: &Arc<Knowledge>) -> Option<Report> {
     Some(Report { features, cause: told.cause, accepted: told.accepted, weight: told.weight })
 }
 
-/// The present table: the rarity and the weights of each feature, and how common the causes are.
+/// Reads the current table: each feature's rarity and weights, and each cause's bias.
 fn present() -> Present {
     let text = fs::read_to_string(table()).expect("the table is there");
     let number = |cell: &str| cell.parse::<f64>().expect("a number") / 100.0;
@@ -142,7 +144,7 @@ fn present() -> Present {
     out
 }
 
-/// The table as it stands in its file.
+/// Formats the trained model as the contents of `classifier.tsv`.
 fn written(learned: &Learned, names: &[String]) -> String {
     let hundredths = |weight: f64| (weight * 100.0).round() as i64;
     let cells = |weights: &[f64]| {
@@ -160,7 +162,7 @@ fn written(learned: &Learned, names: &[String]) -> String {
     format!("{HEAD}*\t0\t{}\n{}", cells(&learned.common), rows.concat())
 }
 
-/// How many of the reports have their cause first, and among the first three, for whoever learned from the others.
+/// Cross-validates. Returns how many reports have a correct cause ranked first, and how many among the first three.
 fn tried(reports: &[Report], names: &[String], present: &Present) -> (usize, usize) {
     let (mut first, mut among) = (0, 0);
     for part in 0..PARTS {
@@ -199,7 +201,7 @@ fn the_table_is_learned_where_reports_are_given() {
     assert!(names.len() > 1000 && names.is_sorted(), "{} features", names.len());
 }
 
-/// The cases on the rules' pages are short reports, too, and nothing was learned from them.
+/// The cases on the rule pages serve as a test set: they are short reports that were not used for training.
 #[test]
 fn one_of_the_first_three_causes_is_right_for_most_cases_of_the_rules_pages() {
     let knowledge = Knowledge::built_in();

@@ -1,4 +1,4 @@
-//! Logistic regression over causes (Hastie et al., "The Elements of Statistical Learning", 4.4): on signs, ideas and words that a report has.
+//! Multinomial logistic regression (Hastie et al., "The Elements of Statistical Learning", 4.4). It predicts the cause from a report's signs, ideas and words.
 
 #![expect(clippy::indexing_slicing, reason = "all places come from the same lists, and a wrong one must stop the learning")]
 
@@ -6,22 +6,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use etcd_triage::heuristics::FeatureAt;
 
-/// How strongly all weights are held back: less fits these reports better, and unknown ones worse.
+/// The strength of L2 regularization. A lower value fits the training reports better and unseen ones worse.
 const PULL: f64 = 1e-4;
 
-/// How much a report counts for the codes that are as right as the first.
+/// The total weight of a report's other accepted codes, relative to its primary code.
 const ACCEPTED: f64 = 0.3;
 
-/// How much counts what the present table knows. What it leaves open is learned.
+/// The factor applied to the current table's weights, which training starts from.
 const KNOWN: f64 = 0.85;
 
-/// How much all weights grow at the end: so a chance of 70 % is right in seven of ten.
+/// The factor applied to all weights after training, so that a probability of 70 % is right seven times in ten.
 const SURENESS: f64 = 1.2;
 
-/// Weights below it change next to nothing.
+/// Weights below this magnitude have almost no effect and are set to zero.
 const LEAST: f64 = 1.0;
 
-/// Rounds of learning. Further ones change nothing.
+/// The number of training iterations. More change nothing.
 const ROUNDS: usize = 300;
 
 /// A report whose cause is known.
@@ -29,30 +29,30 @@ pub(crate) struct Report {
     pub(crate) features: BTreeSet<FeatureAt>,
     pub(crate) cause: String,
     pub(crate) accepted: Vec<String>,
-    /// How much it counts.
+    /// The report's weight in training.
     pub(crate) weight: f64,
 }
 
-/// Features of a report with their values, which have the length 1 together.
+/// A report's feature indices and values, normalized to unit length.
 type Values = Vec<(usize, f64)>;
 
-/// What a report teaches.
+/// A training example.
 struct Example {
     values: Values,
-    /// What the present table makes of it, for each cause.
+    /// The score of each cause according to the current table.
     known: Vec<f64>,
-    /// The codes that are right, with their weights.
+    /// The indices of the correct causes, with their weights.
     truths: Vec<(usize, f64)>,
 }
 
-/// What the present table says: of each feature its rarity and its weights by cause, and how common the causes are.
+/// The current table: each feature's rarity and weights by cause, and each cause's bias.
 #[derive(Default)]
 pub(crate) struct Present {
     pub(crate) rows: BTreeMap<String, (f64, BTreeMap<String, f64>)>,
     pub(crate) common: BTreeMap<String, f64>,
 }
 
-/// What was learned: for each feature its rarity and its weight for each cause, and how common the causes are.
+/// The trained model: each feature's rarity and weights by cause, and each cause's bias.
 pub(crate) struct Learned {
     pub(crate) causes: Vec<String>,
     pub(crate) rarity: Vec<f64>,
@@ -75,7 +75,7 @@ impl Learned {
         let before = |name: &str, cause: &String| known(name).and_then(|row| row.1.get(cause)).copied().unwrap_or_default();
         let common: Vec<f64> =
             causes.iter().map(|cause| KNOWN * present.common.get(cause).copied().unwrap_or_default()).collect();
-        // A row of the table has its rarity in it.
+        // The stored weights are already multiplied by the rarity.
         let row = |name: &String, rarity: f64| causes.iter().map(|cause| KNOWN * before(name, cause) / rarity).collect();
         let rows: Vec<Vec<f64>> = names.iter().zip(&rarity).map(|(name, rarity)| row(name, *rarity)).collect();
         let whole: f64 = reports.iter().map(|report| report.weight).sum();
@@ -107,7 +107,7 @@ impl Learned {
         out
     }
 
-    /// Goes down the slope of the error, with a swing that is given up where it leads up again.
+    /// Runs gradient descent with momentum. When the loss rises, resets the momentum and reduces the step.
     fn learn(&mut self, examples: &[Example]) {
         let mut step = 8.0;
         let (mut swing, mut before) = (vec![vec![0.0; self.causes.len()]; self.weights.len() + 1], f64::MAX);
@@ -129,7 +129,7 @@ impl Learned {
         }
     }
 
-    /// The error, and how it changes with each weight; the last row is of how common the causes are.
+    /// Returns the loss and its gradient. The last row of the gradient is for the biases.
     fn slope(&self, examples: &[Example]) -> (f64, Vec<Vec<f64>>) {
         let mut slope: Vec<Vec<f64>> = self.weights.iter().map(|row| row.iter().map(|weight| weight * PULL).collect()).collect();
         slope.push(vec![0.0; self.causes.len()]);

@@ -1,4 +1,4 @@
-//! Connections that are refused: time, authority, plain text, or only somebody who knocks.
+//! Rejected connections: certificate validity, unknown authority, missing TLS, or just a port probe.
 
 use super::{Pair, THREE};
 

@@ -1,4 +1,4 @@
-//! What is wrong with the data, and what only looks so: space, logs, snapshots, hashes.
+//! Data faults and their look-alikes: space, WAL, snapshots and hashes.
 
 use super::{Pair, THREE};
 

@@ -1,4 +1,4 @@
-//! What evidence can say at all: an excerpt proves what is in it and nothing that is not.
+//! The limits of evidence: an excerpt proves nothing about the lines it omits.
 
 use super::{Pair, THREE};
 

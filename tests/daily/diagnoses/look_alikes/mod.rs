@@ -10,12 +10,11 @@ mod quorum;
 mod slow;
 mod start;
 
-/// Evidence, and lines of which each makes another fault of it. A line goes to the end of the first file; one that begins with a path
-/// and ` <- ` is a file of its own.
+/// Shared evidence, and alternative lines that each lead to a different diagnosis. A line is appended to the first file, unless it begins with a path and ` <- `, which makes it a separate file.
 struct Pair {
     about: &'static str,
     files: &'static [(&'static str, &'static str)],
-    /// Line and the verdict's primary, `none` where it cannot be told; behind `@` the members of that finding, where they matter.
+    /// Each line with the expected primary code, or `none` if undecidable. The finding's members follow an `@` where they matter.
     lines: &'static [(&'static str, &'static str)],
 }
 
@@ -26,7 +25,7 @@ const THREE: &str = "1d01e4, started, db-1, http://10.0.0.1:2380, http://10.0.0.
 const FAMILIES: &[&[Pair]] =
     &[slow::PAIRS, network::PAIRS, certificates::PAIRS, data::PAIRS, quorum::PAIRS, start::PAIRS, evidence::PAIRS];
 
-/// Primary and members, by the evidence of a pair with one of its lines.
+/// Diagnoses the pair's evidence plus `line`, and returns the primary code and its members.
 fn told(pair: &Pair, line: &str) -> (String, String) {
     let mut files: Vec<(String, Vec<u8>)> =
         pair.files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec())).collect();

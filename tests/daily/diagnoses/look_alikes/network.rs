@@ -1,4 +1,4 @@
-//! Members that do not reach each other: the process, the host, the network, the name, the clock.
+//! Members that cannot reach each other because of the process, host, network, DNS or clock.
 
 use super::{Pair, THREE};
 

@@ -1,4 +1,4 @@
-//! No leader, no majority, or only a moment without: who is missing, and who is somebody else.
+//! Missing leaders and lost quorum, lasting or brief: members that are down or belong to another cluster.
 
 use super::{Pair, THREE};
 

@@ -1,4 +1,4 @@
-//! Slow requests, late heartbeats, slow syncs: the disk, the processors, the requests themselves, or the past.
+//! Slow requests, late heartbeats and slow fsyncs, caused by the disk, the CPU, expensive requests or a past incident.
 
 use super::{Pair, THREE};
 

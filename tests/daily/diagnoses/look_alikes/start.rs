@@ -1,4 +1,4 @@
-//! A member that does not come up: rights, ports, settings, memory, files.
+//! Members that fail to start because of permissions, ports, settings, memory or files.
 
 use super::{Pair, THREE};
 

@@ -1,4 +1,4 @@
-//! Whoever asks about something that is as it should be learns why. A fault in the same words is no question.
+//! Checks that a question about normal behavior gets an explanation, and that a similarly worded fault is not treated as such a question.
 
 use etcd_triage::{diagnosis::Diagnosis, heuristics::Knowledge};
 
@@ -8,7 +8,7 @@ fn diagnosis(text: &str) -> Diagnosis {
     diagnose_file("report.txt", text)
 }
 
-/// Each report with its name, and the sign of the question that it asks.
+/// Returns each report's name, the sign of its question (if any), and its text.
 fn reports() -> impl Iterator<Item = (&'static str, Option<&'static str>, &'static str)> {
     include_str!("reports.txt").split("\n=== ").skip(1).map(|report| {
         let (title, text) = report.split_once('\n').expect("a report has a title");

@@ -1,32 +1,32 @@
-//! The cases: what is sent, and what must come out.
+//! The attachment cases: the files sent and the expected results.
 
 use super::recording::{Recording, gzip, paste};
 
-/// Paths and contents of what is sent.
+/// The paths and contents of the attached files.
 pub(crate) type Sent = Vec<(String, Vec<u8>)>;
 
-/// One letter to the desk.
+/// One support request and its expected diagnosis.
 pub(crate) struct Case {
     pub(crate) name: &'static str,
-    /// The recording from which it is taken.
+    /// The recorded fixture that the files are taken from.
     pub(crate) fixture: &'static str,
     pub(crate) sends: fn(&Recording) -> Sent,
     pub(crate) primary: Option<&'static str>,
-    /// Code, state and one of the members of findings that must be there.
+    /// The code, state and one member of each expected finding.
     pub(crate) findings: &'static [(&'static str, &'static str, &'static str)],
     /// Members that must be known.
     pub(crate) members: &'static [&'static str],
-    /// Words that must stand somewhere in the diagnosis.
+    /// Text that must appear somewhere in the diagnosis.
     pub(crate) says: &'static [&'static str],
-    /// Words that `inspect` must say of it: kinds of evidence, hosts, lines that were not understood.
+    /// Text that `inspect` must print: kinds of evidence, hosts, unrecognized lines.
     pub(crate) inspect: &'static [&'static str],
-    /// How often findings were seen, by code.
+    /// The expected occurrence count of findings, by code.
     pub(crate) counts: &'static [(&'static str, u64)],
-    /// When findings were first and last seen, by code: beginnings of the instants.
+    /// Prefixes of the expected `first_seen` and `last_seen` of findings, by code.
     pub(crate) seen: &'static [(&'static str, &'static str, &'static str)],
 }
 
-/// What most cases leave out.
+/// Defaults for the fields that most cases omit.
 pub(crate) const PLAIN: Case = Case {
     name: "",
     fixture: "",
@@ -51,7 +51,7 @@ pub(crate) fn files(all: &[(&str, String)]) -> Sent {
     all.iter().map(|(path, text)| ((*path).to_owned(), text.clone().into_bytes())).collect()
 }
 
-/// Both streams of a check of all members, as a terminal shows them.
+/// Returns stdout and stderr of `endpoint health --cluster`, as a terminal shows them.
 pub(crate) fn health(r: &Recording, node: &str) -> String {
     let path = format!("{node}/etcdctl/endpoint-health-cluster.txt");
     r.text(&path) + &r.text(&format!("{path}.stderr"))

@@ -1,5 +1,4 @@
-//! What people attach and paste: parts of recordings of real clusters, under the names and in the company in which they reach a desk, each with what
-//! must come out.
+//! Tests typical attachments and pastes. Each case takes parts of a recording of a real cluster, names and combines them as a user would, and checks the diagnosis.
 
 #![expect(clippy::disallowed_methods, reason = "these tests read fixtures, write attachments and run the program on them")]
 #![expect(clippy::panic, clippy::indexing_slicing, reason = "what fails here fails the test, with the case's name")]
@@ -17,13 +16,11 @@ use serde_json::Value;
 
 use crate::program;
 
-/// All cases.
 fn all() -> impl Iterator<Item = &'static Case> {
     CASES.iter().chain(terminals::CASES).chain(screens::CASES)
 }
 
-/// Runs the program on what a case sends: a lone text where there is just one, else a folder. Gives the diagnosis, the exit code, and what
-/// `inspect` says.
+/// Runs the program on a case's only file, or on the folder if there are several. Returns the diagnosis, the exit code and the output of `inspect`.
 fn diagnose(case: &Case) -> (Value, i32, String) {
     let home = tempfile::tempdir().expect("a folder can be made");
     let sent = (case.sends)(&Recording::open(case.fixture));
@@ -51,7 +48,7 @@ fn strings<'a>(value: &'a Value, key: &str) -> Vec<&'a str> {
     value.as_array().into_iter().flatten().filter_map(|row| row[key].as_str()).collect()
 }
 
-/// What differs from what must come out.
+/// Lists the differences between a case's actual and expected results.
 fn complaints(case: &Case) -> Vec<String> {
     let (diagnosis, code, inspected) = diagnose(case);
     let mut out = Vec::new();
