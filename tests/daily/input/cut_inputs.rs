@@ -1,4 +1,4 @@
-//! An input that was not read to its end is never called healthy, and every report says what was cut.
+//! Checks that a partly read input never gets a healthy verdict, and that every report names the truncated files.
 
 #![expect(clippy::disallowed_methods, reason = "inputs are written to files here, and the program is run on one")]
 
@@ -38,7 +38,7 @@ fn diagnose(bytes: &[u8], limits: &Limits, words: &Words) -> Diagnosis {
     analyze::analyze(&[Input::Path(at.path().join("download"))], limits, words).expect("the input can be opened")
 }
 
-/// The short report, the answer alone, Markdown and HTML, each in one line.
+/// Renders the short text report, the verdict alone, Markdown and HTML, each collapsed to one line.
 fn reports(diagnosis: &Diagnosis, words: &Words) -> [String; 4] {
     let mut all = [const { Vec::new() }; 4];
     render::text::write(diagnosis, words, 100, &mut anstream::StripStream::new(&mut all[0])).expect("memory");

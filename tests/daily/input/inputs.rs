@@ -1,4 +1,4 @@
-//! Several inputs: of one cluster they are merged, of two they are refused, and what nothing proves is told.
+//! Tests several inputs at once. Inputs from one cluster are merged, those from two are refused, and an unproven match is reported.
 
 #![expect(clippy::disallowed_methods, reason = "these tests unpack fixtures and run the program on the parts")]
 
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::program;
 
-/// The folders of the nodes of a recorded cluster, unpacked.
+/// Unpacks a recorded cluster and returns its node folders.
 fn nodes(fixture: &str, into: &Path) -> Vec<PathBuf> {
     let file = fs::File::open(Path::new("fixtures").join(fixture).join("input.tar.gz")).expect("the fixture is there");
     tar::Archive::new(flate2::read::MultiGzDecoder::new(file)).unpack(into).expect("the fixture can be unpacked");

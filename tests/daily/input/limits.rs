@@ -1,5 +1,4 @@
-//! The limits on bytes, which nothing small comes to: held with small ones, through each door of evidence; and that those which count are the ones
-//! that the documents name.
+//! Tests the byte limits on every kind of input, using small values because no small input reaches the defaults. Also checks that the defaults match the documentation.
 
 #![expect(
     clippy::disallowed_methods,
@@ -22,12 +21,12 @@ use zip::CompressionMethod;
 
 use crate::archives::{Files, folder, gzip, tar, zip};
 
-/// Bytes of each log, of one that is read in full and of all that are.
+/// The size of each test log.
 const LOG: usize = 60_000;
 const ENTRY: u64 = 50_000;
 const TOTAL: u64 = 100_000;
 
-/// What was not read: paths and reasons.
+/// The paths that were not read in full, with the reasons.
 type Unread = Vec<(String, String)>;
 
 fn log() -> Vec<u8> {
@@ -54,7 +53,7 @@ fn unread(input: Input, limits: &Limits) -> Unread {
     evidence.unread.into_iter().map(|unread| (unread.path.raw().to_owned(), unread.why)).collect()
 }
 
-/// The doors but standard input, each with the same logs behind it, and what stands before their paths.
+/// Returns the same logs in every kind of input except standard input, each with a label and the prefix of its paths.
 fn doors(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
     let files = logs();
     let written = |name: &str, bytes: Vec<u8>| -> PathBuf {
@@ -98,7 +97,7 @@ fn beyond_what_comes_out_of_an_input_the_entry_that_was_cut_off_is_named_and_the
     for (door, input, before) in doors(&at) {
         for threads in [1, 2] {
             let unread = unread(input.clone(), &Limits { threads, ..of_all() });
-            // An archive within is cut off together with the entry in it.
+            // A nested archive is truncated together with its entry.
             let cut: Vec<&str> = unread
                 .iter()
                 .filter(|(path, why)| path.ends_with(".log") && why.contains("more than 100000 bytes come out of the input"))
@@ -122,7 +121,7 @@ fn within_the_limits_nothing_is_cut_off() {
     }
 }
 
-/// The name of a file into which a process of its own says what it did not read of its standard input, and the limit.
+/// The environment variable that names the file to which the child process writes its unread entries.
 const ANSWER: &str = "ETCD_TRIAGE_ANSWER";
 const LIMIT: &str = "ETCD_TRIAGE_LIMIT";
 
@@ -135,7 +134,7 @@ fn standard_input_is_read_under_a_limit() {
     fs::write(answer, said).expect("the answer can be written");
 }
 
-/// What is said of these bytes on standard input.
+/// Pipes `bytes` into a child process and returns its list of unread entries.
 fn of_stdin(bytes: &[u8], limit: &str) -> String {
     let at = TempDir::new().expect("a folder");
     let answer = at.path().join("answer");
@@ -147,7 +146,7 @@ fn of_stdin(bytes: &[u8], limit: &str) -> String {
         .stdout(Stdio::null())
         .spawn()
         .expect("the test can be started");
-    // Who has read enough closes the pipe.
+    // The child closes the pipe when it reaches the limit.
     let _ = reader.stdin.take().expect("a pipe").write_all(bytes);
     assert!(reader.wait().expect("it ends").success(), "standard input was not read");
     fs::read_to_string(answer).expect("it was answered")
@@ -164,7 +163,7 @@ fn what_comes_on_standard_input_is_cut_off_in_the_same_way() {
     let said = of_stdin(&archive, "all");
     let is_told = |line: &str| line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out");
     assert!(said.lines().any(is_told) && said.contains("the rest was not read"), "{said}");
-    // A text has no name.
+    // Plain text on standard input has no file name.
     let said = of_stdin(&log(), "entry");
     assert!(said.starts_with("input: ") && said.contains("longer than 50000 bytes"), "{said}");
     let said = of_stdin(&log().repeat(2), "all");

@@ -1,4 +1,4 @@
-//! What a line says does not depend on the log that it stands in: how long that is, who else writes into it, in which language, and how it was rotated.
+//! Checks that a line's meaning does not depend on its log: the length, other programs in it, its language or its rotation.
 
 #![expect(clippy::disallowed_methods, reason = "a file is written that is then given as an input")]
 
@@ -14,10 +14,10 @@ use flate2::{Compression, write::GzEncoder};
 
 use crate::analysis::diagnose_file;
 
-/// Lines that fill several times what is heard whole of a log.
+/// A line count that is several times larger than the part of a log that is scanned in full.
 const LONG: usize = 8000;
 
-/// How a log writes words at a time of day.
+/// Formats a log line from a time of day and a message.
 type Form = fn(&str, &str) -> String;
 
 const ZAP: Form = |time, words| {
@@ -29,19 +29,19 @@ const CRI: Form = |time, words| format!("2026-03-02T{time}.123456789Z stderr F {
 
 const UNLISTED: &str = "failed to find member 8e9e05c52164694d in cluster cdf818194e3a8c32";
 
-/// The time of day so many seconds after ten.
+/// Formats the time of day `at` seconds after 10:00:00.
 fn time(at: usize) -> String {
     format!("{:02}:{:02}:{:02}", 10 + at / 3600, at / 60 % 60, at % 60)
 }
 
-/// A log in which so many lines of routine stand before each of some words, twenty a second.
+/// Diagnoses a log with `routine` routine lines before each of `messages`, at twenty lines per second.
 fn diagnosis(form: Form, routine: usize, told: &[&str]) -> Diagnosis {
     let before = |words: &&str| (0..routine).map(|at| format!("store.index: compact {at}")).chain([(*words).to_owned()]);
     let log: String = told.iter().flat_map(before).enumerate().map(|(at, words)| form(&time(at / 20), &words) + "\n").collect();
     diagnose_file("etcd.log", log)
 }
 
-/// Whether a cause is named, or is the first of the possible ones.
+/// Whether `cause` is the primary cause or, without one, the first undecided candidate.
 fn tells_of(diagnosis: &Diagnosis, cause: &str) -> bool {
     let first = diagnosis.verdict.primary.or_else(|| Some(diagnosis.undecided.first()?.code));
     first.is_some_and(|code| code.as_str() == cause)
@@ -90,7 +90,7 @@ fn a_complaint_is_over_when_the_log_goes_on_for_long_without_it() {
     }
 }
 
-/// A log in which etcd serves, so many lines of routine take ten minutes, and one complaint comes each second for so long.
+/// Returns a log in which etcd serves, writes `routine` routine lines in ten minutes, and then logs `complaint` once per second for `seconds`.
 fn complaining(routine: usize, complaint: &str, seconds: usize) -> String {
     let before = (0..routine).map(|at| JOURNAL(&time(at * 600 / routine), &format!("store.index: compact {at}")));
     let lines = [JOURNAL(&time(0), "ready to serve client requests")].into_iter().chain(before);

@@ -1,4 +1,4 @@
-//! Equal evidence gives equal bytes: as a folder or an archive, in any order, under any name, in any zone, locale and width.
+//! Checks that equal evidence gives identical output: as a folder or an archive, in any order, under any name, and in any time zone, locale and width.
 
 #![expect(clippy::disallowed_methods, reason = "this test makes archives, and runs the program on them")]
 
@@ -49,7 +49,7 @@ fn below(top: &str, files: Files) -> Files {
     files.into_iter().map(|(path, content)| (format!("{top}{path}"), content)).collect()
 }
 
-/// Compressed by the usual program, which `tests/run` installs.
+/// Compresses `bytes` with an external program, which `tests/run` installs.
 fn packed_by(program: &str, bytes: &[u8]) -> Vec<u8> {
     let at = TempDir::new().expect("a folder for temporary files can be made");
     let input = written(&at, "x", bytes);
@@ -65,7 +65,7 @@ fn written(at: &TempDir, name: &str, bytes: &[u8]) -> PathBuf {
     path
 }
 
-/// What the program prints, and how it ends.
+/// Runs `analyze` and returns its output and exit code.
 fn analysed(input: &Path, format: &str, environment: &[(&str, &str)]) -> (String, Option<i32>) {
     let mut command = Command::new(program::program());
     command.args(["analyze", "--format", format]).arg(input).envs(environment.iter().copied());
@@ -102,7 +102,7 @@ fn a_folder_and_each_archive_of_it_say_the_same() {
             let name = |(path, content): (String, Vec<u8>)| (path, packed_by("xz", &content));
             let mut files: Files = plain.iter().cloned().map(name).collect();
             files.sort();
-            // Their lengths and sums are others, and with them the digest; what they say is the same.
+            // Compression changes the sizes and checksums, and so the digest. The rest of the report must be equal.
             let path = written(&at, "packed.tar", &tar(&files));
             let (got, exit) = analysed(&path, "text", &[]);
             let (expected, code) = analysed(&evidence(), "text", &[]);
@@ -127,7 +127,7 @@ fn recorded() -> Files {
     files
 }
 
-/// The same files in another order for each number.
+/// Shuffles the files deterministically, with `number` as the seed.
 fn shuffled(mut files: Files, number: usize) -> Files {
     files.sort_by_key(|(path, _)| crc32fast::hash(format!("{number} {path}").as_bytes()));
     files
@@ -152,7 +152,7 @@ fn a_recorded_bundle_says_the_same_in_any_order_of_its_entries_and_in_any_form()
     }
 }
 
-/// The same files as a ticket: an archive for each of three parts of them, in three forms, beside a text.
+/// Packs the files like a support ticket: three archives in three formats, each with a third of the files, plus a note.
 fn ticket(files: &Files) -> Files {
     let part = |n: usize| -> Files { files.iter().skip(n).step_by(3).cloned().collect() };
     vec![
@@ -211,12 +211,12 @@ fn however_many_threads_read_archives_within_it_says_the_same() {
     }
 }
 
-/// The diagnosis as JSON, read under these limits.
+/// Returns the JSON diagnosis of `input` under `limits`.
 fn diagnosed(input: &Path, limits: &Limits) -> String {
     let limits = Limits { meter: Meter::default(), ..limits.clone() };
     let input = Input::Path(input.to_owned());
     let diagnosis = analyze::analyze(std::slice::from_ref(&input), &limits, &EN).expect("the input can be opened");
-    // Who watches is told of no more bytes than there are, also where entries are read a second time.
+    // The progress meter never counts more bytes than exist, even if entries are read twice.
     if let Input::Path(path) = &input
         && path.is_dir()
     {
@@ -244,7 +244,7 @@ fn however_many_threads_read_it_says_the_same() {
     for input in &inputs {
         let seen = [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..Limits::default() }));
         assert!(seen.iter().all(|seen| *seen == whole), "{}", input.display());
-        // What a limit cuts off is the same as well.
+        // Truncation by a limit must not depend on the thread count either.
         for limits in
             [Limits { total_bytes: half, ..Limits::default() }, Limits { ratio: 2, free_bytes: half, ..Limits::default() }]
         {

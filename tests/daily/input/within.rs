@@ -1,4 +1,4 @@
-//! A ticket: archives in an archive or a folder say what they say when they are given side by side.
+//! Tests tickets, which are archives or folders that contain archives. A ticket must get the same diagnosis as its archives given separately.
 
 #![expect(clippy::disallowed_methods, reason = "archives are made from fixtures here")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
@@ -33,7 +33,7 @@ fn nodes(fixture: &str) -> Vec<(String, Files)> {
     out.into_iter().collect()
 }
 
-/// How a bundle is packed: the end of its name, and what makes it.
+/// An archive format: its file extension and its packing function.
 type Form = (&'static str, fn(&Files) -> Vec<u8>);
 
 const FORMS: [Form; 4] = [
@@ -43,7 +43,7 @@ const FORMS: [Form; 4] = [
     ("stored.zip", |files| zip(files, CompressionMethod::Stored)),
 ];
 
-/// Each node's bundle as an archive, no two in the same form.
+/// Packs each node's bundle in a different format.
 fn packed(nodes: &[(String, Files)]) -> Files {
     let forms = FORMS.iter().cycle();
     nodes.iter().zip(forms).map(|((name, files), (ending, pack))| (format!("{name}.{ending}"), pack(files))).collect()
@@ -70,7 +70,7 @@ fn plain(inputs: &[PathBuf]) -> Value {
     diagnosed(inputs, &Limits::default())
 }
 
-/// A diagnosis without the paths in it, and without the order that they give to what is alike otherwise, as events of one second.
+/// Removes the paths from a diagnosis and sorts its arrays, because paths break ties, for example between events in the same second.
 fn without_paths(mut diagnosis: Value) -> Value {
     fn strip(value: &mut Value) {
         match value {
@@ -89,7 +89,7 @@ fn without_paths(mut diagnosis: Value) -> Value {
     diagnosis
 }
 
-/// All paths that are cited.
+/// Returns all paths that the findings cite.
 fn paths(diagnosis: &Value) -> Vec<String> {
     let mut out = Vec::new();
     fn walk(value: &Value, out: &mut Vec<String>) {
@@ -196,7 +196,7 @@ fn a_ticket_among_several_inputs_has_their_number_in_front() {
 #[test]
 fn each_archive_keeps_its_form_its_top_folder_and_its_manifest() {
     let mut nodes = nodes("lab-partition-3.5.30");
-    // Of one node something is lost on the way, and another comes as a sosreport of it would.
+    // One node loses its log, and another is sent as a sosreport.
     let lost = nodes[0].1.iter().position(|(path, _)| path.ends_with("journal/etcd.log")).unwrap();
     nodes[0].1.remove(lost);
     let mut archives = packed(&nodes[..2]);
@@ -242,7 +242,7 @@ fn a_zip_too_large_to_be_held_says_the_same_and_where_only_its_directory_knows_t
     assert_eq!(diagnosed(&input, &small), plain(&input));
     let zipped = archives.iter_mut().find(|(name, _)| name.ends_with(".zip")).unwrap();
     let listed = zipped.1.windows(4).position(|four| four == b"PK\x01\x02").unwrap();
-    // The directory's own word on the first entry's length.
+    // Corrupt the first entry's size in the central directory.
     zipped.1[listed + 24] ^= 1;
     let inputs = write(
         &at,
@@ -254,7 +254,7 @@ fn a_zip_too_large_to_be_held_says_the_same_and_where_only_its_directory_knows_t
     );
     for input in &inputs {
         let unread = diagnosed(std::slice::from_ref(input), &small)["coverage"]["unread"].to_string();
-        // What lies in a file as it is can be read from its end, however large it is.
+        // An uncompressed nested zip can be read from its end, whatever its size.
         let words = if input.ends_with("stored.zip") {
             "contradicts the archive's directory"
         } else {
@@ -276,7 +276,7 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
         let output = Command::new(program::program()).arg("analyze").arg(&ticket).output().unwrap();
         let told = String::from_utf8_lossy(&output.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(output.status.code(), Some(2), "{told}");
-        // Of each cluster its id, and what is of it.
+        // The message lists each cluster's id and its archives.
         let clusters: Vec<&str> = told.split("cluster ").skip(1).collect();
         let names = |files: &Files| {
             let names: Vec<String> = files.iter().map(|(name, _)| format!("{}/{name}", ticket.display())).collect();
@@ -295,14 +295,14 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
         );
         listed_by_cluster(&ticket, &[&one, &other]);
     }
-    // As it says: those of one cluster in one call.
+    // Follow the advice: analyze each cluster's archives in a separate call.
     for files in [one, other] {
         let apart = plain(&files.iter().map(|(name, _)| at.path().join("unpacked").join(name)).collect::<Vec<_>>());
         assert_eq!(apart["coverage"]["members_expected"], 3);
     }
 }
 
-/// What is there is listed all the same, and the clusters stand apart.
+/// Asserts that `inspect` still lists the ticket's contents, grouped by cluster.
 #[expect(clippy::indexing_slicing, reason = "a test may panic")]
 fn listed_by_cluster(ticket: &Path, clusters: &[&Files]) {
     let output = Command::new(program::program()).arg("inspect").arg(ticket).output().unwrap();

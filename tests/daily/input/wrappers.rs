@@ -1,4 +1,4 @@
-//! One log says the same in whatever it was wrapped, and in whatever encoding it was saved.
+//! Checks that a log is parsed the same in every wrapper and encoding.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -27,7 +27,7 @@ impl Said {
         self.at.strftime(format).to_string()
     }
 
-    /// As etcd writes it where no journal listens: JSON and raft's lines as they are, others behind capnslog's header.
+    /// Formats the line as etcd writes it without journald: JSON and raft lines unchanged, others with a capnslog header.
     fn own(&self) -> String {
         let has_own = self.message.starts_with('{') || self.message.starts_with("raft20");
         let date = self.date("%Y-%m-%d %H:%M:%S.000000");
@@ -49,7 +49,7 @@ impl Said {
         self.message.bytes().collect()
     }
 
-    /// JSON as `-o json-pretty` lays it out: tabs, and a blank before each colon.
+    /// Formats the entry like `-o json-pretty`, with tabs and a space before each colon.
     fn pretty(&self, message: &serde_json::Value) -> String {
         let object = self.json(message);
         let value = |value: &serde_json::Value| match value.as_array() {
@@ -78,7 +78,7 @@ impl Said {
         )
     }
 
-    /// The pieces into which a runtime cuts a long line; a runtime of the field does so at 16 KiB, this one at 100 bytes.
+    /// Splits the line as a container runtime does, and marks the last piece. Real runtimes split at 16 KiB; this splits at 100 bytes.
     fn pieces(&self) -> Vec<(String, bool)> {
         let own = self.own();
         let pieces: Vec<_> =
@@ -96,7 +96,7 @@ impl Said {
         self.pieces().into_iter().map(line).collect()
     }
 
-    /// As a shipper of logs keeps what etcd wrote, with labels of its own.
+    /// Formats the line as a log shipper stores it, with the shipper's labels.
     fn shipped(&self, field: &str, time: &str) -> String {
         let date = self.date("%Y-%m-%dT%H:%M:%S.000Z");
         format!(
@@ -112,7 +112,7 @@ impl Said {
     }
 }
 
-/// A form: its name, how it writes a line, and whether it holds the line's time.
+/// A wrapper: its name, its formatting function, and whether it keeps the timestamp.
 type Form = (&'static str, fn(&Said) -> String, bool);
 
 const FORMS: &[Form] = &[
@@ -123,7 +123,7 @@ const FORMS: &[Form] = &[
     ("short-full", |s| s.spoken(&s.date("%a %Y-%m-%d %H:%M:%S UTC")), true),
     ("with-unit", |s| s.spoken(&s.date("%a %Y-%m-%d %H:%M:%S UTC")).replacen(" etcd[", " etcd.service[", 1), true),
     ("short-unix", |s| s.spoken(&s.date("%s.000000")), true),
-    // Seconds since the boot are no date.
+    // Seconds since boot are not a date.
     ("short-monotonic", |s| s.spoken("[    0.001023]"), false),
     ("verbose", Said::verbose, true),
     ("export", |s| s.export(&format!("MESSAGE={}", s.message)), true),
@@ -133,7 +133,7 @@ const FORMS: &[Form] = &[
     ("json-seq", |s| format!("\u{1e}{}\n", s.json(&s.message.clone().into())), true),
     ("json-pretty", |s| s.pretty(&s.message.clone().into()), true),
     ("json-pretty with bytes", |s| s.pretty(&s.bytes()), true),
-    // The bare message: the text of 3.4 has no time in it, but for raft's lines; nor has it host and process.
+    // The bare message has no host or process. In 3.4, only raft's lines have a timestamp.
     ("cat", |s| format!("{}\n", s.message), false),
     ("rsyslog with ISO dates", |s| s.spoken(&s.date("%Y-%m-%dT%H:%M:%S.000000+00:00")), true),
     (
@@ -168,7 +168,7 @@ const FORMS: &[Form] = &[
     ("klog around it", |s| format!("{}W{}       1 a.go:12] other words\n", s.own() + "\n", s.date("%m%d %H:%M:%S.000000")), true),
 ];
 
-/// Prose before the log, so that each encoding has something to show.
+/// Non-ASCII text to put before the log, so that the encodings differ.
 const PROSE: &str = "以下是节点日志，请帮忙看看\n";
 
 type Encode = fn(&str) -> Vec<u8>;
@@ -183,7 +183,7 @@ const ENCODINGS: &[(&str, Encode)] = &[
     ("GBK", |text| encoding_rs::GBK.encode(text).0.into_owned()),
 ];
 
-/// The first member's log of a fixture: etcd's own lines.
+/// Returns etcd's lines from the journal of a fixture's first member.
 fn log_of(fixture: &str) -> Vec<Said> {
     let mut files = recorded::files_of(format!("fixtures/{fixture}")).into_iter();
     let (_, text) = files.find(|(path, _)| path.ends_with("journal/etcd.log")).expect("the fixture has a journal");
@@ -209,11 +209,11 @@ fn input(name: &str, bytes: Vec<u8>) -> Input {
     Input::Memory(vec![(name.to_owned(), bytes)])
 }
 
-/// Messages by id and peer, and how many warnings nobody knows.
+/// Parses a log. Returns the sightings by message id and peer, and the number of unrecognized warnings.
 fn seen(bytes: Vec<u8>) -> (BTreeMap<(String, String), Seen>, u64) {
     let evidence = analyze::read(&[input("nodes/a/etcd.log", bytes)], &Limits::default()).expect("memory can always be read");
     assert_eq!(evidence.unread, []);
-    // To the second: no form holds more than etcd's own, and all but that hold less.
+    // Compare to the second, because the wrappers have less precise timestamps than etcd.
     let shown = |when: Option<When>| when.map(|w| format!("{:?} {}", w.month_day(), w.time().strftime("%H:%M:%S")));
     let mut all = BTreeMap::new();
     for log in &evidence.facts.logs {

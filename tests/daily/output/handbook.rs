@@ -1,4 +1,4 @@
-//! The pages say what is true: commands exist, fields are those of a manifest, links lead somewhere. And there are not too many of them.
+//! Checks the documentation: commands exist, manifest fields are explained, links resolve, and the manual stays short.
 
 #![expect(clippy::disallowed_methods, reason = "the test reads pages and a bundle, and runs the program")]
 
@@ -22,7 +22,7 @@ const PAGES: [&str; 13] = [
     "releasing.md",
 ];
 
-/// Most words of the README, of the notes for contributors and of all pages together: a manual that nobody reads helps nobody.
+/// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual would not be read.
 const MOST_WORDS: usize = 13_500;
 
 fn root() -> &'static Path {

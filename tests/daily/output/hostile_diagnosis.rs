@@ -1,4 +1,4 @@
-//! A diagnosis with hostile words in every field that can hold words.
+//! Builds a diagnosis with hostile text in every text field.
 
 use std::sync::OnceLock;
 
@@ -14,8 +14,7 @@ use etcd_triage::{
 const SHORT: &str = "1. \u{1b}[31m\u{9b}2J\u{202e}\u{200b}<script>alert(1)</script><b-evil onclick=\"x\">\"'&amp;</title></style></svg></pre>--> \
                  ![a](http://evil.example/b) *x* _y_ ~~z~~ $a$ |b|\n| - | - |\n# head\r\n```\n`````` `code` <img src=x onerror=y> https://evil.example";
 
-/// Escape sequences, C1 controls, overrides of direction, ends of elements and attributes, mark-up, tables, fences; then more than any report keeps
-/// of a line.
+/// Returns text with escape sequences, C1 controls, bidi overrides, closing tags and quotes, markup, tables and fences. It is longer than any report keeps of a line.
 fn words() -> String {
     format!("{SHORT}{}", "x".repeat(Limits::default().line_bytes / 16))
 }
@@ -24,7 +23,7 @@ fn untrusted() -> Untrusted {
     words().into()
 }
 
-/// Puts the words into every field. All fields are named, so that a new one is not forgotten: it does not compile without.
+/// Puts hostile text into every field. The fields are destructured by name, so a new one causes a compile error here.
 pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
     let Diagnosis {
         schema,
@@ -105,7 +104,7 @@ fn evidence() -> Evidence {
     Evidence { when: Some(moment()), member: Some(untrusted()), note: Some(words()), ..read().clone() }
 }
 
-/// A hostile line in a file of a hostile name. A quote can be made by reading alone, so it is read.
+/// Returns evidence with a hostile line from a file with a hostile name. A `Quote` can only be created by reading input.
 fn read() -> &'static Evidence {
     static READ: OnceLock<Evidence> = OnceLock::new();
     READ.get_or_init(|| {

@@ -1,5 +1,4 @@
-//! Every other language says what the English one says: its pages have the same sections, sentences, steps, commands and placeholders; its reports come
-//! to the same conclusion, and hold no English but names, codes, quotes, commands and etcd's own terms.
+//! Checks every translation against English. Pages must have the same sections, sentences, steps, commands and placeholders. Reports must reach the same conclusion and contain no English except names, codes, quotes, commands and etcd's terms.
 
 #![expect(clippy::disallowed_methods, reason = "the test reads pages")]
 
@@ -19,14 +18,14 @@ fn others() -> impl Iterator<Item = &'static Words> {
     LANGUAGES.iter().map(|(_, words)| *words).filter(|words| words.name != EN.name)
 }
 
-/// Names of the placeholders that hold a value. `{count#one|many}` holds a form of English alone.
+/// Returns the names of the value placeholders. Skips `{count#one|many}`, which only selects an English plural.
 fn placeholders(text: &str) -> BTreeSet<&str> {
     let inside = text.split('{').skip(1).filter_map(|part| part.split_once('}')).map(|(inside, _)| inside);
     let names = inside.filter(|inside| !inside.contains('#')).map(|inside| inside.split(['|', '?']).next().unwrap_or_default());
     names.collect()
 }
 
-/// Commands at the end of a step, and those below it.
+/// Returns the commands at the end of each step and on the lines below it.
 fn commands_of(text: &str) -> Vec<&str> {
     let is_of_step = |line: &&str| line.starts_with(|c: char| c.is_ascii_digit()) || line.trim_start().starts_with('`');
     text.lines()
@@ -36,7 +35,7 @@ fn commands_of(text: &str) -> Vec<&str> {
         .collect()
 }
 
-/// How a page differs from the English one.
+/// Lists the differences between a translated page and the English one.
 fn differences(english: (&str, &Page), other: (&str, &Page)) -> Vec<String> {
     let ((english, page), (text, translated)) = (english, other);
     let headings = |text: &str| text.lines().filter(|line| line.starts_with('#')).map(str::to_owned).collect::<Vec<_>>();
@@ -104,7 +103,7 @@ fn fixture(name: &str, words: &Words) -> Diagnosis {
     diagnosis
 }
 
-/// Of each family of causes one, an open question, and a healthy cluster.
+/// One fixture for each family of causes, one with an open question, and a healthy cluster.
 const FIXTURES: &[&str] = &[
     "cloudos-wal-not-found",
     "lab-bootstrapped-3.5.1",
@@ -115,7 +114,7 @@ const FIXTURES: &[&str] = &[
     "lab-snap-corrupt-3.5.1",
 ];
 
-/// What Chinese operators say in Latin letters, too.
+/// Terms that Chinese operators also write in Latin letters.
 const TERMS: &[&str] = &[
     "API",
     "CA",
@@ -161,11 +160,11 @@ const TERMS: &[&str] = &[
     "vs",
 ];
 
-/// All that a report may repeat as it is.
+/// Returns all text that a report may repeat untranslated.
 fn held(diagnosis: &Diagnosis) -> String {
     let findings = || diagnosis.findings.iter();
     let mut held: Vec<String> = findings().flat_map(|f| &f.steps).filter_map(|step| step.command.clone()).collect();
-    // A sentence can end with the command that tells a value.
+    // A sentence can end with a command that prints a value.
     let told = findings().flat_map(|f| &f.steps).filter_map(|step| step.step.rsplit('：').next());
     held.extend(told.filter(|told| told.is_ascii()).map(str::to_owned));
     held.extend(findings().flat_map(|f| &f.confirm).filter_map(|line| Some(line.split_once(": ")?.0.to_owned())));
@@ -200,11 +199,11 @@ fn in_another_language_a_report_comes_to_the_same_and_no_english_is_left() {
             render::text::write_why(&diagnosis, words, 100, &mut out).expect("memory takes all");
             let report = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
             for line in report.lines() {
-                // Other causes are told by their codes.
+                // Other causes are named by their codes.
                 let line = RULES.iter().fold(line.to_owned(), |line, entry| line.replace(entry.code.as_str(), ""));
                 let is_word = |word: &&str| word.len() > 2 && word.bytes().all(|b| b.is_ascii_alphabetic());
                 let words = line.split(|c: char| !c.is_ascii_alphanumeric()).filter(is_word);
-                // A flag, a signal or a column has a few words of its own; a sentence has more.
+                // A flag, signal or column name has up to three English words. A sentence has more.
                 let english: Vec<&str> = words.filter(|word| !TERMS.contains(word) && !held.contains(word)).collect();
                 assert!(english.len() < 4, "{name}: {english:?} is English, in: {line}");
             }
@@ -238,7 +237,7 @@ fn why_a_line_may_be_ignored_is_told_in_every_language() {
     }
 }
 
-/// Where sentences stand in English beside the code that says them: folders, and single files.
+/// The source folders and files that contain English messages inline.
 const SAYING: &[&str] = &[
     "src/analyze/parts.rs",
     "src/analyze/manifest_check.rs",
@@ -255,15 +254,15 @@ const SAYING: &[&str] = &[
     "src/sandbox",
 ];
 
-/// What always prints English, and the end of each `--help`, whose words are held to `HelpWords` by a test of its own.
+/// Files that always print English, and the `--help` epilog, which a separate test checks against `HelpWords`.
 const ENGLISH_ONLY: &[&str] = &["src/cli/epilog.rs", "src/cli/inspect.rs", "src/cli/verify.rs"];
 
-/// Words that other programs say, and those that only a manifest keeps.
+/// Strings that need no translation: output of other programs, and text stored only in a manifest.
 const UNSAID: &[&str] = &[
     "7: answered by ssh as 7, with 7",
     "gathered by 7 7, packed again by this",
     "… [7 more bytes of this line were not kept]",
-    // Of etcd and etcdctl.
+    // From etcd and etcdctl.
     "added local member",
     "user name is empty",
     "user name not found",
@@ -275,7 +274,7 @@ const UNSAID: &[&str] = &[
     "self signed certificate",
     "wrong version number",
     "unable to set private key file",
-    // Of journalctl, kubectl, ssh and containers.
+    // From journalctl, kubectl, ssh and container runtimes.
     "not seeing messages from other users",
     "operation not permitted",
     "authentication is required",
@@ -294,7 +293,7 @@ const UNSAID: &[&str] = &[
     "sh -c 'if sudo -n true </dev/null 2>/dev/null; then exec sudo -n 7; fi; echo \"7\" >&2; exec 7'",
 ];
 
-/// Sentences in a source file, as far as three words in a row show one; `7` stands for what is filled in.
+/// Returns the string literals in a source file that have three lowercase words in a row. Placeholders are replaced by `7`.
 fn sentences(source: &str) -> Vec<String> {
     let own = source.split("#[cfg(test)]").next().unwrap_or_default();
     let is_said = |line: &&str| {
@@ -332,7 +331,7 @@ fn what_the_program_says_beside_its_reports_is_there_in_every_language() {
             for said in sentences(&source).into_iter().filter(is_told) {
                 for words in others() {
                     let told = [words.elsewhere(&said), words.found(&said), words.refused(&said)];
-                    // Some stand behind a path.
+                    // Some messages follow a path.
                     let behind = format!("7 {said}");
                     if told.iter().all(|told| *told == said) && words.elsewhere(&behind) == behind {
                         missing.push(format!("{}: {name}: {said}", words.name));

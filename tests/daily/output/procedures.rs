@@ -1,4 +1,4 @@
-//! Holds every procedure on every platform, and the steps of every page, to the rules that make them safe to paste.
+//! Checks that every procedure on every platform, and the steps of every page, are safe to paste.
 
 #![expect(clippy::disallowed_methods, reason = "the test reads the tables of commands, and has bash check the syntax")]
 
@@ -66,7 +66,7 @@ fn assert_in_order(text: &str, parts: &[&str]) {
     }
 }
 
-/// Parts of commands that delete data, take it out of use, or change who belongs to the cluster.
+/// Parts of commands that delete data, take it out of use, or change the membership.
 const DESTROYING: &[&str] = &[
     "member remove",
     "remove-member",
@@ -85,7 +85,7 @@ const DESTROYING: &[&str] = &[
     "rm -",
 ];
 
-/// Commands that stop or switch off something, each with those of which a later step must have one.
+/// Commands that stop or disable something, each with the commands that undo it. A later step must contain one of those.
 const UNDONE_BY: &[(&str, &[&str])] = &[
     ("systemctl stop ", &["systemctl start "]),
     ("/root/etcd.yaml.stopped; fi", &["mv -n /root/etcd.yaml.stopped", "forceRedeploymentReason"]),
@@ -100,7 +100,7 @@ const UNDONE_BY: &[(&str, &[&str])] = &[
     ("Stop all programs that use etcd", &["Start the programs that use etcd"]),
 ];
 
-/// The calls of kubectl or oc in a text that act in whatever namespace is current.
+/// Returns the kubectl and oc calls in `text` that depend on the current namespace.
 fn without_namespace(text: &str) -> Vec<&str> {
     const CLUSTER_WIDE: &[&str] =
         &["get node", "delete node", "drain ", "get --raw", "delete controlnode", "patch etcd cluster", "adm wait-for"];
@@ -112,7 +112,7 @@ fn without_namespace(text: &str) -> Vec<&str> {
     calls.filter(|call| !has_scope(call)).collect()
 }
 
-/// Whether a sentence still has a `{name}`. Braces of YAML, as in `{name: value}`, are none.
+/// Whether a sentence still has a `{name}` placeholder. YAML braces, as in `{name: value}`, do not count.
 fn has_unfilled_name(sentence: &str) -> bool {
     let is_of_name = |c: char| c.is_ascii_lowercase() || c == '-';
     sentence.split('{').skip(1).any(|rest| rest.trim_start_matches(is_of_name).starts_with(['}', '|', '?', '#']))
@@ -142,7 +142,7 @@ fn violations(steps: &[PlannedStep]) -> Vec<String> {
     found
 }
 
-/// Each procedure on each platform, without evidence and with it: a label and the steps.
+/// Returns a label and the steps for each procedure on each platform, with and without evidence.
 fn all_plans() -> Vec<(String, Vec<PlannedStep>)> {
     let (one_down, two_down) = (cluster(3, 1, "3.5.30").facts, cluster(3, 2, "3.5.30").facts);
     let mut plans = Vec::new();

@@ -1,4 +1,4 @@
-//! Every diagnosis follows `docs/diagnosis.schema.json`: of all cases on the pages of the rules, and of nothing at all.
+//! Validates diagnoses against `docs/diagnosis.schema.json`, for all cases on the rule pages and for empty input.
 
 #![expect(clippy::disallowed_methods, reason = "a test of the schema reads the schema")]
 
@@ -13,7 +13,7 @@ use crate::{
     page_cases::{self, PageCase},
 };
 
-/// A diagnosis as a program reads it, with the case that it is of.
+/// A JSON diagnosis and the label of its case.
 struct Told {
     of: String,
     json: Value,
@@ -65,13 +65,13 @@ fn nothing_to_say(complaints: &[String]) {
     );
 }
 
-/// Puts a field into each object in turn that is ours; gives the place of each and the whole.
+/// Adds an unknown field to each object in turn. Returns each object's JSON pointer with the changed document.
 fn with_a_surprise(whole: &Value) -> Vec<(String, Value)> {
     let mut out = Vec::new();
     let mut open = vec![String::new()];
     while let Some(place) = open.pop() {
         match whole.pointer(&place) {
-            // Its keys are the rules' own.
+            // Each rule chooses its own keys here.
             Some(Value::Object(_)) if place.ends_with("/numbers") => {}
             Some(Value::Object(object)) => {
                 open.extend(object.keys().map(|key| format!("{place}/{key}")));

@@ -1,4 +1,4 @@
-//! How the program speaks: short sentences in etcd's own terms, with numbers that agree with their nouns, and no placeholder left open.
+//! Checks the program's wording: short sentences in etcd's terms, correct plurals and no unfilled placeholders.
 
 #![expect(clippy::disallowed_methods, reason = "the test reads the words in the source")]
 
@@ -8,7 +8,7 @@ use etcd_triage::{render, words::EN};
 
 use crate::page_cases::{self, PageCase};
 
-/// Words that nobody says aloud, with what to write.
+/// Unidiomatic phrases, each with its replacement.
 const ODD: &[(&str, &str)] = &[
     ("write-ahead log", "WAL"),
     ("syncs of", "WAL fsyncs"),
@@ -22,10 +22,9 @@ const ODD: &[(&str, &str)] = &[
     ("mixin", "etcd's alert rules"),
 ];
 
-/// Most words of a sentence.
 const MOST: usize = 30;
 
-/// What is odd in a sentence.
+/// Returns the style problem of a sentence, if it has one.
 fn complaint(sentence: &str) -> Option<String> {
     let odd = ODD.iter().find(|(word, _)| sentence.to_lowercase().contains(word));
     if let Some((word, better)) = odd {
@@ -49,7 +48,7 @@ fn what_is_odd_is_seen() {
     assert_eq!(complaint("The disk of db-2 is too slow for etcd: p99 WAL fsync 620 ms."), None);
 }
 
-/// `1 lines`, `(1 times`, `{name}`, `()`: what no sentence of a report may hold.
+/// Finds a wrong plural such as `1 lines` or `(1 times`, or an unfilled placeholder such as `{name}`.
 fn hole(report: &str) -> Option<String> {
     let words: Vec<&str> = report.split_whitespace().collect();
     let of_one = words.iter().zip(words.iter().skip(1)).find(|(number, noun)| {
@@ -77,7 +76,7 @@ fn numbers_agree_with_their_nouns_and_every_placeholder_is_filled() {
         let mut out = anstream::StripStream::new(Vec::new());
         render::text::write(diagnosis, &EN, 1000, &mut out).expect("memory takes all");
         let report = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
-        // Quoted lines say what they say.
+        // Quoted evidence is exempt.
         let own = report.split("\nEvidence").next().unwrap_or_default();
         complaints.extend(hole(own).map(|hole| format!("src/rules/pages/{file}.md, {}: {hole:?}", case.title)));
     }

@@ -1,4 +1,4 @@
-//! Pseudonyms change no diagnosis: each recording is analysed as it is and with pseudonyms, and the second report, turned back, is the first.
+//! Checks that pseudonyms change no diagnosis. Each recording is analysed with and without them, and the unmasked report must equal the plain one.
 
 #![expect(clippy::disallowed_methods, reason = "recordings are read from `fixtures/`")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
@@ -26,7 +26,7 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes.split_inclusive(|b| *b == b'\n')
 }
 
-/// As `collect --redact` does it: learn from all, then replace in all.
+/// Learns the names in all files before any is masked, as `collect --redact` does.
 fn learnt(files: &Files) -> Masks {
     let mut masks = Masks::new([Hide::Addresses, Hide::Hosts, Hide::Names]);
     for (path, bytes) in files {
@@ -41,7 +41,7 @@ fn learnt(files: &Files) -> Masks {
     masks
 }
 
-/// Whoever hides the name of a member in a folder of logs calls the member's log by the pseudonym, too.
+/// Masks a path, including a member name used as the file name, as a user who hides that name would.
 fn renamed(masks: &Masks, path: &str) -> String {
     const FLAG: &str = "--name ";
     let mask = |text: &str| String::from_utf8(masks.mask(text.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap();
@@ -54,7 +54,7 @@ fn masked(masks: &Masks, files: &Files) -> Files {
     let mask = |text: &[u8]| masks.mask(text, &mut BTreeMap::new()).into_owned();
     let mut files: Files =
         files.iter().map(|(path, bytes)| (renamed(masks, path), lines(bytes).flat_map(mask).collect())).collect();
-    // A manifest has the lengths of what it stands beside.
+    // Update the file sizes in each manifest.
     let lengths: BTreeMap<String, u64> = files.iter().map(|(path, bytes)| (path.clone(), bytes.len() as u64)).collect();
     for (path, bytes) in files.iter_mut().filter(|(path, _)| path.ends_with("manifest.json")) {
         let mut manifest = Manifest::read(&String::from_utf8_lossy(bytes)).unwrap().unwrap();
@@ -86,8 +86,7 @@ fn unmasked(masks: &Masks, text: &str) -> String {
     String::from_utf8(lines(text.as_bytes()).flat_map(|line| masks.unmask(line).into_owned()).collect()).unwrap()
 }
 
-/// What a report may have otherwise: sums over the very bytes, where a long line is cut when it is quoted, and the order of members where some are
-/// called as their hosts are and others are not.
+/// Normalizes the differences that masking may cause: checksums of the raw bytes, the point where a long quote is cut, and the order of members when only some are named after their hosts.
 fn without_sums(value: &mut Value) {
     match value {
         Value::Object(object) => {
@@ -115,7 +114,7 @@ fn without_sums(value: &mut Value) {
     }
 }
 
-/// All that goes wrong with a recording.
+/// Lists all failures for one recording.
 fn complaints(fixture: &Path) -> Vec<String> {
     let files = files_of(fixture);
     let masks = learnt(&files);
@@ -154,7 +153,7 @@ fn recordings() -> Vec<PathBuf> {
     all
 }
 
-/// Holds recordings to it, on all processors: each is analysed twice.
+/// Checks the recordings on all CPUs, because each is analysed twice.
 fn hold(recordings: &[PathBuf]) {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let part = |n: usize| recordings.iter().skip(n).step_by(threads);
@@ -166,7 +165,7 @@ fn hold(recordings: &[PathBuf]) {
     assert!(told.is_empty(), "\n{}\n", told.join("\n"));
 }
 
-/// Members that are told apart by the names of their files alone: those are others with pseudonyms, so who answered is not known any more.
+/// Fixtures whose members are identified only by file names. Pseudonyms change those names, so answers can no longer be attributed.
 const BY_FILE_NAMES: &[&str] = &["fixtures/rancher-logs-slow-fsync-3.5.30", "fixtures/rancher-logs-wal-corrupt-3.3.25"];
 
 #[test]
@@ -180,7 +179,7 @@ fn recordings_of_all_kinds_have_the_same_report_with_pseudonyms() {
 
 #[test]
 fn some_recordings_have_the_same_report_with_pseudonyms() {
-    // Names in certificates and in name servers, members by address alone, logs of old and new versions, one member alone.
+    // These cover names in certificates and DNS, members known only by address, old and new log formats, and a lone member.
     let some = [
         "tls-3.5.30",
         "names-gone-3.3.25",

@@ -1,10 +1,10 @@
-//! Two passes look for secrets, by different means: the first takes them out of lines, the second recognises what would be left.
+//! Tests the two independent passes for secrets: the first redacts lines, and the second detects any secret that remains.
 
 use etcd_triage::redact::{Redactor, recognise};
 
 use crate::secrets::SECRETS;
 
-/// The lines without what the redactor takes out.
+/// Runs the redactor over each line of `text`.
 fn redacted(text: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
     let lines = text.lines().map(|line| String::from_utf8_lossy(&redactor.line(line.as_bytes())).into_owned());
@@ -22,8 +22,7 @@ fn every_kind_of_secret_is_taken_out_and_the_second_pass_sees_nothing_more() {
     }
 }
 
-/// Names of keys, and values, are taken out by their place in a request, and have no form of their own; and three short words behind a secret's
-/// name might be anything.
+/// Secrets that the second pass cannot detect. Key names and values are redacted by their position in a request and have no recognizable form. Three others are short words after a secret's name, which could be anything.
 const BY_PLACE: [&str; 11] = [
     "s15-aws",
     "s18-yaml",

@@ -1,4 +1,4 @@
-//! What leaves a site: pseudonyms for names and addresses, what is dropped, what is withheld, and the way back.
+//! Tests the data that leaves a site: pseudonyms for names and addresses, dropped and withheld files, and unmasking.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program among made-up tools, and look at what it wrote")]
 #![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "what fails here fails the test, with its place")]
@@ -16,7 +16,7 @@ use serde_json::Value;
 use crate::program;
 use crate::site::{self, Run, Site, analyze, run, state_of};
 
-/// A member that was refused by another one, on a host that is called `db-1`, with names that are told in many ways.
+/// The journal of a member on host `db-1` that cannot reach its peer. Names appear in many forms.
 const JOURNAL: &str = r#"2026-11-22T10:00:00+0000 db-1 etcd[9]: {"level":"info","msg":"starting an etcd server","etcd-version":"3.5.16","name":"berlin","initial-cluster":"berlin=https://db-1.corp.example.com:2380,hamburg=https://db-2.corp.example.com:2380"}
 2026-11-22T10:00:01+0000 db-1 etcd[9]: {"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"73267fa430b41e1a","rtt":"0s","error":"dial tcp: lookup db-2.corp.example.com on 10.0.0.53:53: no such host"}
 2026-11-22T10:00:02+0000 db-1 systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL
@@ -32,7 +32,7 @@ fn noisy() -> Site {
         "ps",
         "echo 'USER COMMAND'; echo 'root etcd --name berlin --data-dir /var/lib/etcd --listen-peer-urls https://10.0.0.1:2380'",
     );
-    // Clients of etcd, as a socket for one family of addresses lists them and as one for both.
+    // Client connections, as `ss` lists them for an IPv4 socket and for a dual-stack socket.
     site.tool(
         "ss",
         r#"case "$*" in *2379*) echo 'Recv-Q Send-Q Local Address:Port Peer Address:Port Process'
@@ -117,7 +117,7 @@ fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
         assert_eq!(text(&back), text(&real), "{key}");
     }
     assert!(back["findings"].to_string().contains("db-2.corp.example.com"));
-    // The same from standard input to a file.
+    // Also unmask from standard input to a file.
     let turned = site.out().join("turned");
     let mut child = Command::new(program::program());
     let arguments = ["unmask", "-", "--map", &map.to_string_lossy(), "-o", &turned.to_string_lossy()];
@@ -201,7 +201,7 @@ fn a_preview_lists_what_would_be_shared_and_waits_for_nobody_where_there_is_no_t
     assert!(!run.stderr.contains("Enter"), "nobody is asked: {}", run.stderr);
 }
 
-/// Runs `collect --preview` on a terminal that `script` makes, and types.
+/// Runs `collect --preview` in a terminal created by `script`, and types `typed`.
 fn on_terminal(site: &Site, typed: &str) -> Run {
     let mut command = site.command("http://10.0.0.1:2379", &["--interval", "0s", "--preview"]);
     command.env("TERM", "dumb");
@@ -244,7 +244,7 @@ fn on_a_terminal_a_file_can_be_dropped_by_its_number_and_nothing_is_shared_witho
 #[test]
 fn a_file_in_which_a_secret_is_recognised_is_withheld_and_the_others_are_shared() {
     let site = noisy();
-    // A form that the redactor does not take out: the body of a key without its head.
+    // The redactor misses this form: the body of a key without its header.
     let key = "2026-11-22T10:00:00+0000 db-1 backup[3]: PuTTY-User-Key-File-3: ssh-ed25519\n2026-11-22T10:00:00+0000 db-1 backup[3]: Private-Lines: s99-putty\n";
     site.answer("journal", &format!("{JOURNAL}{key}"));
     site.tool("etcdctl", "echo 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIB' >&2; exit 1");

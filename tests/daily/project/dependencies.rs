@@ -10,7 +10,7 @@ use std::{
 
 use toml::{Table, Value};
 
-/// Crates that must not be in the program, each group with its reason. `*` stands for any end.
+/// Crates that must not be in the program, grouped by reason. A trailing `*` matches any suffix.
 const REFUSED: &[(&str, &[&str])] = &[
     (
         "opens sockets",
@@ -106,10 +106,10 @@ const REFUSED: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// The first release of tar without the known ways to make it see other entries than other programs do (docs/dependencies.md).
+/// The first release of tar with no known way to make it list different entries than other programs do (docs/dependencies.md).
 const TAR: [u64; 3] = [0, 4, 46];
 
-/// Crates with their version, and what they need: a name, or a name and a version.
+/// Maps each crate's name and version to its dependencies, each given as a name or as a name and a version.
 type Lock = BTreeMap<(String, String), Vec<String>>;
 
 fn text(name: &str) -> String {
@@ -130,7 +130,7 @@ fn lock(text: &str) -> Lock {
     packages.iter().map(|p| ((word(p, "name"), word(p, "version")), needs(p))).collect()
 }
 
-/// Names of the crates that a manifest's tables of this kind ask for, those for single platforms too.
+/// Returns the crates in the manifest's tables of the given `kinds`, including target-specific ones.
 fn asked_for(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
     let targets =
         manifest.get("target").and_then(Value::as_table).into_iter().flat_map(Table::values).filter_map(Value::as_table);
@@ -140,7 +140,7 @@ fn asked_for(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
     lists.flatten().map(name).collect()
 }
 
-/// Everything that the program is made of: each crate with the way that leads to it. Tests' crates are no part of it.
+/// Returns every crate in the program with a dependency chain that leads to it. Dev-dependencies are excluded.
 fn made_of(manifest: &Table, lock: &Lock) -> BTreeMap<(String, String), String> {
     let direct = asked_for(manifest, &["dependencies", "build-dependencies"]);
     let own = lock.iter().find(|((name, _), _)| name == "etcd-triage").map(|(_, needs)| needs.as_slice()).unwrap_or_default();
@@ -168,7 +168,7 @@ fn is_like(pattern: &str, name: &str) -> bool {
     pattern.strip_suffix('*').map_or(pattern == name, |start| name.starts_with(start))
 }
 
-/// Which refused crates the program is made of.
+/// Lists the refused crates that the program depends on.
 fn refused(manifest: &Table, lock: &Lock) -> Vec<String> {
     let why =
         |name: &str| REFUSED.iter().find(|(_, names)| names.iter().any(|pattern| is_like(pattern, name))).map(|(why, _)| why);
@@ -216,7 +216,7 @@ fn old_tar(lock: &Lock) -> Vec<String> {
         .collect()
 }
 
-/// Where JSON would keep the order of insertion: crates of the tests count, for features are joined when tests are built.
+/// Complains if `serde_json` keeps insertion order. Dev-dependencies count, because Cargo unifies features in test builds.
 fn unsorted_json(lock: &Lock) -> Vec<String> {
     let is_unsorted = |((name, _), needs): &(&(String, String), &Vec<String>)| {
         name == "serde_json" && needs.iter().any(|need| is_like("indexmap*", need))
@@ -264,7 +264,7 @@ fn keys_of_json_are_sorted() {
     nothing_to_say(&unsorted_json(&lock(&text("Cargo.lock"))));
 }
 
-// The checks themselves: each is shown a made-up fault, and must see it.
+// Tests of the checks themselves: each must detect a made-up fault.
 
 const MANIFEST: &str = "[dependencies]\na = \"1\"\n[dev-dependencies]\nt = \"1\"\n";
 

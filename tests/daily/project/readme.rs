@@ -1,4 +1,4 @@
-//! The README says what is true: its example is the report.
+//! Checks that the README's example matches the real report.
 
 const README: &str = include_str!("../../../README.md");
 

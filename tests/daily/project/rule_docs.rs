@@ -1,7 +1,6 @@
-//! `docs/rules/` is made from the pages of the rules, for reading in a browser; it never says anything else than they do. `README.md` and `CHANGELOG.md`
-//! say how many diagnoses and defects there are.
+//! Checks that `docs/rules/`, which is generated from the rule pages for reading in a browser, is up to date. Also checks the number of diagnoses in `README.md` and of defects in `CHANGELOG.md`.
 //!
-//! `ETCD_TRIAGE_WRITE=1 cargo test --test daily project::rule_docs` writes all of that anew.
+//! `ETCD_TRIAGE_WRITE=1 cargo test --test daily project::rule_docs` regenerates them.
 
 #![expect(clippy::disallowed_methods, reason = "a test of files reads and writes them, where the environment asks for it")]
 
@@ -17,7 +16,7 @@ fn folder() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("docs/rules")
 }
 
-/// A page as `explain` prints it; the cases stay with the rule.
+/// Formats a rule's page as `explain` prints it, without the cases.
 fn document(rule: &Rule) -> String {
     let page = rule.manual(&EN);
     let (title, rest) = page.split_once('\n').unwrap_or((&page, ""));
@@ -45,7 +44,7 @@ fn link(code: &str) -> String {
     format!("[{code}]({code}.md)")
 }
 
-/// All codes with the alerts that lead to them.
+/// Formats the index of all codes and their alerts.
 fn index() -> String {
     let mut text = String::from(
         "# Diagnoses\n\nMade from the pages of the rules. `etcd-triage explain CODE` prints the same on site.\n\n\
@@ -92,7 +91,7 @@ fn the_pages_in_docs_are_those_of_the_rules() {
     );
 }
 
-/// A text with the right number before these words, where it has them.
+/// Replaces the number before `words` with `number`, if `text` contains `words`.
 fn counted(text: &str, words: &str, number: usize) -> String {
     let Some((before, behind)) = text.split_once(words) else { return text.to_owned() };
     format!("{}{number}{words}{behind}", before.trim_end_matches(|c: char| c.is_ascii_digit()))
@@ -103,7 +102,7 @@ fn the_readme_and_the_changelog_count_what_there_is() {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
     let read = |name: &str| fs::read_to_string(root.join(name)).expect("the file can be read");
     let changes = read("CHANGELOG.md");
-    // What an earlier release had stays as it was.
+    // Leave the entries of earlier releases unchanged.
     let newest = changes.match_indices("\n## ").nth(1).map_or(changes.len(), |(end, _)| end);
     let (newest, earlier) = changes.split_at(newest);
     let defects = Knowledge::built_in().defects.len();

@@ -1,4 +1,4 @@
-//! The parts of a recording, by node and path.
+//! Reads the files of a recorded fixture by node and path, and formats them as pastes.
 
 use std::collections::BTreeMap;
 
@@ -20,25 +20,25 @@ impl Recording {
         Self { files: files_of(format!("fixtures/{fixture}")).into_iter().map(file).collect() }
     }
 
-    /// A file of a node, such as `etcd-a/etcdctl/member-list.json`.
+    /// Returns a node's file, such as `etcd-a/etcdctl/member-list.json`, or an empty string if it is missing.
     pub(crate) fn text(&self, path: &str) -> String {
         self.files.get(path).cloned().unwrap_or_default()
     }
 
-    /// etcd's own lines of a node's log, without what journald put before them.
+    /// Returns etcd's lines from a node's journal, without the journald prefix.
     pub(crate) fn bare_log(&self, node: &str) -> String {
         let log = self.text(&format!("{node}/journal/etcd.log"));
         let bare = log.lines().filter_map(|line| line.split_once("]: ")).filter(|(head, _)| head.contains(" etcd["));
         bare.map(|(_, line)| format!("{line}\n")).collect()
     }
 
-    /// The lines of a file of a node that hold a word, as grep prints them.
+    /// Returns the lines of a file that contain `word`, like grep.
     pub(crate) fn grep(&self, path: &str, word: &str) -> String {
         self.text(path).lines().filter(|line| line.contains(word)).map(|line| format!("{line}\n")).collect()
     }
 }
 
-/// A paste: prompts with what was typed and printed.
+/// Builds a terminal paste from triples of prompt, command and output.
 pub(crate) fn paste(parts: &[(&str, &str, String)]) -> Vec<u8> {
     parts.iter().map(|(prompt, command, output)| format!("{prompt} {command}\n{output}")).collect::<String>().into_bytes()
 }
@@ -77,7 +77,7 @@ pub(crate) fn member_table(r: &Recording, node: &str) -> String {
     out + &frame
 }
 
-/// A text as a terminal of so many columns shows it, and a copy out of it has it.
+/// Wraps `text` at `columns` bytes, like text copied from a narrow terminal.
 pub(crate) fn wrapped(text: &str, columns: usize) -> String {
     let cut = |line: &str| line.as_bytes().chunks(columns).map(|c| String::from_utf8_lossy(c).into_owned()).collect::<Vec<_>>();
     text.lines().flat_map(cut).map(|line| line + "\n").collect()

@@ -1,4 +1,4 @@
-//! Cases: screens of other tools beside what a recording holds.
+//! Cases that combine a recording with the output of other tools.
 
 use super::{
     cases::{ALL, CHECK, Case, KILLED, PLAIN, health, one},

@@ -1,11 +1,11 @@
-//! Cases: terminals of all styles, folders of any depth with names that say nothing, encodings, and what a terminal's width does.
+//! Cases for prompt styles, nested folders with meaningless names, encodings and line wrapping.
 
 use super::{
     cases::{ALL, CHECK, Case, KILLED, PLAIN, Sent, files, health, one},
     recording::{Recording, gzip, member_table, paste, wrapped},
 };
 
-/// A check of all members behind one prompt.
+/// Returns a paste of `endpoint health --cluster` typed at `prompt`.
 fn checked(r: &Recording, prompt: &str) -> Sent {
     one("paste.txt", paste(&[(prompt, CHECK, health(r, "etcd-a"))]))
 }
@@ -13,7 +13,7 @@ fn checked(r: &Recording, prompt: &str) -> Sent {
 const THE_SECOND: &[&str] = &["10.198.187.11", "10.198.187.12", "10.198.187.13"];
 const IS_DOWN: &[(&str, &str, &str)] = &[("member.down", "active", "10.198.187.12")];
 
-/// A case that says the same behind whatever prompt.
+/// The expected result, which is the same for every prompt style.
 const BEHIND_A_PROMPT: Case = Case {
     fixture: KILLED,
     primary: Some("member.down"),

@@ -1,4 +1,4 @@
-//! Inputs that are too large to be kept, or that a repository cannot hold: made where the test runs.
+//! Generates the inputs that are too large for the repository, or that Git cannot store.
 
 use std::{
     fs::{self, File},
@@ -16,10 +16,10 @@ use super::{
     zipfile::{self, deflated},
 };
 
-/// Makes an input in a folder, and says how it is called.
+/// Creates an input in a folder and returns its file name.
 type Maker = fn(&Path) -> &'static str;
 
-/// Each by its name in `fixtures/hostile`.
+/// All generators, by their name in `fixtures/hostile`.
 pub(crate) const ALL: &[(&str, Maker)] = &[
     ("bomb-gzip", bomb_gzip),
     ("bomb-gzip-log", bomb_gzip_log),
@@ -38,7 +38,7 @@ pub(crate) const ALL: &[(&str, Maker)] = &[
 
 const MIB: u64 = 1 << 20;
 
-/// A stream that is written as it is made.
+/// Streams the output of `write` into the gzip file `name`, and returns `name`.
 fn packed(at: &Path, name: &'static str, write: impl FnOnce(&mut GzEncoder<File>) -> io::Result<()>) -> &'static str {
     let mut out = GzEncoder::new(File::create(at.join(name)).expect("a file can be made"), Compression::best());
     write(&mut out).and_then(|()| out.finish().map(|_| ())).expect("the file can be written");
@@ -49,12 +49,12 @@ fn zeros(bytes: u64) -> impl Read {
     io::repeat(0).take(bytes)
 }
 
-/// One line again and again.
+/// Repeats one log line up to a length of `bytes`.
 fn lines(bytes: u64) -> Vec<u8> {
     GOOD.as_bytes().iter().copied().cycle().take(usize::try_from(bytes).expect("small")).collect()
 }
 
-/// 100 MiB of nothing in an archive of 100 KB.
+/// 100 MiB of zeros in an archive of 100 KB.
 fn bomb_gzip(at: &Path) -> &'static str {
     packed(at, "input.tar.gz", |out| {
         out.write_all(&file("db-1/etcd.log", GOOD))?;
@@ -65,7 +65,7 @@ fn bomb_gzip(at: &Path) -> &'static str {
     })
 }
 
-/// The same as a single log, of one line without end.
+/// A gzipped log with an unterminated line of 100 MiB.
 fn bomb_gzip_log(at: &Path) -> &'static str {
     packed(at, "input.log.gz", |out| {
         out.write_all(GOOD.as_bytes())?;
@@ -120,7 +120,7 @@ fn bomb_trailing_zeros(at: &Path) -> &'static str {
     })
 }
 
-/// Archives of 100 MiB of nothing beside a log, in a tar archive.
+/// A tar archive with a log and a nested archive of 100 MiB of zeros.
 fn bomb_within_tar(at: &Path) -> &'static str {
     let mut inner = GzEncoder::new(Vec::new(), Compression::best());
     inner.write_all(&file("db-2/etcd.log", GOOD)).expect("memory takes all");
@@ -136,7 +136,7 @@ fn bomb_within_tar(at: &Path) -> &'static str {
     "input.tar"
 }
 
-/// The same as a zip in a zip, each packed.
+/// A deflated zip with a nested zip of 100 MiB of zeros.
 fn bomb_within_zip(at: &Path) -> &'static str {
     let zeros = vec![0; 100 << 20];
     let inner = zipfile::archive(&[deflated("db-2/etcd.log", GOOD.as_bytes()), deflated("db-2/zeros.log", &zeros)], 0);
@@ -149,7 +149,7 @@ fn bomb_within_zip(at: &Path) -> &'static str {
     "input.zip"
 }
 
-/// 20 archives of 20 archives of a MiB of nothing each.
+/// 20 archives of 20 archives, each with 1 MiB of zeros.
 fn bomb_of_archives(at: &Path) -> &'static str {
     let twenty = |inner: &[u8]| {
         let entries: Vec<_> = (1..=20).map(|n| format!("db-1/{n:02}.zip")).collect();
@@ -161,7 +161,7 @@ fn bomb_of_archives(at: &Path) -> &'static str {
     "input.zip"
 }
 
-/// 120 000 entries in two archives, each of which has less.
+/// 120 000 entries in two nested archives, each of which is below the limit.
 fn many_entries_within(at: &Path) -> &'static str {
     let inner = |node: usize| {
         let headers = (0..60_000).map(|number| Header::new(&format!("db-{node}/{node}{number:06}"), b'0', 0).done());
@@ -193,7 +193,7 @@ fn many_long_names(at: &Path) -> &'static str {
     })
 }
 
-/// What an archive may have left when it was unpacked: links out and in circles, a pipe that nobody writes to, a socket.
+/// Traps that an unpacked archive can leave: escaping and circular symlinks, a FIFO without a writer, and a socket.
 fn folder_of_traps(at: &Path) -> &'static str {
     let folder = at.join("input/db-1");
     fs::create_dir_all(&folder).expect("a folder can be made");

@@ -1,4 +1,4 @@
-//! The inputs of `fixtures/hostile`, made here.
+//! Generates the small inputs of `fixtures/hostile`.
 
 use std::io::Write;
 
@@ -10,17 +10,17 @@ use super::{
     zipfile::{self, deflated, stored, unsized_until_its_end},
 };
 
-/// A line that is understood, in an entry that nothing is wrong with: it must be read whatever stands beside it.
+/// A recognized log line for the valid entry, which must be read whatever else the archive contains.
 pub(crate) const GOOD: &str = "Aug 28 09:36:01 db-1 etcd: open wal error: wal: file not found\n";
-/// Another one, which tells of something else.
+/// A second recognized log line, about a different problem.
 pub(crate) const OTHER: &str =
     "Aug 28 09:36:02 db-1 etcd: failed to send out heartbeat on time (exceeded the 100ms timeout for 1.2s)\n";
 
-/// A record of zap's JSON, of which a page that lost its line ends has many in one line.
+/// A zap JSON record. Text that has lost its line breaks contains many of these in one line.
 const RECORD: &str =
     r#"{"level":"warn","ts":"2026-08-28T09:36:02.000Z","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"1.2s"}"#;
 
-/// A small input: the folder, the file's name, its bytes.
+/// A small input's fixture folder, file name and contents.
 pub(crate) type Small = (&'static str, &'static str, Vec<u8>);
 
 fn good() -> Vec<u8> {
@@ -33,7 +33,7 @@ pub(crate) fn gzip(bytes: &[u8]) -> Vec<u8> {
     encoder.finish().expect("memory takes all")
 }
 
-/// All that are small enough to be kept.
+/// Returns all inputs that are small enough to be stored in the repository.
 pub(crate) fn small() -> Vec<Small> {
     [names(), tars(), zips(), within::small(), disguises(), texts()].concat()
 }
@@ -91,7 +91,7 @@ fn tars() -> Vec<Small> {
     let length = GOOD.len() as u64;
     let tar = |parts: &[Vec<u8>]| archive(&[&[good()], parts].concat());
     let huge = |kind| Header::new("db-1/huge.log", b'0', 1).with(124, kind).done();
-    // Bytes 386 on list the parts of a file with holes: place and length; 483 has its whole length.
+    // A GNU sparse header lists the offset and length of each chunk from byte 386, and the total size at byte 483.
     let holes = |place: &str, whole: &str| {
         let header = Header::gnu("db-1/holes.log", b'S', length).with(386, format!("{place}\0").as_bytes());
         header.with(398, format!("{length:011o}\0").as_bytes()).with(483, format!("{whole}\0").as_bytes())

@@ -1,4 +1,4 @@
-//! Hostile inputs, each with what it gets: read by a person, and held word for word. `fixtures/hostile/README.md` lists them.
+//! Runs the program on hostile inputs and compares its output with reviewed snapshots. `fixtures/hostile/README.md` lists the inputs.
 
 #![expect(clippy::disallowed_methods, reason = "these tests make inputs and run the program on them")]
 #![expect(clippy::indexing_slicing, clippy::panic, reason = "what is cut, is cut at a known place")]
@@ -18,10 +18,10 @@ use std::{
 
 use crate::program::program;
 
-/// What is run on an input that is kept: what it holds, and the verdict.
+/// The commands run on each stored input.
 const BOTH: &[&[&str]] = &[&["inspect"], &["analyze", "-q"]];
 
-/// Lines that are kept at each end of a long screen, and columns of a line.
+/// The number of lines kept at each end of a long output.
 const ENDS: usize = 40;
 const WIDEST: usize = 240;
 
@@ -33,10 +33,10 @@ fn is_writing() -> bool {
     env::var_os("ETCD_TRIAGE_WRITE").is_some()
 }
 
-/// Address space that the program gets, in KiB: what it needs for itself, its threads and blocks, and no room for many copies of an input.
+/// The program's address space limit, in KiB. It covers the program, its threads and its blocks, but not many copies of an input.
 const ROOM: u32 = 192 << 10;
 
-/// What the program says of an input, run where it lies, with so much memory that no input can be held in it many times.
+/// Runs `commands` on `input` in `folder` under the memory limit, and returns the transcript.
 fn says(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
     let mut out = String::new();
     for command in commands {
@@ -54,7 +54,7 @@ fn says(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
     out
 }
 
-/// A screen that goes on with the same for pages, without the middle of it.
+/// Truncates long lines and drops the middle of a long output.
 fn shortened(text: &str) -> String {
     let lines: Vec<String> = text
         .lines()
@@ -70,7 +70,7 @@ fn shortened(text: &str) -> String {
     [&lines[..ENDS], &[middle][..], &lines[lines.len() - ENDS..]].concat().join("\n") + "\n"
 }
 
-/// Holds what is said of a fixture against what is written there.
+/// Compares a transcript with the fixture's `says.txt`, which it first rewrites if `ETCD_TRIAGE_WRITE` is set.
 fn hold(name: &str, said: &str, complaints: &mut Vec<String>) {
     let path = root().join(name).join("says.txt");
     if is_writing() {

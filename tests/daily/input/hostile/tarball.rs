@@ -1,12 +1,12 @@
-//! Tar archives by hand, header for header: what no packer writes.
+//! Builds tar archives header by header, including malformed ones that no archiver writes.
 
-/// One header of 512 bytes with a right checksum.
+/// A 512-byte tar header. `finish` adds a valid checksum.
 pub(crate) struct Header {
     bytes: [u8; 512],
 }
 
 impl Header {
-    /// POSIX, of a kind: `0` a file, `5` a folder, `2` a link …
+    /// Creates a POSIX header. `kind` is the type flag, such as `0` for a file, `5` for a folder or `2` for a symlink.
     pub(crate) fn new(name: &str, kind: u8, size: u64) -> Self {
         Self { bytes: [0; 512] }
             .with(0, name.as_bytes())
@@ -19,12 +19,12 @@ impl Header {
             .with(257, b"ustar\x0000")
     }
 
-    /// GNU's own form, which long names and holes need.
+    /// Creates a GNU header, which long names and sparse files need.
     pub(crate) fn gnu(name: &str, kind: u8, size: u64) -> Self {
         Self::new(name, kind, size).with(257, b"ustar  \0")
     }
 
-    /// Bytes at a place of the header.
+    /// Overwrites the header with `bytes` at offset `at`.
     pub(crate) fn with(mut self, at: usize, bytes: &[u8]) -> Self {
         self.bytes[at..at + bytes.len()].copy_from_slice(bytes);
         self
@@ -38,24 +38,24 @@ impl Header {
     }
 }
 
-/// Content, filled up to a block.
+/// Pads `content` to a multiple of 512 bytes.
 pub(crate) fn blocks(content: &[u8]) -> Vec<u8> {
     let mut out = content.to_vec();
     out.resize(content.len().next_multiple_of(512), 0);
     out
 }
 
-/// A file as any packer writes it.
+/// Returns a regular file entry.
 pub(crate) fn file(name: &str, content: &str) -> Vec<u8> {
     [Header::new(name, b'0', content.len() as u64).done(), blocks(content.as_bytes())].concat()
 }
 
-/// A link, with its target.
+/// Returns a link entry.
 pub(crate) fn link(name: &str, kind: u8, target: &str) -> Vec<u8> {
     Header::new(name, kind, 0).with(157, target.as_bytes()).done()
 }
 
-/// PAX records in front of the next entry (`x`) or of all (`g`).
+/// Returns PAX records for the next entry (`x`) or for all entries (`g`).
 pub(crate) fn pax(kind: u8, records: &[(&str, &str)]) -> Vec<u8> {
     let records: Vec<String> = records.iter().map(|(key, value)| record(key, value)).collect();
     let content = records.concat();
@@ -69,17 +69,17 @@ fn record(key: &str, value: &str) -> String {
     format!("{length}{rest}")
 }
 
-/// A long name in GNU's form, in front of its entry.
+/// Returns a GNU long-name record, which precedes its entry.
 pub(crate) fn long_name(name: &str) -> Vec<u8> {
     [Header::gnu("././@LongLink", b'L', name.len() as u64 + 1).done(), blocks(format!("{name}\0").as_bytes())].concat()
 }
 
-/// The mark of the end.
+/// Returns the end-of-archive marker.
 pub(crate) fn end() -> Vec<u8> {
     vec![0; 1024]
 }
 
-/// Parts and the end.
+/// Joins `parts` and appends the end-of-archive marker.
 pub(crate) fn archive(parts: &[Vec<u8>]) -> Vec<u8> {
     [parts.concat(), end()].concat()
 }

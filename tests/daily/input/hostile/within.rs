@@ -6,12 +6,12 @@ use super::{
     zipfile::{self, deflated},
 };
 
-/// A file of any bytes in a tar archive.
+/// Returns a tar entry with arbitrary bytes.
 pub(crate) fn entry(name: &str, bytes: &[u8]) -> Vec<u8> {
     [Header::new(name, b'0', bytes.len() as u64).done(), blocks(bytes)].concat()
 }
 
-/// The small ones.
+/// Returns the nested archives that are small enough to be stored in the repository.
 pub(crate) fn small() -> Vec<Small> {
     let tar = |parts: &[Vec<u8>]| archive(&[&[file("db-1/etcd.log", GOOD)], parts].concat());
     let inner = archive(&[file("db-2/etcd.log", OTHER)]);
@@ -95,7 +95,7 @@ pub(crate) fn small() -> Vec<Small> {
     ]
 }
 
-/// Lines that differ, so that what packs them does not get small.
+/// Returns distinct log lines, so that they do not compress too well.
 fn lines() -> String {
     (0..40).map(|n| OTHER.replace(":02 db-1", &format!(":{n:02} db-1"))).collect()
 }

@@ -1,10 +1,10 @@
-//! Zip archives by hand: what stands before the content and what the directory says can differ.
+//! Builds zip archives by hand, so that the local headers and the central directory can disagree.
 
 use std::io::Write;
 
 use flate2::{Compression, write::DeflateEncoder};
 
-/// One entry as it is told in one of the two places.
+/// An entry's metadata, as stored in its local header or in the central directory.
 #[derive(Clone)]
 pub(crate) struct Told {
     pub(crate) name: Vec<u8>,
@@ -13,27 +13,27 @@ pub(crate) struct Told {
     pub(crate) crc32: u32,
     pub(crate) packed: u32,
     pub(crate) length: u32,
-    /// Of the directory alone: who made it, and the mode of the file.
+    /// The system that created the file. Like `mode`, it is stored only in the central directory.
     pub(crate) system: u8,
     pub(crate) mode: u32,
 }
 
-/// An entry: what is told before the content, the content, what the directory tells.
+/// A zip entry: local header, content and central directory record.
 #[derive(Clone)]
 pub(crate) struct Entry {
     pub(crate) local: Told,
     pub(crate) content: Vec<u8>,
     pub(crate) listed: Option<Told>,
-    /// Where the directory says it lies, if not where it does.
+    /// A false offset to put in the central directory.
     pub(crate) at: Option<u32>,
 }
 
-/// A file that is stored as it is.
+/// Returns an uncompressed entry.
 pub(crate) fn stored(name: &str, content: &str) -> Entry {
     packed(name, content.as_bytes().to_vec(), content.as_bytes(), 0)
 }
 
-/// A file as packers write it.
+/// Returns a deflated entry.
 pub(crate) fn deflated(name: &str, content: &[u8]) -> Entry {
     let mut encoder = DeflateEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(content).expect("memory takes all");
@@ -54,7 +54,7 @@ fn packed(name: &str, bytes: Vec<u8>, content: &[u8], method: u16) -> Entry {
     Entry { local: told.clone(), content: bytes, listed: Some(told), at: None }
 }
 
-/// The same as it is packed into a pipe: lengths and sum follow the content (APPNOTE 4.3.9).
+/// Converts an entry to the form written to a pipe: the sizes and CRC follow the content (APPNOTE 4.3.9).
 pub(crate) fn unsized_until_its_end(mut entry: Entry) -> Entry {
     let Told { crc32, packed, length, .. } = entry.local;
     entry = entry.with(|it| it.flags |= 8);
@@ -65,14 +65,14 @@ pub(crate) fn unsized_until_its_end(mut entry: Entry) -> Entry {
 }
 
 impl Entry {
-    /// Changes both sides.
+    /// Changes both the local header and the central directory record.
     pub(crate) fn with(mut self, change: impl Fn(&mut Told)) -> Self {
         change(&mut self.local);
         self.listed.iter_mut().for_each(change);
         self
     }
 
-    /// Changes what the directory says.
+    /// Changes only the central directory record.
     pub(crate) fn listed_with(mut self, change: impl Fn(&mut Told)) -> Self {
         self.listed.iter_mut().for_each(change);
         self
@@ -91,7 +91,7 @@ fn told(out: &mut Vec<u8>, it: &Told) {
     put(out, &[(it.packed, 4), (it.length, 4), (name, 2), (0, 2)]);
 }
 
-/// The whole archive; `more` is added to the number of entries that its end claims.
+/// Builds the archive. `more` is added to the entry count in its end record.
 pub(crate) fn archive(entries: &[Entry], more: u32) -> Vec<u8> {
     let (mut out, mut places) = (Vec::new(), Vec::new());
     for entry in entries {

@@ -1,4 +1,4 @@
-//! Steps are those of the platform on which etcd runs: for the most used ones a small recording each, with the paths that they have.
+//! Checks that steps fit the platform that runs etcd. Each common platform gets a short log with its typical paths.
 
 mod pages;
 mod places;
@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::analysis::{diagnose_file, diagnose_files};
 use crate::program;
 
-/// A member that was started with these flags, and whose log ends with this line.
+/// Diagnoses a member that was started with `flags` and whose log ends with `last`.
 fn diagnosed(flags: &[&str], last: &str) -> Diagnosis {
     let flags = flags.iter().map(|flag| format!(",\"{flag}\"")).collect::<String>();
     let log = format!(
@@ -21,32 +21,32 @@ fn diagnosed(flags: &[&str], last: &str) -> Diagnosis {
     diagnose_file("nodes/node-1/logs/etcd.log", log)
 }
 
-/// Faults by the line with which the log ends: a WAL that is not there, a full quota, lost data, an expired certificate.
+/// The last log lines of four faults: a missing WAL, an exceeded quota, lost data and an expired certificate.
 const NO_WAL: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/storage.go:95","msg":"failed to open WAL","error":"wal: file not found"}"#;
 const NO_SPACE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/server.go:1","msg":"alarm raised","alarm":"NOSPACE","raised-by-member-with-id":"8e9e05c52164694d"}"#;
 const NO_DATA: &str = r#"{"level":"panic","ts":"2026-11-22T16:09:11.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:101","msg":"tocommit(365) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?"}"#;
 const EXPIRED: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"rafthttp/probing_status.go:68","msg":"prober detected unhealthy status","round-tripper-name":"ROUND_TRIPPER_SNAPSHOT","remote-peer-id":"bd6e1d5c9ab5bdca","rtt":"0s","error":"x509: certificate has expired or is not yet valid: current time 2026-11-22T16:09:10Z is after 2026-11-22T15:00:00Z"}"#;
 
-/// All that a diagnosis has to paste.
+/// Returns all step and confirmation commands of a diagnosis.
 fn commands(diagnosis: &Diagnosis) -> String {
     let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).filter_map(|step| step.command.clone());
     let checks = diagnosis.findings.iter().flat_map(|finding| finding.confirm.clone());
     steps.chain(checks).collect::<Vec<_>>().join("\n")
 }
 
-/// A platform, as a member's start shows it, and what is printed there.
+/// A platform's startup flags and expected commands.
 struct Row {
     name: &'static str,
     flags: &'static [&'static str],
-    /// The programs of platforms that may be named.
+    /// The entries of `PROGRAMS` that the commands may use.
     programs: &'static [&'static str],
-    /// The unit of systemd that may be named.
+    /// The only systemd unit that the commands may name.
     unit: &'static str,
-    /// What the steps hold after each of the faults.
+    /// The text expected in the commands for each of the four faults.
     after: [&'static [&'static str]; 4],
 }
 
-/// Programs of which each platform has its own.
+/// Platform-specific programs.
 const PROGRAMS: &[&str] = &[
     "crictl",
     "docker",
@@ -190,7 +190,7 @@ const PLATFORMS: &[Row] = &[
         programs: &["docker"],
         unit: "",
         after: [
-            // On the host its data lies elsewhere.
+            // The data directory has a different path on the host.
             &["docker inspect etcd", "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}"],
             &["etcdctl() { docker exec etcd etcdctl \"$@\"; }"],
             &["docker logs --since 2026-11-22T15:59:11Z --until 2026-11-22T16:19:11Z etcd", "docker start etcd"],
@@ -211,7 +211,7 @@ const PLATFORMS: &[Row] = &[
     },
 ];
 
-/// Words of a shell: `/usr/bin/crictl` is the program `crictl`.
+/// Whether `command` runs `program`. `/usr/bin/crictl` counts as `crictl`.
 fn names(command: &str, program: &str) -> bool {
     let is_part = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     let starts = |at: usize| !command[..at].ends_with(is_part);
@@ -259,7 +259,7 @@ fn where_a_shell_does_not_find_etcdctl_it_is_told_once_where_it_lies() {
     assert_eq!(told.matches("/opt/etcd").count(), 1, "{told}");
     let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
     assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"), "{told}");
-    // A URL that is all there is to tell stands in each command, with the path or without it.
+    // If the endpoint is the only setting, it prefixes each command, with or without a `PATH` export.
     let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=http://10.0.0.1:2379");
     assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "), "{told}");
     for found in ["etcdctl", "/usr/local/bin/etcdctl", "./etcdctl", "docker exec etcd /opt/etcd/etcdctl"] {
@@ -332,7 +332,7 @@ fn openshift_saves_a_quota_only_after_the_alarm() {
     assert!(!told.contains("oc edit"), "{told}");
 }
 
-/// A member that does not start for a wrong flag, and a client whose request was too large.
+/// The last log lines of a member with an invalid flag, and of a client whose request was too large.
 const INVALID: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"expected IP in URL for binding (http://db-1:2380)"}"#;
 const TOO_LARGE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"endpoint://client-aebad351-dce1-444d-b354-cfc2f1e1973a/10.0.0.1:2379","attempt":0,"error":"rpc error: code = InvalidArgument desc = etcdserver: request is too large"}"#;
 
@@ -362,15 +362,15 @@ fn what_the_evidence_names_is_text_in_a_shell() {
     assert!(told.contains(r"findmnt -T '/srv/a'\''; reboot; '\'''"), "{told}");
 }
 
-/// What the reader decides, so that no evidence tells it.
+/// Placeholders that the user chooses, so no evidence can fill them.
 const CHOICES: &[&str] = &["OTHER_DISK", "ROLE", "USER"];
 
-/// Values that a fixture does not hold.
+/// Placeholders whose values a fixture does not contain.
 const UNTOLD: &[(&str, &str)] = &[
     ("cloudos-wal-not-found", "DATA_DIR"),
     ("cloudos-wal-not-found-files", "DATA_DIR"),
     ("hostile", "DATA_DIR"),
-    // Each member has another one, and the lines do not tell whom they concern.
+    // Each member has a different directory, and the lines do not identify the member.
     ("upgrade-members-returned-3.6.14", "DATA_DIR"),
     ("upgrade-v2-requests-3.6.14", "DATA_DIR"),
 ];

@@ -1,11 +1,11 @@
-//! What the evidence shows of how etcd is run decides what a page and its steps say.
+//! Checks that pages and their steps adapt to the platform detected in the evidence.
 
 use etcd_triage::{analyze, diagnosis::Risk, rules, words::EN};
 
 use super::{NO_DATA, NO_SPACE, commands};
 use crate::analysis::{diagnose_files, read_files};
 
-/// The page of a diagnosis, for a member that was started with this flag, and whose log ends with this line.
+/// Returns the page of `code` for a member that was started with `flag` and whose log ends with `last`.
 fn page(code: &str, flag: &str, last: &str) -> String {
     let log = format!(
         "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\

@@ -1,11 +1,11 @@
-//! Settings are changed where this etcd has them, and addresses are those of this cluster.
+//! Checks that steps edit the right configuration source and use this cluster's addresses.
 
 use etcd_triage::diagnosis::Diagnosis;
 
 use super::commands;
 use crate::analysis::diagnose_files;
 
-/// What is to paste where a member was started with these flags, and with one that etcd refuses.
+/// Returns the commands for a member that was started with `flags` and rejects its timeout settings.
 fn refused(flags: &str) -> String {
     let log = format!(
         "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\

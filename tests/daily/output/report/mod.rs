@@ -1,4 +1,4 @@
-//! The text report as people read it: the answer in the first and the last line, one screen, all of it with -v, good at every width.
+//! Tests the text report: the verdict is in the first and last lines, it fits one screen, `-v` shows everything, and it wraps at every width.
 
 mod reasons;
 
@@ -23,7 +23,7 @@ fn text(form: Form, diagnosis: &Diagnosis, width: usize) -> String {
     String::from_utf8(out.into_inner()).expect("a report is UTF-8")
 }
 
-/// Lines of a report that may be wider than its width: commands are there to be pasted, and a path is one word.
+/// Whether a line may exceed the report's width. Commands must stay pasteable, and a path is a single word.
 fn is_one_piece(line: &str) -> bool {
     let indent = line.len() - line.trim_start().len();
     indent == 5 || !line.trim().contains(' ')
@@ -137,7 +137,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
     );
 }
 
-/// The report with its colours, as a terminal gets it, without the sequences that are its own.
+/// Renders the report for a terminal, then removes only the renderer's own colour sequences.
 fn without_own_colours(form: Form, diagnosis: &Diagnosis, width: usize) -> String {
     let mut out = Vec::new();
     form(diagnosis, &EN, width, &mut out).expect("memory takes all");
@@ -155,7 +155,7 @@ fn assert_harmless(form: Form, width: usize) {
     assert!(report.contains("\\u{1b}[31m"), "and it can be seen");
 }
 
-// The words are long, so each form has a test of its own: they run side by side.
+// The hostile text is long, so each format has its own test and they run in parallel.
 #[test]
 fn hostile_words_in_every_field_are_harmless_in_the_text() {
     assert_harmless(render::text::write, 60);
@@ -225,7 +225,7 @@ fn etcdctl_is_told_how_the_cluster_is_asked_before_the_first_command_that_needs_
     assert!(secure.contains(&told.join("\n     ")), "{secure}");
     assert!(secure.find(told[0]) < secure.find(" etcdctl "), "{secure}");
     assert!(secure.lines().filter(|line| line.contains("export ")).all(|line| line.width() <= 80), "{secure}");
-    // Up to 3.3 etcdctl has to be told to use API 3; where nothing has to be told, nothing is.
+    // Up to 3.3, etcdctl needs `ETCDCTL_API=3`. Nothing is exported if no setting is needed.
     assert!(report("lab-quota-3.3.25").contains("export ETCDCTL_API=3\n"));
     assert!(!report("lab-quota-3.5.16").contains("export ETCDCTL_"));
 }

@@ -1,4 +1,4 @@
-//! `--why`: the lines that show a cause, what follows from it, and what speaks against others, on one screen and in every form.
+//! Tests `--why`: the evidence for a cause, its consequences and the evidence against other causes, on one screen and in every format.
 
 use etcd_triage::{
     analyze,

@@ -1,28 +1,26 @@
-//! Reads the reports as strictly as it can be: HTML in which every tag is well-formed and closed, Markdown whose fences end where they should.
+//! Strict parsers for the reports. HTML tags must be well-formed and closed, and Markdown fences must match.
 
-/// An element, where it begins.
+/// An element's start tag.
 #[derive(Debug)]
 pub(crate) struct Node {
-    /// Its name.
     pub(crate) name: String,
-    /// Its attributes, values as written.
+    /// The attribute names and their raw values.
     pub(crate) attributes: Vec<(String, String)>,
 }
 
 impl Node {
-    /// The value of an attribute.
     pub(crate) fn attribute(&self, name: &str) -> Option<&str> {
         self.attributes.iter().find(|(of, _)| of == name).map(|(_, value)| value.as_str())
     }
 }
 
-/// Elements that have no end.
+/// Elements that have no end tag.
 const VOID: [&str; 4] = ["meta", "link", "br", "wbr"];
 
-/// All elements of a page in their order.
+/// Parses a page and returns its elements in document order.
 ///
 /// # Errors
-/// What is not well-formed: a sign of mark-up among the words, an attribute without quotation marks, an element that is not closed.
+/// Fails on malformed HTML: a markup character in text, an unquoted attribute, or an unclosed element.
 pub(crate) fn parsed(page: &str) -> Result<Vec<Node>, String> {
     let mut rest = page.strip_prefix("<!DOCTYPE html>").ok_or("no doctype")?;
     let (mut nodes, mut open): (Vec<Node>, Vec<String>) = (Vec::new(), Vec::new());
@@ -84,7 +82,7 @@ fn element(tag: &str) -> Result<Node, String> {
     Ok(Node { name: name.to_owned(), attributes })
 }
 
-/// What a reader reads, a line for each block; the style and the head are nothing to read.
+/// Returns the visible text of the page's body, with one line per block element.
 pub(crate) fn read(page: &str) -> String {
     let body = page.split_once("<body>").map_or(page, |(_, body)| body);
     let (mut out, mut rest) = (String::new(), body);
@@ -106,10 +104,10 @@ pub(crate) fn read(page: &str) -> String {
     lines.filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
-/// The lines of a Markdown text that stand in no fenced block.
+/// Returns the lines of a Markdown text that are outside fenced blocks.
 ///
 /// # Errors
-/// A block that does not end, or that ends with another fence than it began with.
+/// Fails if a block is not closed, or is closed by a different fence than it began with.
 pub(crate) fn without_fences(text: &str) -> Result<Vec<&str>, String> {
     let (mut out, mut open): (Vec<&str>, Option<&str>) = (Vec::new(), None);
     for line in text.lines() {
@@ -130,7 +128,7 @@ pub(crate) fn without_fences(text: &str) -> Result<Vec<&str>, String> {
     if open.is_some() { Err("a block does not end".to_owned()) } else { Ok(out) }
 }
 
-/// A line without its marks, its escaped characters and its spans of code: what is left of mark-up has an effect.
+/// Strips a line's heading or list marker, escaped characters and code spans. Any markup that remains would be rendered.
 pub(crate) fn without_escapes_and_code(line: &str) -> String {
     let line = line.trim_start_matches("## ").trim_start_matches("### ").trim_start_matches("- ");
     let (mut out, mut chars, mut is_code) = (String::new(), line.chars(), false);

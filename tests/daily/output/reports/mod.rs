@@ -1,4 +1,4 @@
-//! The HTML and Markdown reports: what a reader finds in them, and that hostile words in any field of a diagnosis do no harm.
+//! Tests the contents of the HTML and Markdown reports, and that hostile text in any field of a diagnosis is harmless.
 
 mod markup;
 
@@ -22,7 +22,7 @@ fn markdown(diagnosis: &Diagnosis) -> String {
     String::from_utf8(out).expect("a report is UTF-8")
 }
 
-/// What the page says to a reader, a line for each element, without what changes with a release.
+/// Returns the visible text of the HTML report, with the program's version masked.
 fn as_read(diagnosis: &Diagnosis) -> String {
     read(&html(diagnosis)).replace(env!("CARGO_PKG_VERSION"), "VERSION")
 }
@@ -168,7 +168,7 @@ fn every_case_of_every_rule_gives_a_whole_page_with_coordinates_that_are_numbers
     }
 }
 
-/// Links lead into the page, and nothing but the empty picture of the icon is loaded.
+/// Asserts that all links stay within the page, and that nothing but the empty icon is loaded.
 fn no_way_out(nodes: &[Node]) {
     for node in nodes {
         for (name, value) in &node.attributes {
@@ -205,7 +205,7 @@ fn hostile_words_in_every_field_are_harmless_in_a_ticket() {
     assert!(!ticket.chars().any(|c| c != '\n' && etcd_triage::text::is_hostile(c)), "a hostile character is in the ticket");
     let outside = without_fences(&ticket).unwrap_or_else(|wrong| panic!("hostile words broke a fence: {wrong}"));
     let blocks = |text: &str| text.lines().filter(|line| line.trim_start().starts_with("```")).count();
-    // The one more is the command of the open question that hostile_diagnosis::everywhere adds.
+    // The extra block is the command of the open question that `hostile_diagnosis::inject` adds.
     let expected = blocks(&markdown(&fixture("lab-snap-corrupt-3.5.1"))) + 2;
     assert_eq!(blocks(&ticket), expected, "there are other blocks than without hostile words");
     let own = ["<details>", "</details>"];
@@ -213,7 +213,7 @@ fn hostile_words_in_every_field_are_harmless_in_a_ticket() {
         if own.contains(line) || line.starts_with("<summary>") && line.ends_with("</summary>") {
             continue;
         }
-        // The cells of a table are told apart by pipes of its own.
+        // Remove the table's own cell separators.
         let cells = line.strip_prefix("| ").and_then(|row| row.strip_suffix(" |")).map(|row| row.replace(" | ", " "));
         let bare = markup::without_escapes_and_code(cells.as_deref().unwrap_or(line));
         assert!(!bare.contains(['<', '>', '|', '[', ']', '`', '_', '~', '&', '$', '!']), "mark-up of a hostile word: {line}");

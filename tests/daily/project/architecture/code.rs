@@ -1,15 +1,15 @@
-//! Which room names which: the `crate::` paths of Rust code, read without a compiler.
+//! Finds dependencies between top-level modules by scanning Rust source for `crate::` paths, without a compiler.
 
-/// One name from one room to another.
+/// A reference from one top-level module to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Arrow {
-    /// The room.
+    /// The module that contains the reference.
     pub(crate) from: String,
-    /// What it names, below `crate`.
+    /// The referenced path, relative to `crate`.
     pub(crate) path: Vec<String>,
-    /// Where: `path:line`.
+    /// The location, as `path:line`.
     pub(crate) place: String,
-    /// Whether only tests name it.
+    /// Whether the reference is in test code.
     pub(crate) in_tests: bool,
 }
 
@@ -20,13 +20,13 @@ pub(crate) fn room_of(path: &str) -> Option<String> {
     (!["lib", "main"].contains(&room) && !inside.starts_with("bin/")).then(|| room.to_owned())
 }
 
-/// All arrows of a file.
+/// Returns a file's references to other top-level modules.
 pub(crate) fn arrows(path: &str, text: &str) -> Vec<Arrow> {
     let Some(from) = room_of(path) else { return Vec::new() };
     let tokens = tokens(text);
     let inner = inline_modules(&tokens);
     let is_test_file = path.ends_with("/tests.rs") || path.contains("/tests/");
-    // In the file of the room itself `super` is the crate.
+    // In a top-level module's root file, `super` is the crate.
     let is_root = path == format!("src/{from}.rs") || path == format!("src/{from}/mod.rs");
     let mut out = Vec::new();
     for at in 0..tokens.len() {
@@ -45,14 +45,14 @@ pub(crate) fn arrows(path: &str, text: &str) -> Vec<Arrow> {
     out
 }
 
-/// What a file names below `root`, with the line: `line, a::b`.
+/// Returns the paths in `text` that begin with `root::`, without that prefix, each with its line number.
 pub(crate) fn paths_below(root: &str, text: &str) -> Vec<(usize, String)> {
     let tokens = tokens(text);
     let starts = (0..tokens.len()).filter(|at| is(&tokens, *at, root) && is_joined(&tokens, *at));
     starts.flat_map(|at| tree(&tokens, at + 3)).map(|(line, path)| (line, path.join("::"))).collect()
 }
 
-/// A name or a sign, with its line.
+/// An identifier or punctuation character, with its line number.
 struct Token<'a> {
     text: &'a str,
     line: usize,
@@ -78,7 +78,7 @@ fn tree(tokens: &[Token<'_>], at: usize) -> Vec<(usize, Vec<String>)> {
     out
 }
 
-/// Reads one branch; gives the place behind it.
+/// Parses one branch of a `use` tree and returns the index of the next token.
 fn branch(tokens: &[Token<'_>], mut at: usize, before: &[String], out: &mut Vec<(usize, Vec<String>)>) -> usize {
     let mut path = before.to_vec();
     loop {
@@ -122,7 +122,7 @@ fn inline_modules(tokens: &[Token<'_>]) -> Vec<Inline> {
     starts.map(|at| Inline { from: at, to: closing(tokens, at + 2), is_test: is_test(at) }).collect()
 }
 
-/// The place of the brace that closes the one at `at`.
+/// Returns the index of the brace that closes the one at `at`.
 fn closing(tokens: &[Token<'_>], at: usize) -> usize {
     let mut open = 0_usize;
     for (place, token) in tokens.iter().enumerate().skip(at) {
@@ -136,7 +136,7 @@ fn closing(tokens: &[Token<'_>], at: usize) -> usize {
     tokens.len()
 }
 
-/// Names and signs of Rust code; without comments, strings, characters and numbers.
+/// Splits Rust code into identifiers and punctuation. Skips comments, strings, characters and numbers.
 fn tokens(code: &str) -> Vec<Token<'_>> {
     let (mut out, mut rest, mut line) = (Vec::new(), code, 1);
     while let Some(c) = rest.chars().next() {
@@ -199,7 +199,7 @@ fn string(text: &str) -> Option<usize> {
     Some(end_of_quoted(inside, '"').map_or(text.len(), |at| start + at))
 }
 
-/// Length of the character that begins here; a lifetime is none.
+/// Length of the character literal that begins here, or `None` for a lifetime.
 fn character(text: &str) -> Option<usize> {
     let inside = text.strip_prefix('\'')?;
     let mut chars = inside.chars();
@@ -207,7 +207,7 @@ fn character(text: &str) -> Option<usize> {
     (first == '\\' || second == '\'').then(|| end_of_quoted(inside, '\'').map_or(text.len(), |at| at + 1))
 }
 
-/// The place behind the closing quote, backslashes observed.
+/// Returns the offset after the closing quote, skipping escaped characters.
 fn end_of_quoted(inside: &str, quote: char) -> Option<usize> {
     let mut escaped = false;
     for (at, c) in inside.char_indices() {

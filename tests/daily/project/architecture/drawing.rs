@@ -1,4 +1,4 @@
-//! The table `Rooms` of `docs/architecture.md`, and what the code does against it.
+//! Parses the module table (`Rooms`) in `docs/architecture.md` and checks the code against it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,12 +13,12 @@ pub(crate) struct Row {
     may: May,
 }
 
-/// The third cell of a row.
+/// The modules that a module may use: the third cell of its row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum May {
     /// All rows above.
     All,
-    /// These, with whether only their types.
+    /// The listed modules, each with whether only its types may be used.
     These(BTreeMap<String, bool>),
 }
 
@@ -72,7 +72,7 @@ impl May {
     }
 }
 
-/// What is wrong: with the drawing, with the rooms that there are, with the arrows of the code.
+/// Lists errors in the table, mismatches with the existing modules, and forbidden dependencies.
 pub(crate) fn complaints(rows: &[Row], modules: &BTreeSet<String>, arrows: &[Arrow]) -> Vec<String> {
     let mut out = of_drawing(rows);
     out.extend(of_rooms(rows, modules));
@@ -122,7 +122,7 @@ fn of_rooms(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
     without_row.chain(rows.iter().filter_map(of_row)).collect()
 }
 
-/// Tests make lines with `bundle::Source` in all rooms.
+/// Whether test code uses `bundle::Source`. That is allowed in every module, to create input lines.
 fn is_line_maker(arrow: &Arrow) -> bool {
     arrow.in_tests && arrow.path.iter().map(String::as_str).eq(["bundle", "Source"])
 }
@@ -130,7 +130,7 @@ fn is_line_maker(arrow: &Arrow) -> bool {
 fn of_arrow(rows: &[Row], arrow: &Arrow) -> Option<String> {
     let to = arrow.path.first()?;
     let here = format!("{} names crate::{}", arrow.place, arrow.path.join("::"));
-    // A room without a row is told once, by its name.
+    // A module without a row is reported once, by `check_modules`.
     let at = floor(rows, &arrow.from)?;
     let row = rows.get(at)?;
     if is_line_maker(arrow) {
@@ -165,7 +165,7 @@ do without it, or, if the house is better so, write it into the row in docs/arch
     }
 }
 
-/// A circle among arrows, if there is one: `a → b → a`.
+/// Finds a dependency cycle and formats it as `a → b → a`.
 pub(crate) fn circle(arrows: &BTreeSet<(String, String)>) -> Option<String> {
     let starts: BTreeSet<&str> = arrows.iter().map(|(from, _)| from.as_str()).collect();
     starts.into_iter().find_map(|start| way_back(start, arrows, &mut vec![start])).map(|way| way.join(" → "))

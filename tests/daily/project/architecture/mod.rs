@@ -1,4 +1,4 @@
-//! Holds the code to the drawing in `docs/architecture.md`, and the pages of the rules to their form.
+//! Checks the code against the module table in `docs/architecture.md`, and the structure of the rule pages.
 
 mod code;
 mod drawing;
@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use code::{Arrow, arrows};
 use drawing::{Row, circle, complaints, rooms};
 
-/// Fails with all complaints at once, one a line.
+/// Fails with all complaints at once, one per line.
 fn nothing_to_say(complaints: &[String]) {
     assert!(complaints.is_empty(), "\n- {}\n", complaints.join("\n- "));
 }
@@ -20,7 +20,7 @@ fn drawn() -> Vec<Row> {
     rooms(&tree::text("docs/architecture.md")).expect("the table `Rooms` of docs/architecture.md can be read")
 }
 
-/// Arrows of a made-up file.
+/// Returns the dependencies of a made-up file.
 fn of(path: &str, text: &str) -> Vec<Arrow> {
     arrows(path, text)
 }
@@ -36,7 +36,7 @@ fn modules(names: &[&str]) -> BTreeSet<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
-/// What is said of `text` in the room `of`, in a house of four rooms.
+/// Returns the complaints about a made-up file in a crate of four modules.
 fn in_small_house(path: &str, text: &str) -> Vec<String> {
     complaints(&made_up(SMALL), &modules(&["text", "parse", "facts", "cli"]), &of(path, text))
 }
@@ -93,7 +93,7 @@ fn no_rule_names_another() {
     nothing_to_say(&names.iter().flat_map(said).collect::<Vec<_>>());
 }
 
-// The checks themselves: each is shown a made-up fault, and must see it.
+// Tests of the checks themselves: each must detect a made-up fault.
 
 #[test]
 fn an_arrow_that_is_drawn_is_let_through() {

@@ -1,4 +1,4 @@
-//! What a page lacks, and which rule names another one.
+//! Checks that rule pages are complete and that no rule uses another.
 
 use std::collections::BTreeSet;
 
@@ -7,13 +7,13 @@ use super::code::paths_below;
 /// The sections of a page, in their order.
 const SECTIONS: &[&str] = &["Says", "Means", "Confirm", "Do", "Do afterwards", "Last resort", "Ask", "Misleads when", "Cases"];
 
-/// What to do once it is over has no place on the page of something that is never over; and few faults ask for what can lose data.
+/// Sections that a page may omit. Some conditions never end, and few faults need a step that can lose data.
 const OPTIONAL: &[&str] = &["Do afterwards", "Last resort"];
 
 /// The kinds of cases; a page has at least one of each.
 const KINDS: &[&str] = &["fires", "quiet", "unknown"];
 
-/// What a page lacks.
+/// Lists the structural problems of a rule page.
 pub(crate) fn gaps(name: &str, text: &str) -> Vec<String> {
     let file = format!("src/rules/pages/{name}");
     let lines = outside_fences(text);
@@ -73,7 +73,7 @@ fn of_cases(file: &str, body: &str) -> Vec<String> {
     out
 }
 
-/// The lines that do not lie in a fenced block, each with whether it opens one.
+/// Returns the lines outside fenced blocks, each with whether it opens one.
 fn outside_fences(text: &str) -> Vec<(&str, bool)> {
     let mut inside = false;
     let mut out = Vec::new();
@@ -111,7 +111,7 @@ fn section_body(text: &str, section: &str) -> Option<String> {
     found
 }
 
-/// Where a rule names another one.
+/// Lists the references from the rule `name` to other rules.
 pub(crate) fn other_rules(name: &str, text: &str, names: &[String]) -> Vec<String> {
     let own = paths_below("super", text);
     let house = paths_below("crate", text)

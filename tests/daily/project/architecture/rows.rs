@@ -1,4 +1,4 @@
-//! What the build says of a wrong row.
+//! Tests the build script's error messages for invalid rows in `rows.toml`.
 
 #![expect(dead_code, reason = "the build uses the rest of its code")]
 

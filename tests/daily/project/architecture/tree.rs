@@ -1,4 +1,4 @@
-//! The project's files, and what their names and first lines owe to a reader.
+//! Reads the project's files and checks their names and module doc comments.
 
 #![expect(clippy::disallowed_methods, reason = "a test of the sources reads the sources")]
 
@@ -12,7 +12,7 @@ fn top() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// A file of the project.
+/// Reads a file of the project.
 pub(crate) fn text(path: &str) -> String {
     fs::read_to_string(top().join(path)).unwrap_or_else(|e| format!("{path} cannot be read: {e}"))
 }
@@ -46,7 +46,7 @@ fn children(folder: &Path) -> Vec<PathBuf> {
     out
 }
 
-/// What is wrong with the first lines of a file.
+/// Returns a complaint if the file does not begin with a `//!` sentence.
 pub(crate) fn opening(path: &str, text: &str) -> Option<String> {
     let lines = text.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
     let first = lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ");
@@ -54,10 +54,10 @@ pub(crate) fn opening(path: &str, text: &str) -> Option<String> {
     (!is_sentence).then(|| format!("{path} does not open with a sentence: begin it with `//! What this file is about.`"))
 }
 
-/// Names that could stand on anything.
+/// Names that do not identify a subject.
 const EMPTY: &[&str] = &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
 
-/// What is wrong with the name of a file or its folders.
+/// Returns a complaint if the file or one of its folders has a vague name.
 pub(crate) fn empty_name(path: &str) -> Option<String> {
     let word = path.split(['/', '_', '-', '.']).find(|word| EMPTY.contains(word))?;
     Some(format!("{path}: `{word}` could stand on anything; name the file after its subject"))
