@@ -1,4 +1,4 @@
-//! The program's own readers of its tables, at the module paths that they have in the library.
+//! Includes the library's table parsers under the module paths that they have in the library.
 
 #![expect(dead_code, unreachable_pub, reason = "the program uses the rest of this code")]
 

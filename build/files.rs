@@ -1,4 +1,4 @@
-//! What the parts of the build script read of the source, and what they write for the compiler.
+//! File access for the build script: reads source files and writes generated code.
 
 #![expect(
     clippy::disallowed_methods,
@@ -8,12 +8,12 @@
 
 use std::{env, fs, path::PathBuf};
 
-/// Where a file or folder of the source lies.
+/// Returns the absolute path of a file or folder in the source tree.
 pub(super) fn place(path: &str) -> PathBuf {
     PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join(path)
 }
 
-/// The names in a folder of the source, sorted. A new one has cargo run this script again.
+/// Returns the sorted file names in a source folder. Cargo reruns this script when the folder changes.
 pub(super) fn names(folder: &str) -> Vec<String> {
     println!("cargo::rerun-if-changed={folder}");
     let entries = fs::read_dir(place(folder)).into_iter().flatten().flatten();
@@ -22,7 +22,7 @@ pub(super) fn names(folder: &str) -> Vec<String> {
     names
 }
 
-/// Reads a file of the source.
+/// Reads a source file.
 pub(super) fn read(path: &str) -> String {
     println!("cargo::rerun-if-changed={path}");
     fs::read_to_string(place(path)).unwrap_or_else(|error| {
@@ -39,7 +39,7 @@ pub(super) fn write(name: &str, code: &str) {
     }
 }
 
-/// Ends the build with a message.
+/// Fails the build with a message.
 pub(super) fn refuse(mistake: &str) {
     println!("cargo::error={mistake}");
 }

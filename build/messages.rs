@@ -1,4 +1,4 @@
-//! The catalogue of messages: the files `src/catalog/messages/*.txt`, and the wordings in the rows of diagnoses, become constants.
+//! Generates the message catalog from `src/catalog/messages/*.txt` and from the wordings in the diagnosis rows.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(super) fn files(rows: &Rows) -> Vec<(String, String)> {
     paths.map(|path| (path.clone(), read(&path))).chain(rows.messages()).collect()
 }
 
-/// Hands over the ids.
+/// Writes the catalog and returns the message ids.
 pub(super) fn compile(files: &[(String, String)]) -> BTreeSet<String> {
     let (code, mistakes) = constants(files);
     mistakes.iter().for_each(|mistake| refuse(mistake));

@@ -1,4 +1,4 @@
-//! The metrics of etcd: `src/parse/metrics.txt`, which explains its form, becomes an enum and the names of each.
+//! Generates the `Metric` enum and each metric's names from `src/parse/metrics.txt`, which documents its format.
 
 use super::{
     files::{read, refuse, write},

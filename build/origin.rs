@@ -11,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// How much of the commit's hash is shown.
+/// The number of commit hash digits to show.
 const DIGITS: usize = 12;
 
 pub(super) fn tell() {

@@ -1,4 +1,4 @@
-//! The form of tables for people: the fixed words of the reports, and the platforms.
+//! Parses the hand-written table format that is used for report wording and for platforms.
 //!
 //! ```text
 //! [text: TextWords] The text report.
@@ -13,12 +13,12 @@
 //!   careful: CAREFUL
 //! ```
 //!
-//! Quotation marks stand around a text with blanks at its ends.
+//! A text that starts or ends with a space is put in quotation marks.
 
-/// `[text: TextWords] The text report.`, and what stands below; what is in `all` is in no struct of its own.
+/// A header such as `[text: TextWords] The text report.` and its entries. The entries of `all` get no struct of their own.
 pub(super) struct Part<'t> {
     pub(super) name: &'t str,
-    /// Where it is defined.
+    /// The name of the struct, given only where the part is defined.
     pub(super) of_type: &'t str,
     pub(super) about: &'t str,
     pub(super) entries: Vec<Entry<'t>>,

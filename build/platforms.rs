@@ -1,4 +1,4 @@
-//! How etcd is run: `src/platform/*.txt` become constants. `kubernetes.txt` explains the form.
+//! Generates the platform constants from `src/platform/*.txt`. `kubernetes.txt` documents the format.
 
 use super::{
     files::{read, refuse, write},
@@ -41,7 +41,7 @@ fn platform(Part { name: id, of_type, about: name, entries }: &Part<'_>) -> Stri
     )
 }
 
-/// Those that are wanted, by the names that they are wanted under.
+/// Formats the entries that `wanted` selects, under the names that it returns.
 fn commands<'t>(entries: &[Entry<'t>], wanted: fn(&'t str) -> Option<&'t str>) -> String {
     let wanted = entries.iter().filter_map(|entry| Some((wanted(entry.name)?, unquoted(entry.text))));
     wanted.map(|command| format!("{command:?}, ")).collect()

@@ -1,4 +1,4 @@
-//! The texts of `src/catalog/signs/texts.tsv` and the weights of `classifier.tsv` become constants. The program's own code reads them, which reads the tables of a site too.
+//! Generates constants from `src/catalog/signs/texts.tsv` and `classifier.tsv`, with the parsers that also read site tables at run time.
 
 #![expect(dead_code, unreachable_pub, reason = "the program uses the rest of its code")]
 
@@ -24,7 +24,7 @@ use super::{
 const FOLDER: &str = "src/catalog/signs";
 const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
 
-/// Hands over the names of all signs, in their order.
+/// Writes the constants and returns the names of all signs, in id order.
 pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());

@@ -1,4 +1,4 @@
-//! How the messages of the catalogue are written in `src/catalog/messages/*.txt`, and the constants that they become.
+//! Parses the message catalog in `src/catalog/messages/*.txt` and generates its constants.
 //!
 //! ```text
 //! [wal-repaired] symptom
@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-/// How a class is written, and its name in the code.
+/// Each class as written in the catalog, and its variant name.
 const CLASSES: &[(&str, &str)] = &[
     ("fault", "Fault"),
     ("symptom", "Symptom"),
@@ -26,13 +26,13 @@ const CLASSES: &[(&str, &str)] = &[
     ("context", "Context"),
 ];
 
-/// Whose words stand in the catalogue beside etcd's. These have no versions there.
+/// Programs other than etcd that have messages in the catalog. Their wordings have no versions.
 const PROGRAMS: &[&str] = &["chrony", "k3s", "kernel", "kubelet", "ntpd", "systemd"];
 
-/// Words in one piece that a wording has at least, in bytes: with fewer it would be found in any text.
+/// Minimum length in bytes of a wording's longest literal piece. A shorter one would match almost any text.
 const FEWEST_WORDS: usize = 6;
 
-/// What is wrong, and in which line.
+/// A line number and an error message.
 type Mistake = (usize, String);
 
 /// A line and its number.
@@ -52,7 +52,7 @@ struct Wording<'t> {
     since: &'t str,
     until: &'t str,
     words: &'t str,
-    /// Fields and a text in each.
+    /// Field names, each with a text that the field must contain.
     needs: Vec<(&'t str, &'t str)>,
     /// Captures and their fields.
     fields: Vec<(&'t str, &'t str)>,
@@ -86,7 +86,7 @@ pub(crate) fn sign_texts(files: &[(String, String)]) -> Vec<SignText<'_>> {
     rows
 }
 
-/// The constants of files, each with its path and its text, in Rust; and what is wrong in them, with path and line.
+/// Generates Rust constants from `files`, given as path and text. Also returns the errors, each with path and line.
 pub(crate) fn constants(files: &[(String, String)]) -> (String, Vec<String>) {
     let (mut code, mut mistakes) = (String::from("&[\n"), Vec::new());
     let (mut ids, mut wordings) = (BTreeMap::new(), BTreeMap::new());
@@ -213,7 +213,7 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
     let parts = text.split_once(' ').and_then(|(form, rest)| Some((form, rest.trim_start().split_once(' ')?)));
     let (form, (versions, words)) = parts.ok_or("a wording is `text` or `zap`, its versions, and its words")?;
     let (since, until) = between(versions)?;
-    // Only zap has fields: in text any sign may be one of the words.
+    // Only zap has fields. In a text wording, ` | ` is literal.
     let (form, mut parts) = match form {
         "text" => ("Text", vec![words.trim()].into_iter()),
         "zap" => ("Zap", words.trim().split(" | ").collect::<Vec<_>>().into_iter()),
@@ -243,7 +243,7 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
     Ok(Wording { line, form, since, until, words, needs, fields, sample: "", signs: Vec::new() })
 }
 
-/// The first and the last version: `3.4+`, `2.1-3.4`, `3.4` alone, or a program.
+/// Parses the first and last version from `3.4+`, `2.1-3.4`, `3.4` alone, or a program name.
 fn between(versions: &str) -> Result<(&str, &str), String> {
     let number = |version: &str| {
         let (major, minor) = version.split_once('.')?;
@@ -265,7 +265,7 @@ fn between(versions: &str) -> Result<(&str, &str), String> {
     }
 }
 
-/// The names in a wording's holes.
+/// Returns the names of a wording's placeholders.
 fn holes(words: &str) -> Result<Vec<&str>, String> {
     let mut pieces = words.split('{');
     let before = pieces.next().unwrap_or_default();

@@ -1,5 +1,4 @@
-//! The fixed words of the reports: each `src/words/LANGUAGE.txt` becomes a constant, and the first one also the structs that hold them. What stands in
-//! English elsewhere is translated by the rows of `src/words/LANGUAGE.tsv`.
+//! Generates a constant from each `src/words/LANGUAGE.txt`, and the structs that hold the report wording. English text that is defined elsewhere is translated by the rows of `src/words/LANGUAGE.tsv`.
 
 use super::{
     files::{read, write},
@@ -9,12 +8,12 @@ use super::{
 
 const FOLDER: &str = "src/words";
 
-/// Where each part is defined: in the first of them that has it.
+/// The languages. Each part is defined by the first language that has it.
 const LANGUAGES: [&str; 2] = ["en", "zh"];
 
 pub(super) fn compile(rows: &Rows) {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
-    // What stands in English elsewhere needs no translation.
+    // Text defined elsewhere is already in English.
     let elsewhere = |name: &str| match name {
         "en" => String::new(),
         _ => read(&format!("{name}.tsv")).replacen("[messages]\n", &format!("[messages]\n{}", rows.meanings(name)), 1),
@@ -70,7 +69,7 @@ fn code(files: &[(&str, String, String)]) -> String {
 }
 
 impl Entry<'_> {
-    /// Its type and its value.
+    /// Returns the entry's type and value as Rust code.
     fn code(&self) -> (String, String) {
         let row = |row: &Vec<&str>| row.iter().map(|column| format!("{column:?}")).collect::<Vec<_>>().join(", ");
         match self.rows.first().map_or(2, Vec::len) {
@@ -87,7 +86,7 @@ impl Entry<'_> {
     }
 }
 
-/// `[name]`, and rows of two columns below it.
+/// Parses `[name]` headers and the two-column rows below each.
 fn sections(text: &str) -> Vec<(&str, Vec<(&str, &str)>)> {
     let mut sections: Vec<(&str, Vec<(&str, &str)>)> = Vec::new();
     for line in text.lines() {

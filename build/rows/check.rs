@@ -1,10 +1,10 @@
-//! Mistakes of rows: names that nothing has, keys that do not go together, and sentences that a page lacks.
+//! Validates rows: finds unknown names, conflicting keys, and sentences missing from a page.
 
 use std::collections::BTreeSet;
 
 use super::form::{Course, FILE, MEANING, Nature, PAGES, Row, Rows};
 
-/// What there is beside the rows.
+/// The names defined outside the rows that a row can refer to.
 pub(super) struct Known<'k> {
     pub(super) messages: &'k BTreeSet<String>,
     pub(super) signs: &'k [String],
@@ -15,7 +15,7 @@ pub(super) struct Known<'k> {
 /// The columns of the table of members.
 const COLUMNS: [&str; 4] = ["wal_fsync", "backend_commit", "db", "index"];
 
-/// All of them, each with its place.
+/// Returns all errors, each with its location.
 pub(super) fn mistakes(rows: &Rows, known: &Known<'_>) -> Vec<String> {
     let of_row = |row: &Row| {
         let all = names(row, rows, known).into_iter().chain(keys(row, known)).chain(sentences(row, rows));

@@ -1,11 +1,11 @@
-//! The constants that rows become, in the types of `src/rules/row.rs` and `src/rules/queries/`.
+//! Generates constants from rows, using the types of `src/rules/row.rs` and `src/rules/queries/`.
 
 use std::{collections::BTreeSet, path::Path};
 
 use super::form::{Course, Line, Refusal, Row, Rows, SLOWNESS, Sentence};
 use crate::ids::{constant_name, message_path, message_paths};
 
-/// All rules by name, and the same in the order of the rows.
+/// Generates two lists of all rules: sorted by name, and in row order.
 pub(super) fn rules(rows: &Rows, signs: &[String], pages: &Path) -> String {
     let mut by_name: Vec<&Row> = rows.all.iter().collect();
     by_name.sort_by_key(|row| &row.code);
@@ -29,7 +29,7 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
         Some(of) => format!("Refusal({})", refusal(of, &messages)),
         None if row.measures.is_some() => format!("Code(checks::{}::decide)", row.module()),
         None if row.has_lines() => format!("Lines(lines::{})", row.module().to_uppercase()),
-        // Only signs show it.
+        // The diagnosis is detected only by signs.
         None => "Code(|_| Ruling::Unknown(None))".to_owned(),
     };
     let page = |name: &String| {
@@ -71,7 +71,7 @@ fn sentence(Sentence { variant, text, sign, values }: &Sentence, signs: &[String
     format!("Sentence {{ variant: {variant:?}, shown_by: ShownBy::{shown_by}, values: &{values:?} }},\n")
 }
 
-/// Signs by their places, in that order.
+/// Generates the row's `Signs`, in which each list holds sorted sign ids.
 fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
     let places = |names: &mut dyn Iterator<Item = &str>| {
         let places: BTreeSet<usize> = names.filter_map(|name| signs.iter().position(|sign| sign == name)).collect();
@@ -90,7 +90,7 @@ fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
     )
 }
 
-/// The signs that follow from a diagnosis, its own among them, and those of the diagnoses that it brings about.
+/// Collects the signs that follow from a diagnosis, including its own and those of the diagnoses that it causes.
 fn follow<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &mut BTreeSet<String>) {
     if seen.insert(&row.code) {
         out.extend(rows.spelt(&row.proving_signs()).chain(rows.spelt(&row.suggested_by)).map(str::to_owned));
@@ -103,7 +103,7 @@ fn follow<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &
     }
 }
 
-/// The lines of each row that has some, under the name of its module.
+/// Generates a `Lines` constant for each row that has lines, named after the row's module.
 pub(super) fn lines(rows: &Rows) -> String {
     let of = |row: &Row| {
         let worded: String = row.lines.iter().map(|one| line(one, rows)).collect();

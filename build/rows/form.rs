@@ -1,4 +1,4 @@
-//! What a row can say, and what the other tables get of it. The head of `src/rules/rows.toml` explains the keys.
+//! The schema of a row, and the entries that rows add to other tables. The header of `src/rules/rows.toml` documents the keys.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use toml::Spanned;
 pub(super) const FILE: &str = "src/rules/rows.toml";
 pub(super) const PAGES: &str = "src/rules/pages";
 
-/// The list of what every slowness leads to.
+/// The name of the list of consequences common to all kinds of slowness.
 pub(super) const SLOWNESS: &str = "@slowness";
 
-/// The page's sentence that says what the row's own message means.
+/// The variant of the page sentence that explains the row's own message.
 pub(super) const MEANING: &str = "line";
 
-/// All rows in their order, and what they refer to.
+/// All rows in file order, with the lists and pages that they refer to.
 #[derive(Default)]
 pub(crate) struct Rows {
     pub(super) all: Vec<Row>,
@@ -153,7 +153,7 @@ pub(super) struct Sentence {
 
 impl Rows {
     /// # Errors
-    /// What is no TOML, or no key of a row, with its line.
+    /// Returns a message with the line number for invalid TOML or an unknown key.
     pub(crate) fn read(text: &str, pages: BTreeMap<String, String>) -> Result<Self, String> {
         let line_of = |at: usize| text.get(..at).unwrap_or_default().matches('\n').count() + 1;
         let told =
@@ -182,7 +182,7 @@ impl Rows {
         self.all.iter().map(|row| row.code.as_str())
     }
 
-    /// Names, with the items of a list in place of its `@name`.
+    /// Returns `names` with each `@name` replaced by the items of that list.
     pub(super) fn spelt<'r>(&'r self, names: &'r [String]) -> impl Iterator<Item = &'r str> {
         let items = |name: &'r String| {
             let list = name.strip_prefix('@').and_then(|name| self.lists.get(name));
@@ -195,31 +195,31 @@ impl Rows {
         self.all.iter().find(|row| row.code == code)
     }
 
-    /// A sentence of a row's page; `language` is none for English.
+    /// Returns a sentence of a row's page. `language` is `None` for English.
     pub(super) fn sentence(&self, row: &Row, language: Option<&str>, variant: &str) -> Option<&str> {
         let (_, says) = self.pages.get(&row.page(language))?.split_once("\n## Says\n")?;
         let mut lines = says.lines().take_while(|line| !line.starts_with("## "));
         lines.find_map(|line| line.strip_prefix("- ")?.strip_prefix(variant)?.strip_prefix(": "))
     }
 
-    /// The messages that rows bring along, each as a file of the catalogue in which its wordings have the lines that they have in the table.
+    /// Returns each message that a row defines as a catalog file, padded so that its line numbers match those in the table.
     pub(crate) fn messages(&self) -> impl Iterator<Item = (String, String)> {
         self.all.iter().filter_map(|row| {
             let (prints, above) = (row.prints.as_ref()?.get_ref(), "\n".repeat(row.prints_line.saturating_sub(2)));
             let class = if row.course == Course::RunsOn { "symptom" } else { "fault, fatal" };
-            // A page without it has a mistake of its own.
+            // A missing sentence is reported separately.
             let means = self.sentence(row, None, MEANING).filter(|means| means.ends_with('.')).unwrap_or("Unknown.");
             Some((FILE.to_owned(), format!("{above}[{}] {class}\n{means}\n{prints}", row.message())))
         })
     }
 
-    /// What these messages mean in another language, as rows of its table.
+    /// Returns the meanings of the rows' messages in `language`, as rows of its translation table.
     pub(crate) fn meanings(&self, language: &str) -> String {
         let meaning = |row: &Row| Some(format!("{}\t{}\n", row.message(), self.sentence(row, Some(language), MEANING)?));
         self.all.iter().filter(|row| row.prints.is_some()).filter_map(meaning).collect()
     }
 
-    /// The signs of the rows' own texts, as sections of `signs.toml`. Each ends as its row's lines do.
+    /// Returns the signs for the rows' own texts, as sections of `signs.toml`. Each sign ends under the same condition as its row's lines.
     pub(crate) fn signs(&self) -> String {
         let sign = |row: &Row| {
             let end = match row.course {
@@ -227,40 +227,40 @@ impl Rows {
                 Course::Stops => "over_by = [\"member-serves\"]\n".to_owned(),
                 Course::StopsLater => String::new(),
             };
-            // Of such a sign a line about another program than etcd does not count.
+            // Such a sign ignores lines about programs other than etcd.
             format!("\n[\"{}\"]\nwhole = true\nanybodys = {}\n{end}", row.code, !row.anybodys)
         };
         self.all.iter().filter(|row| !row.texts.is_empty()).map(sign).collect()
     }
 
-    /// These texts: the file, the line of the row, the sign and the words.
+    /// Returns the rows' own texts as file, line number of the row, sign name and text.
     pub(crate) fn texts(&self) -> impl Iterator<Item = (&'static str, usize, &str, &str)> {
         self.all.iter().flat_map(|row| row.texts.iter().map(|text| (FILE, row.line, row.code.as_str(), text.as_str())))
     }
 }
 
 impl Row {
-    /// The name of its page's file.
+    /// Returns the file name of the row's page.
     pub(super) fn page(&self, language: Option<&str>) -> String {
         language.map_or_else(|| format!("{}.md", self.code), |language| format!("{}.{language}.md", self.code))
     }
 
-    /// The name of its module, if it has code.
+    /// Returns the name of the row's module, used if it has code.
     pub(super) fn module(&self) -> String {
         self.code.replace(['.', '-'], "_")
     }
 
-    /// The id of the message that it brings along.
+    /// Returns the id of the message that the row defines.
     pub(super) fn message(&self) -> String {
         self.code.replace('.', "-")
     }
 
-    /// The messages that prove it, its own among them.
+    /// Returns the messages that prove the diagnosis, including the row's own.
     pub(super) fn proofs(&self) -> Vec<String> {
         self.messages.iter().cloned().chain(self.prints.as_ref().map(|_| self.message())).collect()
     }
 
-    /// The signs that prove it, its own among them.
+    /// Returns the signs that prove the diagnosis, including the row's own.
     pub(super) fn proving_signs(&self) -> Vec<String> {
         self.proved_by.iter().cloned().chain((!self.texts.is_empty()).then(|| self.code.clone())).collect()
     }
@@ -273,12 +273,12 @@ impl Row {
         !self.proving_signs().is_empty() || !self.suggested_by.is_empty()
     }
 
-    /// Signs and diagnoses that follow from it.
+    /// Returns the signs and diagnoses that follow from this diagnosis.
     pub(super) fn consequences(&self) -> &[String] {
         self.accounts_for.as_deref().unwrap_or(if self.has_signs() { &self.explains } else { &[] })
     }
 
-    /// After how long without a line it is over (`docs/contracts.md`, "recovered").
+    /// Returns the minutes without a matching line after which the problem is over (`docs/contracts.md`, "recovered").
     pub(super) fn minutes(&self) -> u32 {
         self.minutes.unwrap_or(10)
     }

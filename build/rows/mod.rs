@@ -1,4 +1,4 @@
-//! The diagnoses: `src/rules/rows.toml` and the pages in `src/rules/pages/` become constants.
+//! Generates the diagnosis constants from `src/rules/rows.toml` and the pages in `src/rules/pages/`.
 
 mod check;
 mod constants;
@@ -11,7 +11,7 @@ use form::{FILE, PAGES};
 
 use super::files::{names, place, read, refuse, write};
 
-/// The rows with their pages; none where they cannot be read.
+/// Reads the rows and their pages. On an error, fails the build and returns no rows.
 pub(super) fn find() -> Rows {
     let pages = names(PAGES).into_iter().map(|name| (name.clone(), read(&format!("{PAGES}/{name}")))).collect();
     Rows::read(&read(FILE), pages).unwrap_or_else(|mistake| {
@@ -20,7 +20,7 @@ pub(super) fn find() -> Rows {
     })
 }
 
-/// `messages` and `signs` are the names that rows can use, the signs in their order.
+/// Validates the rows and writes their constants. `messages` and `signs` are the names that rows can use; `signs` is in id order.
 pub(super) fn compile(rows: &Rows, messages: &BTreeSet<String>, signs: &[String]) {
     let known = check::Known { messages, signs, measures: &names("src/rules/checks") };
     check::mistakes(rows, &known).iter().for_each(|mistake| refuse(mistake));

@@ -1,4 +1,4 @@
-//! Several texts, parted by a byte that no text has, to a diagnosis in each format.
+//! Fuzzes the analysis and every report format. The input is split into files at 0xff, which never occurs in UTF-8.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Bytes as a file that was sent: whatever archive they are, or are not.
+//! Fuzzes the reading of an input file, which may or may not be an archive.
 
 #![no_main]
 
@@ -12,7 +12,7 @@ fuzz_target!(|bytes: &[u8]| {
     if fs::write(&file, bytes).is_err() {
         return;
     }
-    // Small limits, so that a bomb is met soon, and a zip within is read both ways.
+    // Small limits, so that a decompression bomb is stopped early and both ways of reading a nested zip are exercised.
     let limits = Limits { total_bytes: 32 << 20, free_bytes: 1 << 20, held_bytes: 4 << 10, ..Limits::default() };
     let _ = Input::Path(file).read(&limits, &mut |lines| while lines.next_line().is_some() {});
 });

@@ -1,4 +1,4 @@
-//! One text by each reader: the first byte chooses how it is called, for a few names choose their reader; the content chooses the others.
+//! Fuzzes the parsers. The first byte selects the file name, because a few parsers are chosen by name; the others are chosen by content.
 
 #![no_main]
 

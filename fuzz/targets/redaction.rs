@@ -1,4 +1,4 @@
-//! Lines that leave a site: taken out of them, masked, and put back.
+//! Fuzzes redaction, masking and unmasking of lines.
 
 #![no_main]
 

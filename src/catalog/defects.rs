@@ -1,14 +1,14 @@
-//! A published defect of etcd: which releases have it, what it needs, what it prints, what it does, and what helps.
+//! Published etcd defects: the affected releases, preconditions, log texts, effect and remedy of each.
 
 use super::table::{self, Mistake, Place, Row};
 
 /// Major, minor and patch.
 pub type Release = [u8; 3];
 
-/// What a defect harms, the worst first.
+/// The kind of harm that a defect causes, worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Harm {
-    /// A confirmed write is gone.
+    /// An acknowledged write is lost.
     DataLoss,
     /// Members hold different data.
     Inconsistency,
@@ -18,7 +18,7 @@ pub enum Harm {
     Crash,
     /// The upgrade to the next minor release fails.
     Upgrade,
-    /// etcd refuses what it should accept.
+    /// etcd rejects valid requests.
     Refusal,
     /// A client gets old data, or misses an event.
     StaleRead,
@@ -28,7 +28,7 @@ pub enum Harm {
     Memory,
     /// etcd is slow.
     Cpu,
-    /// Somebody can do what nobody allowed.
+    /// Access control can be bypassed.
     Security,
 }
 
@@ -46,10 +46,10 @@ const HARMS: &[(&str, Harm)] = &[
     ("security", Harm::Security),
 ];
 
-/// What a cluster must use, or what must have happened to it.
+/// A precondition of a defect: a feature that the cluster uses, or an event in its past.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// Users and passwords.
+    /// Authentication is enabled.
     Auth,
     /// Learners.
     Learner,
@@ -59,20 +59,20 @@ pub enum Need {
     Watch,
     /// TLS for clients.
     Tls,
-    /// One member alone.
+    /// The cluster has a single member.
     Single,
     /// A flag on the command line.
     Flag(Box<str>),
-    /// Something that no evidence shows: only its own sign tells of the defect.
+    /// A condition that evidence never shows, so only the defect's own sign reveals it.
     Rare,
-    /// An event that can hit anybody: only a sign that others print too needs to see it.
+    /// An event that can happen to any cluster. Evidence of it is required only if the sign is not unique to the defect.
     Event(Event),
 }
 
-/// What can happen to any cluster.
+/// An event that can happen to any cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// A process ended without a word, or in the middle of its work.
+    /// A process ended abruptly, or in the middle of its work.
     Crash,
     /// A regular stop.
     Stop,
@@ -102,7 +102,7 @@ const NEEDS: &[(&str, Need)] = &[
     ("removal", Need::Event(Event::Removal)),
 ];
 
-/// What facts show without a text of its own.
+/// A symptom that is derived from facts rather than from a log text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
     /// Members hold different data.
@@ -134,33 +134,33 @@ const STATES: &[(&str, State)] = &[
 /// A published defect.
 #[derive(Clone, Debug)]
 pub struct Defect {
-    /// Its name.
+    /// The identifier of the defect.
     pub id: Box<str>,
     since: Vec<Release>,
     fixed: Vec<Release>,
-    /// What it harms.
+    /// The kind of harm.
     pub harms: Harm,
-    /// All that it needs.
+    /// The preconditions, all of which must hold.
     pub needs: Vec<Need>,
-    /// What shows it beside what it needs, without a text of its own.
+    /// The state that reveals the defect, together with its preconditions, when it has no log text.
     pub state: Option<State>,
-    /// The sign with which people tell of it: `[removed-return]`.
+    /// The sign that matches how users describe the defect, such as `[removed-return]`.
     pub told: Option<Box<str>>,
-    /// What it does, in a sentence or two.
+    /// The effect, in a sentence or two.
     pub harm: Box<str>,
-    /// What helps.
+    /// The remedy.
     pub cure: Box<str>,
-    /// Where it was published.
+    /// The place where the defect was published.
     pub source: Box<str>,
 }
 
-/// A text that a defect prints, and whether nothing else prints it.
+/// A text that a defect prints, and whether the text is unique to it.
 pub(crate) struct Said<'t> {
     pub(crate) text: &'t str,
     pub(crate) is_its_own: bool,
 }
 
-/// A row of a table, and where it stands.
+/// A parsed row of a defect table, with its location.
 pub(crate) struct Read<'t> {
     pub(crate) defect: Defect,
     pub(crate) said: Vec<Said<'t>>,
@@ -168,28 +168,28 @@ pub(crate) struct Read<'t> {
 }
 
 impl Defect {
-    /// Whether a release has it: from the first of its series on, and before the first that is mended.
+    /// Whether `release` has the defect: it is at or after the first affected release of its series, and before the fix.
     pub fn is_in(&self, release: Release) -> bool {
         let since = self.since.iter().find(|since| is_of(**since, release));
         since.is_some_and(|since| release >= *since) && self.fixed_in(release).is_none_or(|fixed| release < fixed)
     }
 
-    /// The first release of the same series without it.
+    /// Returns the first fixed release in the series of `release`.
     pub fn fixed_in(&self, release: Release) -> Option<Release> {
         self.fixed.iter().copied().find(|fixed| is_of(*fixed, release))
     }
 
-    /// Whether it is known of a series, in whatever release.
+    /// Whether any release in the series of `release` has the defect.
     pub fn is_of_series(&self, release: Release) -> bool {
         self.since.iter().any(|since| is_of(*since, release))
     }
 
-    /// Whether a release is of a series after all that have it.
+    /// Whether the series of `release` is newer than every affected series.
     pub fn is_before(&self, release: Release) -> bool {
         !self.is_of_series(release) && self.since.iter().all(|since| *since < release)
     }
 
-    /// The first releases without it, one a series.
+    /// Returns the first fixed release of each series.
     pub fn fixed(&self) -> &[Release] {
         &self.fixed
     }
@@ -199,20 +199,20 @@ fn is_of(a: Release, b: Release) -> bool {
     a.iter().take(2).eq(b.iter().take(2))
 }
 
-/// `3.5.1`, `v3.5.1-k3s1`; a version that is cut off is none.
+/// Parses a version such as `3.5.1` or `v3.5.1-k3s1`. Returns `None` for a truncated version.
 pub fn release(text: &str) -> Option<Release> {
     let mut parts = text.trim().trim_start_matches('v').splitn(3, '.');
     let number = |part: &str| part.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u8>().ok();
     Some([number(parts.next()?)?, number(parts.next()?)?, number(parts.next()?)?])
 }
 
-/// Whether a table is one of defects: its columns tell.
+/// Whether `text` has the columns of a defect table.
 pub(crate) fn is_table(text: &str) -> bool {
     let columns = table::columns(text);
     ["id", "since", "harm"].iter().all(|name| columns.contains(name))
 }
 
-/// The rows of a table with these columns.
+/// Parses the rows of a defect table that has the given columns.
 pub(crate) fn read<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> Result<Vec<Read<'t>>, Mistake> {
     table::rows(file, text, columns).map(|row| defect(&row?)).collect()
 }
@@ -266,13 +266,13 @@ fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>)
     found.ok_or_else(|| place.mistake(format!("the {what} `{word}` is none of {}", names())))
 }
 
-/// `3.5.1`.
+/// Formats a release as in `3.5.1`.
 pub fn written(release: Release) -> String {
     let [major, minor, patch] = release;
     format!("{major}.{minor}.{patch}")
 }
 
-/// The defects of the program's own table.
+/// Returns the defects of the built-in table.
 #[cfg(test)]
 pub(crate) fn built_in() -> Vec<Defect> {
     let table = include_str!("defects.tsv");

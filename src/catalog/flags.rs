@@ -1,15 +1,15 @@
-//! Flags that a minor release took away or brought: etcd ends at its start where its command line has one that it does not know.
+//! Flags that a minor release removed or added. etcd exits at startup if its command line has an unknown flag.
 
-/// A flag that is gone.
+/// A flag that etcd no longer accepts.
 #[derive(Debug)]
 pub struct Gone {
-    /// Its name. A `*` at the end stands for any further letters.
+    /// The flag's name. A trailing `*` matches any suffix.
     flag: &'static str,
-    /// The value with which alone it is refused.
+    /// The rejected value, if the flag is rejected only with that value.
     value: Option<&'static str>,
-    /// The first series without it.
+    /// The first series that rejects the flag.
     pub since: (u64, u64),
-    /// Its replacement, if there is one. `*` stands for the further letters, `{}` for the value of a boolean flag.
+    /// The replacement, if there is one. `*` stands for the matched suffix, `{}` for the value of a boolean flag.
     instead: Option<&'static str>,
     /// The replacement only applies to a flag that is true.
     only_if_true: bool,
@@ -23,10 +23,10 @@ const fn with(flag: &'static str, value: &'static str, since: (u64, u64), instea
     Gone { value: Some(value), ..gone(flag, since, instead) }
 }
 
-/// What became of the proxy of API v2.
+/// The replacements for the v2 API proxy.
 const PROXIES: &str = "etcd grpc-proxy or etcd gateway";
 
-/// By the flag sets of 3.3.27, 3.4.45, 3.5.33, 3.6.14 and 3.7.1. The first row that fits counts.
+/// Taken from the flag sets of 3.3.27, 3.4.45, 3.5.33, 3.6.14 and 3.7.1. The first matching row applies.
 const GONE: &[Gone] = &[
     gone("ca-file", (3, 4), "--trusted-ca-file"),
     gone("peer-ca-file", (3, 4), "--peer-trusted-ca-file"),
@@ -34,14 +34,14 @@ const GONE: &[Gone] = &[
     gone("log-output", (3, 5), "--log-outputs"),
     gone("log-package-levels", (3, 5), "--log-level"),
     with("logger", "capnslog", (3, 5), "--logger=zap"),
-    // It has another name since, which 3.4 refuses: before the upgrade it can only go.
+    // 3.5 renamed this flag and 3.4 rejects the new name, so before the upgrade it can only be removed.
     gone("experimental-backend-bbolt-freelist-type", (3, 5), ""),
     gone("next-cluster-version-compatible", (3, 5), ""),
     gone("enable-v2", (3, 6), ""),
     gone("experimental-enable-v2v3", (3, 6), ""),
     with("v2-deprecation", "not-yet", (3, 6), ""),
     with("discovery-fallback", "proxy", (3, 6), "--discovery-fallback=exit"),
-    // `off`, which members were told as well, leaves nothing to replace.
+    // `--proxy=off`, which was also set on ordinary members, needs no replacement.
     with("proxy", "on", (3, 6), PROXIES),
     with("proxy", "readonly", (3, 6), PROXIES),
     gone("proxy", (3, 6), ""),
@@ -61,19 +61,19 @@ const GONE: &[Gone] = &[
 ];
 
 impl Gone {
-    /// The row of a flag, by its name without dashes and its value.
+    /// Finds the row for a flag, given its name without dashes and its value.
     pub fn find(name: &str, value: Option<&str>) -> Option<&'static Self> {
         GONE.iter().find(|gone| gone.rest(name).is_some() && (gone.value.is_none() || gone.value == value))
     }
 
-    /// The row of a flag that etcd refuses in a line. The line quotes the value where that alone is refused.
+    /// Finds the row for a flag that etcd rejects in `line`. If only the value is rejected, the line quotes it.
     pub fn find_in(name: &str, line: &str) -> Option<&'static Self> {
         let is_quoted =
             |value: &str| [format!("\"{value}\""), format!("\\\"{value}\\\"")].iter().any(|quoted| line.contains(quoted));
         GONE.iter().find(|gone| gone.rest(name).is_some() && gone.value.is_none_or(is_quoted))
     }
 
-    /// How it is written: with the value where it is refused for that alone.
+    /// Formats the flag, including the value if only that value is rejected.
     pub fn written(&self, name: &str) -> String {
         self.value.map_or_else(|| format!("--{name}"), |value| format!("--{name}={value}"))
     }
@@ -85,7 +85,7 @@ impl Gone {
         Some(instead.replace("{}", &value).replace('*', self.rest(name).unwrap_or_default()))
     }
 
-    /// What stands for the `*` of the row, if it is about this flag.
+    /// Returns the suffix of `name` that the row's `*` matches, or `None` if the row is for another flag.
     fn rest<'n>(&self, name: &'n str) -> Option<&'n str> {
         match self.flag.strip_suffix('*') {
             Some(start) => name.strip_prefix(start),
@@ -103,7 +103,7 @@ pub fn boolean(value: Option<&str>) -> Option<bool> {
     }
 }
 
-/// Flags by the first series that has them, from the flag sets of 2.0.13 to 3.6.14. Those with which every unit is written are enough.
+/// Flags by the series that added them, from the flag sets of 2.0.13 to 3.6.14. Only flags common in unit files are listed.
 const NEW: &[((u64, u64), &[&str])] = &[
     (
         (2, 0),
@@ -130,7 +130,7 @@ const NEW: &[((u64, u64), &[&str])] = &[
     ((3, 6), &["log-format", "feature-gates", "corrupt-check-time", "watch-progress-notify-interval"]),
 ];
 
-/// The first series that has a flag.
+/// Returns the first series that has `flag`.
 pub fn first_with(flag: &str) -> Option<String> {
     let ((major, minor), _) = NEW.iter().find(|(_, flags)| flags.contains(&flag))?;
     Some(format!("{major}.{minor}"))

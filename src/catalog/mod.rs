@@ -1,4 +1,4 @@
-//! Tables of what etcd and its neighbours print: messages, signs, published defects and removed flags.
+//! Tables about etcd and related programs: log messages, signs, published defects and removed flags.
 
 pub(crate) mod defects;
 mod flags;

@@ -1,12 +1,12 @@
-//! Whether a line is about etcd. In a host's journal all programs write, and fail in the same words of Go and of the kernel.
+//! Decides whether a line is about etcd. All programs write to a host's journal, and they share the error texts of Go and the kernel.
 
-/// What gRPC says of a server that it reaches over TLS: of what a cluster runs, only etcd is asked so.
+/// gRPC's error for a failed TLS handshake with a server. Among a cluster's services, only etcd is contacted this way.
 pub const HANDSHAKE: &str = "transport: authentication handshake failed";
 
-/// How etcd begins what it says of a connection that it refuses, within other programs too.
+/// The start of etcd's message about a rejected connection, also when etcd is embedded in another program.
 pub const REJECTS: &str = "rejected connection from";
 
-/// Whether a line that is spelt plainly names etcd, or what stores its data there.
+/// Whether a normalized line mentions etcd, or a program that stores its data in etcd.
 pub fn is_of_etcd(line: &str) -> bool {
     const NAMES: [&str; 12] =
         ["etcd", ":2379", ":2380", ":4001", ":7001", "/registry/", "raft", "k3s", "rke2", "k0s", HANDSHAKE, REJECTS];
@@ -14,7 +14,7 @@ pub fn is_of_etcd(line: &str) -> bool {
     NAMES.iter().any(|name| words.contains(name))
 }
 
-/// A line of a journal from its program on: hosts are called `etcd-1` and `k3s-server`, whatever runs there.
+/// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and `k3s-server` whichever program logs.
 fn behind_host(line: &str) -> Option<&str> {
     let mut words = line.splitn(5, ' ');
     // `aug 28 09:36:01` or `2026-08-28t09:36:01+0000`

@@ -1,15 +1,15 @@
-//! Tables as files: rows with named columns, and sections with `key = value`; a mistake is told with file and line.
+//! Parses table files: rows with named columns, and sections with `key = value`. Errors include the file and line.
 
 use std::fmt;
 
-/// What is wrong in a table, and where.
+/// An error in a table, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mistake {
     /// The file.
     pub file: String,
-    /// The line, from 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// What is wrong there.
+    /// The error message.
     pub what: String,
 }
 
@@ -21,7 +21,7 @@ impl fmt::Display for Mistake {
 
 impl std::error::Error for Mistake {}
 
-/// A place in a table.
+/// A location in a table file.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Place<'t> {
     pub(crate) file: &'t str,
@@ -34,7 +34,7 @@ impl Place<'_> {
     }
 }
 
-/// A row of a table whose first line names the columns, with tabs between them.
+/// A row of a tab-separated table. The table's first line names the columns.
 pub(crate) struct Row<'t> {
     pub(crate) place: Place<'t>,
     columns: &'t [&'t str],
@@ -42,7 +42,7 @@ pub(crate) struct Row<'t> {
 }
 
 impl<'t> Row<'t> {
-    /// A cell; empty where the table has no such column.
+    /// Returns a cell, or an empty string if the table has no such column.
     pub(crate) fn get(&self, column: &str) -> &'t str {
         let at = self.columns.iter().position(|name| *name == column);
         at.and_then(|at| self.cells.get(at)).copied().unwrap_or_default()
@@ -55,12 +55,12 @@ pub(crate) fn columns(text: &str) -> Vec<&str> {
     head.split('\t').map(str::trim).collect()
 }
 
-/// Whether a line is no blank one, and no remark.
+/// Whether a line is neither blank nor a comment.
 pub(crate) fn is_row(line: &str) -> bool {
     !line.trim().is_empty() && !line.starts_with('#')
 }
 
-/// The rows below the first line. Blank lines and such with `#` in front are none.
+/// Returns the rows below the header, skipping blank lines and `#` comments.
 pub(crate) fn rows<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> impl Iterator<Item = Result<Row<'t>, Mistake>> {
     let lines = (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).skip(1);
     lines.map(move |(line, text)| {
@@ -99,17 +99,17 @@ fn quoted(text: &str) -> Option<&str> {
     text.strip_prefix('"')?.strip_suffix('"').filter(|inside| !inside.contains('"'))
 }
 
-/// An entry of a table in sections: a part of TOML that has each value on one line.
+/// An entry of a table with sections. The format is a subset of TOML with each value on one line.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry<'t> {
     pub(crate) place: Place<'t>,
     pub(crate) section: &'t str,
-    /// Empty for the section's own line.
+    /// Empty for the section header.
     pub(crate) key: &'t str,
     pub(crate) value: Value<'t>,
 }
 
-/// All entries. A section comes first, without a key.
+/// Returns all entries. Each section starts with an entry that has no key.
 pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = Result<Entry<'t>, Mistake>> {
     let mut section = "";
     (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).map(move |(line, text)| {
