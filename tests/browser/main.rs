@@ -1,5 +1,4 @@
-//! Reports in Debian's Chromium: on a phone, a laptop and paper, by day and by night, nothing runs over, nothing is asked for, nothing is said
-//! on the console, and axe finds nothing that would keep a reader out.
+//! Opens reports in Debian's Chromium at phone, laptop and print sizes, in light and dark mode. Checks that nothing overflows, no request is made, the console stays empty, and axe finds no accessibility problem.
 
 #![expect(clippy::disallowed_methods, reason = "this test runs the program, a browser and a script that watches it")]
 
@@ -14,7 +13,7 @@ use std::{
 use program::program;
 use tempfile::TempDir;
 
-/// The six whose text is held by snapshots, and one with histograms of both windows.
+/// The six fixtures with text snapshots, and one with histograms for both windows.
 const REPORTS: [&str; 7] = [
     "cloudos-wal-not-found",
     "lab-five-members-3.5.30",
@@ -25,10 +24,10 @@ const REPORTS: [&str; 7] = [
     "lab-slow-disk-3.5.16",
 ];
 
-/// Where else Chromium may be called so; Debian's is the first.
+/// The names under which Chromium may be installed, Debian's first.
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
-/// A log in which Chinese, words without a blank and mark-up stand where etcd's words end. Nothing of it may run over or run.
+/// Writes a log with Chinese text, long unbroken words and markup at the end of etcd's lines. None of it may overflow or execute.
 fn made_up(at: &Path) -> PathBuf {
     let line = |second: u32, words: &str| {
         format!("2026-11-22 16:05:{second:02}.123456 W | wal: sync duration of 3.2s, expected less than 1s {words}\n")
@@ -50,7 +49,7 @@ fn found(names: &[&str]) -> Option<PathBuf> {
     names.iter().flat_map(|name| places.iter().map(move |place| place.join(name))).find(|path| path.is_file())
 }
 
-/// What a program printed, and whether it ended well.
+/// Runs a command and returns whether it succeeded, and its output.
 fn run(command: &mut Command) -> (bool, String) {
     let output = command.output().expect("a program of this test can be started: node and npm must be installed");
     let said = [String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr)].join("\n");
@@ -76,11 +75,11 @@ impl Looker {
         Self { at, browser }
     }
 
-    /// The report of some evidence, in a file called so.
+    /// Writes the report for `evidence` to `name`.html.
     fn report(&self, name: &str, evidence: &Path) -> PathBuf {
         let report = self.at.path().join(format!("{name}.html"));
         let mut analyze = Command::new(program());
-        // 3 is an answer, too: a verdict of low confidence.
+        // Exit code 3 is a valid result too: a verdict with low confidence.
         analyze.args(["analyze", "--fail-on", "never", "--format", "html", "-o"]).arg(&report).arg(evidence);
         let (_, said) = run(&mut analyze);
         assert!(report.is_file(), "{name}: {said}");

@@ -1,4 +1,4 @@
-//! Who is asked, and what for: members that are silent, slow or refuse are left alone.
+//! Tests which requests `collect` makes: it does not keep querying members that are unresponsive, slow or refuse access.
 
 use std::fs;
 
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::site::{Site, analyze, state_of};
 
-/// What etcdctl and curl do where nobody answers: they wait, and then say so.
+/// Imitates etcdctl and curl against an unresponsive member: waits, then reports a timeout.
 const IN_VAIN: &str = "sleep 1.1; echo 'Error: context deadline exceeded' >&2; exit 1";
 
 #[test]
@@ -19,7 +19,7 @@ fn who_does_not_answer_is_not_asked_for_what_would_only_wait_again() {
     let program = site.take();
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     for (manifest, diagnosis) in [program, site.take()] {
-        // Each way is tried once, and metrics again at the end: who was silent may have come back.
+        // Each method is tried once. Metrics are tried again at the end, in case the member has recovered.
         for path in ["http/version.json", "etcdctl/endpoint-status.json", "etcdctl/endpoint-health.txt", "metrics/2.prom"] {
             let row = state_of(&manifest, path);
             assert!(row["state"] == "failed" && row["started"].is_string(), "{row}");
@@ -117,7 +117,7 @@ fn beside_a_dead_member_the_others_that_its_log_names_are_asked_whether_the_clus
         assert_eq!(diagnosis["verdict"]["primary"], "member.down", "{diagnosis:#}");
         assert_eq!(diagnosis["verdict"]["impact"], "degraded", "{diagnosis:#}");
     }
-    // Who is healthy itself tells of the cluster.
+    // A healthy member reports on the cluster itself, so its peers are not queried.
     site.collect_at("http://10.0.0.2:2379", &["--interval", "0s"]);
     let row = state_of(&site.manifest(), "http/health-MEMBERS.json").clone();
     assert_eq!((&row["state"], &row["why"]), (&"skipped".into(), &"a member that was asked is healthy".into()));
@@ -136,7 +136,7 @@ fn a_collection_without_a_user_name_is_no_client_that_is_refused() {
     );
     let run = site.collect(&["--interval", "0s"]);
     assert!(run.stdout.contains("--user NAME --password-file FILE"), "{}", run.stdout);
-    // `/health` needs no login: what it says of all members counts, and the collector's own refusal is no question about the cluster.
+    // `/health` needs no login, so its result counts. The collector's own rejection does not indicate a cluster problem.
     let diagnosis = analyze(&site.bundle());
     assert_eq!(diagnosis["verdict"]["primary"], Value::from("healthy"), "{diagnosis:#}");
     assert!(!diagnosis["undecided"].to_string().contains("client.auth"), "{diagnosis:#}");
@@ -175,7 +175,7 @@ fn a_certificate_that_is_no_users_makes_etcd_log_no_error() {
         assert_eq!(diagnosis["verdict"]["primary"], Value::Null, "{diagnosis:#}");
         assert!(!diagnosis["verdict"]["headline"].as_str().unwrap().contains("problem"), "{}", diagnosis["verdict"]);
     }
-    // Users are left, and nobody is asked for a name. Who answers in the end was not refused, whatever was said on the way.
+    // Users exist but no login is required. A request that succeeds in the end does not count as rejected.
     answers("etcdserver: mvcc: required revision is a future revision");
     for (manifest, diagnosis) in both() {
         health.iter().for_each(|path| assert_eq!(state_of(&manifest, path)["state"], "collected"));

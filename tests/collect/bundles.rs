@@ -1,4 +1,4 @@
-//! Bundles that were cut, altered or made by another release, and several of them together.
+//! Tests bundles that are truncated, altered or from another release, and several bundles together.
 
 use std::{fs, io::Write};
 

@@ -1,7 +1,6 @@
-//! A signal or a full disk at each tenth of the way, and while the archive is written: a bundle, or exit 4 and nothing; never half a file. For the
-//! program and for the script that it prints.
+//! Injects a signal or a full disk at each tenth of a collection, and while the archive is written. The result must be a complete bundle, or exit code 4 and no file. Covers both the program and its printed script.
 //!
-//! The way is counted in runs of the made-up tools, and one of them does the harm; so nothing depends on how fast the machine is.
+//! Progress is counted in runs of the fake tools, which also inject the fault, so the tests do not depend on machine speed.
 
 #![expect(
     clippy::unwrap_used,
@@ -18,26 +17,26 @@ use std::{
 
 use crate::site::{self, Run, Site, analyze, await_condition, rows};
 
-/// Programs of the host whose runs are counted beside curl, etcdctl and journalctl.
+/// Host programs whose runs are counted, in addition to curl, etcdctl and journalctl.
 const OF_THE_HOST: &[&str] = &["df", "ls", "ps", "ss", "date"];
 
 const FLAGS: &[&str] = &["--interval", "0s"];
 
-/// Who collects.
+/// The collector under test.
 #[derive(Clone, Copy, Debug)]
 enum By {
     Program,
-    /// The script that it prints, in a shell.
+    /// The printed script, run by this shell.
     Script(&'static [&'static str]),
 }
 
 const PROGRAM: &[By] = &[By::Program];
 
-/// Shells in turn.
+/// The shells that take turns running the script.
 const SHELLS: &[By] = &[By::Script(&["dash"]), By::Script(&["busybox", "sh"])];
 
 impl By {
-    /// What collects at a site. A shell first notes its number.
+    /// Builds the collection command. A shell first writes its process id to a file.
     fn command(self, site: &Site) -> Command {
         let By::Script(shell) = self else {
             let mut command = site.command(site::URL, FLAGS);
@@ -47,16 +46,16 @@ impl By {
         let script = site.script(FLAGS);
         let number = site.ran().with_extension("number");
         let note = format!("echo $$ >{}; exec \"$@\"", number.display());
-        // Whoever started the tests may ignore signals, as nohup does; no shell can take that back.
+        // The test runner may ignore signals, as under nohup, and a shell cannot undo that.
         site.shell(&[&["/usr/bin/env", "--default-signal", "/bin/sh", "-c", &note, "sh"], shell].concat(), &script, &[])
     }
 
-    /// The number of its process, as a tool finds it.
+    /// Returns a shell expression with which a fake tool gets the collector's process id.
     fn number(self) -> &'static str {
         if matches!(self, By::Program) { "$PPID" } else { "$(cat \"$RAN.number\")" }
     }
 
-    /// How many runs of tools a whole collection has.
+    /// Returns the number of tool runs in a complete collection.
     fn whole(self) -> usize {
         let site = site(0, ":");
         let run = Run::of(&self.command(&site).output().unwrap());
@@ -67,19 +66,19 @@ impl By {
     }
 }
 
-/// What fills the disk.
+/// A command that fills the disk.
 const FILL: &str = "cat /dev/zero >\"${RAN%/*}/out/fill\" 2>/dev/null";
 
-/// What fills it but for some room: for what is still gathered, and not for the archive of a long log.
+/// A command that leaves enough space for the remaining rows, but not for the archive of a long log.
 const NEARLY_FILL: &str = "fill=\"${RAN%/*}/out/fill\"; cat /dev/zero >\"$fill\" 2>/dev/null; size=$(wc -c <\"$fill\"); head -c $((size - 300000)) /dev/zero >\"$fill\"";
 
-/// A log of some length whose packing takes a while: it does not compress well.
+/// A long log that compresses badly, so that packing it takes a while.
 const LONG_LOG: &str = r#"case "$*" in
        *'-u etcd -r'*) head -c 700000 /dev/urandom | od -An -tx1 | sed 's/^/2026-11-22T10:00:01+0000 a etcd[9]: /';;
        *) echo '-- No entries --';;
      esac"#;
 
-/// A healthy site whose tools count their runs, and one of which does something at a run of this number.
+/// Creates a healthy site whose tools count their runs and execute `does` during run number `at`.
 fn site(at: usize, does: &str) -> Site {
     let site = Site::healthy();
     for tool in OF_THE_HOST {
@@ -90,14 +89,14 @@ fn site(at: usize, does: &str) -> Site {
     site
 }
 
-/// One of its tools does this as well, at a run of this number.
+/// Makes the tools also execute `does` during run number `at`.
 fn then(site: &Site, at: usize, does: &str) {
     let file = site.home().join("each");
     let before = fs::read_to_string(&file).unwrap();
     fs::write(file, format!("{before}if [ \"$(wc -l <\"$RAN.runs\")\" -eq {at} ]; then {does}; fi\n")).unwrap();
 }
 
-/// The bundle holds what its manifest says, every row is told, and it can be read.
+/// Asserts that the bundle matches its manifest and is fully readable.
 fn assert_whole(bundle: &Path, what: &str) {
     let inspected = site::run(&["inspect", "--hashes", &bundle.to_string_lossy()]);
     assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{what}: {}", inspected.told());
@@ -106,7 +105,7 @@ fn assert_whole(bundle: &Path, what: &str) {
     assert_eq!(diagnosis["coverage"]["unread"].as_array().map(Vec::len), Some(0), "{what}: {}", diagnosis["coverage"]);
 }
 
-/// A signal at each tenth of the way, to each of these in turn.
+/// Sends a signal at each tenth of a collection, cycling through the collectors in `all`.
 fn signals_at_tenths(all: &[By]) {
     let whole = all[0].whole();
     for tenth in 1..10 {
@@ -152,7 +151,7 @@ fn a_signal_while_the_archive_is_written_leaves_a_whole_one() {
     }
 }
 
-/// Runs a collection with its output on a small disk of its own; how it ended, and what is there then.
+/// Runs a collection that writes to a small tmpfs. Returns the result and the names of the files left there.
 fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
     let saved = site.home().join("saved");
     fs::create_dir(&saved).unwrap();
@@ -176,7 +175,7 @@ fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
     (run, left)
 }
 
-/// A bundle that is whole, or exit 4, a path, and nothing.
+/// Asserts either a complete bundle, or exit code 4 with the path in the error and no file left.
 fn assert_bundle_or_nothing(site: &Site, run: &Run, left: &[String], what: &str) {
     match (run.code, left) {
         (0 | 3, [name]) if name.ends_with(".tar.gz") => assert_whole(&site.home().join("saved").join(name), what),
@@ -185,7 +184,7 @@ fn assert_bundle_or_nothing(site: &Site, run: &Run, left: &[String], what: &str)
     }
 }
 
-/// A disk that fills at each tenth of the way, for each of these in turn, and while the archive is written.
+/// Fills the disk at each tenth of a collection, cycling through `all`, and then while the archive is written.
 fn full_disks(all: &[By]) {
     let whole = all[0].whole();
     let (mut bundles, mut refusals) = (0, 0);
@@ -220,7 +219,7 @@ fn a_disk_that_fills_at_any_tenth_of_the_script_or_while_its_archive_is_written_
     full_disks(SHELLS);
 }
 
-/// What was written meanwhile is not whole, and nothing would tell.
+/// Files written while the disk was full are incomplete, and the bundle would not show that.
 #[test]
 #[ignore = "needs unshare: tests/run runs it"]
 fn a_disk_that_was_full_for_a_while_leaves_no_bundle_of_the_script() {

@@ -1,4 +1,4 @@
-//! etcd in pods, by a kubectl that is made up: it notes how it is called, and answers as the real one prints. It was not run against a real one.
+//! Tests collection from pods with a fake kubectl that records its arguments and imitates the real output. Not run against a real kubectl.
 
 use std::fs;
 
@@ -75,7 +75,7 @@ fn pods_are_asked_by_reading_commands_alone_and_stand_below_their_nodes() {
     }
 }
 
-/// What kubectl prints of a pod that was killed for want of memory.
+/// The output of `kubectl describe` for a pod that was OOM-killed.
 const DESCRIBED: &str = "\
 Name:                 etcd-db-1
 Namespace:            kube-system

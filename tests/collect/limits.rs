@@ -1,4 +1,4 @@
-//! What a collection costs at most, and what ends it: times, sizes, signals.
+//! Tests the time and size limits of a collection, and its handling of signals.
 
 use std::{
     fs,
@@ -53,7 +53,7 @@ fn a_signal_seals_what_is_there_and_a_later_one_does_so_at_once() {
     let site = Site::healthy();
     let slow = "echo begun >>\"$RAN\"; case \"$*\" in *cluster*) exec sleep 60;; esac; exec cat \"$ANSWERS/etcdctl\"";
     site.tool("etcdctl", slow);
-    // `timeout` sends its signal to the program and at once to its group: that is one wish.
+    // `timeout` signals the program and then immediately its process group. That counts as one interrupt.
     let run = site.interrupt(&[], &[0, 0]);
     assert_eq!(run.code, 3, "{}", run.told());
     let manifest = site.manifest();
@@ -64,7 +64,7 @@ fn a_signal_seals_what_is_there_and_a_later_one_does_so_at_once() {
     assert!(run.stderr.contains("press Ctrl-C again to stop at once"), "{}", run.stderr);
     assert_eq!(site.leftovers(), Vec::<String>::new());
 
-    // A program that does not end at once gives the time for a second signal.
+    // A tool that ignores SIGTERM leaves time for a second signal.
     let site = Site::healthy();
     site.tool("etcdctl", "echo begun >>\"$RAN\"; trap '' TERM; sleep 6108; :");
     let run = site.interrupt(&[], &[0, 600]);
@@ -138,7 +138,7 @@ fn it_stands_back_at_the_disk_and_says_what_it_cost() {
 #[test]
 fn when_etcd_has_become_slow_requests_wait_and_no_member_is_made_to_read_all_its_data() {
     let site = Site::healthy();
-    // Quick at first; from the second answer on it takes over a second.
+    // etcd responds quickly at first, but `alarm list` takes over a second.
     site.tool(
         "curl",
         r#"echo curl >>"$RAN"; for url in "$@"; do :; done
@@ -170,7 +170,7 @@ fn when_etcd_has_become_slow_requests_wait_and_no_member_is_made_to_read_all_its
 #[test]
 fn around_a_moment_what_is_nearest_to_it_is_kept() {
     let site = Site::healthy();
-    // Each half is more than half of a log's cap: 30 MB, numbered from the moment on.
+    // Each side has 30 MB, more than half of a log's cap. Lines are numbered outward from the given time.
     site.tool(
         "journalctl",
         r#"case "$*" in

@@ -1,4 +1,4 @@
-//! `collect` as an operator runs it, with tools that answer, lie, hang, flood and leak. Real clusters are in `tests/lab`.
+//! Runs `collect` as an operator would, with fake tools that succeed, mislead, hang, flood and leak secrets. Tests with real clusters are in `tests/lab`.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program among made-up tools, and look at what it wrote")]
 
@@ -39,7 +39,7 @@ fn a_bundle_holds_what_the_tools_said_and_gives_the_same_diagnosis_anywhere() {
     let id = here["id"].as_str().unwrap();
     assert!(run.stdout.contains(id), "the id is on the closing screen: {}", run.stdout);
     assert!(run.stdout.contains(&*bundle.to_string_lossy()), "{}", run.stdout);
-    // Unpacked by the usual tools, under another name, it is the same evidence.
+    // Unpacking it with standard tools under another name gives the same diagnosis.
     let folder = site.unpack(&bundle);
     assert_eq!(analyze(&folder), here);
     assert_eq!(site.leftovers(), Vec::<String>::new(), "the spool is removed");
@@ -59,7 +59,7 @@ fn a_zip_holds_the_same_evidence() {
 #[test]
 fn what_a_dry_run_prints_is_what_runs() {
     let site = Site::healthy();
-    // The last day is another one a second later.
+    // Use a fixed start, because the default window moves between the two runs.
     let since = ["--interval", "0s", "--since", "2026-11-26 08:00:00"];
     let dry = site.collect(&[&since[..], &["--dry-run"]].concat());
     assert_eq!((dry.code, site.entries_in_out()), (0, 0), "{}", dry.told());
@@ -71,7 +71,7 @@ fn what_a_dry_run_prints_is_what_runs() {
         let path = row["path"].as_str().unwrap().splitn(3, '/').nth(2).unwrap();
         let words: Vec<&str> = row["argv"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
         assert!(dry.stdout.contains(&format!("\n  {path}\n")), "{path} is not in the plan:\n{}", dry.stdout);
-        // Which revision it will be is not known before.
+        // The revision is not known at planning time.
         let is_planned = |word: &&str| dry.stdout.contains(if word.starts_with("--rev=") { "--rev=REVISION" } else { word });
         assert!(words.iter().all(is_planned), "{words:?} is not in the plan");
     }
@@ -126,7 +126,7 @@ fn no_secret_that_a_log_a_process_or_an_url_holds_is_in_the_bundle_or_on_the_scr
     }
     site.answer("journal", &log);
     site.tool("journalctl", "case \"$*\" in *' -r'*) exec tac \"$ANSWERS/journal\";; *) exec cat \"$ANSWERS/journal\";; esac");
-    // A private key beside the data, and tools that say more than they should.
+    // Add a private key in the data directory, and tools that print secrets.
     let data = site.out().join("../data");
     fs::write(data.join("peer.key"), "-----BEGIN PRIVATE KEY-----\nMIIEvs22\n-----END PRIVATE KEY-----\n").unwrap();
     site.tool("ps", "echo 'USER COMMAND'; echo 'root etcd --name a --password=s23-psflag --cert-file=/etc/etcd/a.crt'");
@@ -141,7 +141,7 @@ fn no_secret_that_a_log_a_process_or_an_url_holds_is_in_the_bundle_or_on_the_scr
     let plan =
         site.collect_at("http://root:s25-endpoint@10.0.0.1:2379,http://eve:s26-second@10.0.0.2:2379", &["--dry-run"]).told();
     assert!(!plan.contains("s25-endpoint") && !plan.contains("s26-second"), "{plan}");
-    // What the analysis needs is there still, and how much was taken is told.
+    // The text that the analysis needs is kept, and the manifest counts the redactions.
     for kept in [
         "took too long (212.7ms)",
         "range_response_count:1 size:1807",

@@ -1,4 +1,4 @@
-//! The script that `collect --print-script` prints, beside the program on one site: the same rows, states and diagnosis, in every shell.
+//! Checks that the script from `collect --print-script` gives the same rows, states and diagnosis as the program, in every shell.
 
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
@@ -19,10 +19,10 @@ use crate::{
 
 const SHELLS: &[&[&str]] = &[&["dash"], &["bash", "--posix"], &["bash"], &["busybox", "sh"]];
 
-/// A window that is the same for both, whenever they are run.
+/// A fixed time window, so that the program and the script collect the same period.
 const FLAGS: &[&str] = &["--interval", "0s", "--since", "2026-11-26 08:00:00"];
 
-/// What of a row does not depend on when it was gathered: `ps` and the like show other moments.
+/// Removes the fields of a row that depend on when it was collected. The output of tools like `ps` varies between runs.
 fn lasting(row: &Value) -> Value {
     let mut row = row.clone();
     let fields = row.as_object_mut().unwrap();
@@ -118,7 +118,7 @@ fn a_program_that_hangs_costs_its_time_and_leaves_nothing_running() {
     }
 }
 
-/// As where ssh was cut: whoever took the bundle is gone while a row runs that may take half a minute.
+/// Imitates a dropped ssh connection: the reader of the bundle exits during a row that may take half a minute.
 #[test]
 fn a_script_whose_reader_is_gone_ends_its_row_and_itself_soon() {
     let site = Site::healthy();
@@ -221,7 +221,7 @@ fn logs_are_cut_at_their_cap_and_keep_their_end() {
     assert_eq!(lines, ["Stopped etcd", "Started etcd"], "starts and ends, turned round");
 }
 
-/// Lines with secrets, and what must not be seen of each.
+/// Lines with secrets, each with the text that must be removed.
 const PLANTED: &[(&str, &str)] = &[
     ("https://root:hunter2@10.0.0.1:2379/health", "hunter2"),
     ("etcdctl --user root:hunter3 get", "hunter3"),
@@ -298,11 +298,10 @@ fn no_secret_that_was_planted_is_in_the_bundle_and_what_etcd_says_of_itself_stay
     }
 }
 
-/// What etcd 3.3.25, 3.4.23 and 3.5.30 wrote at level debug while keys and values with quotes, line breaks, JSON, binary and letters of other scripts were
-/// put, read and deleted, and users were made and let in. Each secret has a `hush` and a number in it.
+/// Debug logs of etcd 3.3.25, 3.4.23 and 3.5.30. They cover puts, gets and deletes of keys and values with quotes, newlines, JSON, binary and non-Latin text, and the creation and login of users. Each secret contains `hush` and a number.
 const AT_LEVEL_DEBUG: &str = include_str!("at-level-debug.log");
 
-/// The words in a text that begin so and go on with letters and digits.
+/// Returns the distinct words that follow `begins` in `text` and contain a digit or a capital letter.
 fn words_with<'t>(text: &'t str, begins: &str) -> Vec<&'t str> {
     let rests = text.match_indices(begins).filter_map(|(at, _)| text.get(at + begins.len()..));
     let mut words: Vec<&str> = rests
@@ -376,7 +375,7 @@ fn a_private_key_without_an_end_takes_no_other_line_with_it() {
     }
 }
 
-/// Every kind that the program takes out of a log, the script takes out as well.
+/// The script must redact every kind of secret that the program redacts.
 #[test]
 fn no_secret_that_the_program_knows_leaves_by_the_script() {
     let site = Site::healthy();

@@ -1,4 +1,4 @@
-//! Which wordings texts may have that begin alike but for their numbers: looked up once, for the many lines of a log that do.
+//! Caches the candidate wordings for texts that start the same way apart from digits, as many lines of a log do.
 
 use super::{
     Fit,
@@ -8,33 +8,33 @@ use super::{
     template::Template,
 };
 
-/// So many bytes tell which wordings a text may have: the longest beginnings that the catalogue knows, behind a prefix and a first word.
+/// The number of leading bytes that determine a text's candidate wordings: a prefix, a first word, and the catalog's longest key.
 const ALIKE: usize = 48;
 
-/// Beginnings that are remembered; more of them take each other's places.
+/// The number of cache slots. Colliding prefixes evict each other.
 const PLACES: usize = 256;
 
-/// Beginnings of texts that were met.
+/// A cache of candidate wordings, keyed by the first bytes of a text.
 #[derive(Debug, Default)]
 pub struct Alike {
     places: Vec<Place>,
 }
 
-/// A beginning.
+/// A cached prefix.
 #[derive(Debug, Default)]
 struct Place {
     begin: Begin,
-    /// What may begin so, and behind how many bytes of prefixes: the wordings with most words first.
+    /// The candidate wordings, each with its byte offset in the text, longest literal text first.
     wordings: Vec<(usize, &'static Template)>,
-    /// The last beginning that was not this one: met twice, it takes the place. Texts that begin otherwise each time are not worth it.
+    /// The hash of the last prefix that missed this slot. It takes the slot on its second miss, so one-off prefixes are not cached.
     other: u64,
 }
 
-/// The first bytes of a text, with the same digit for all digits: traces, revisions and ids would all begin otherwise.
+/// The first bytes of a text with every digit replaced by `0`, so that trace numbers, revisions and ids compare equal.
 #[derive(Clone, Copy, Debug, Default)]
 struct Begin {
     words: [u128; ALIKE / 16],
-    /// How many bytes these are; behind them are zeros.
+    /// The number of bytes in use. The rest are zero.
     length: usize,
 }
 
@@ -60,14 +60,14 @@ impl Begin {
         Self { words, length }
     }
 
-    /// Whether it is another one: a loop, since what is derived calls libc for it.
+    /// Whether two prefixes are equal. Written as a loop because the derived comparison calls libc.
     fn is(&self, other: &Self) -> bool {
         let differs = self.words.iter().zip(other.words).fold(0, |differs, (word, other)| differs | (word ^ other));
         differs == 0 && self.length == other.length
     }
 
     fn hash(&self) -> u64 {
-        // It only spreads them.
+        // The hash only has to spread prefixes over the slots.
         let mix = |word: u128| {
             let word = word.wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835);
             u64::try_from(word >> 64).unwrap_or_default()
@@ -77,10 +77,10 @@ impl Begin {
 }
 
 impl Alike {
-    /// What a text says that begins like earlier ones. None where it takes [`super::find_fit`] to know; otherwise it is the same.
+    /// Matches a text using the cache. `None` means that the caller must use [`super::find_fit`]; any other result equals that function's.
     pub fn find<'t>(&mut self, text: &'t str) -> Option<Fit<'t>> {
         let (first, last) = (text.bytes().next()?, text.bytes().next_back()?);
-        // Blanks around the text are not part of it.
+        // Leave texts with surrounding whitespace to the caller, which trims them.
         if !first.is_ascii_graphic() || !last.is_ascii_graphic() {
             return None;
         }
@@ -94,7 +94,7 @@ impl Alike {
             if std::mem::replace(&mut place.other, hash) != hash {
                 return None;
             }
-            // Where the beginning does not tell all of them, none is told: it is not asked again.
+            // If the prefix does not determine all candidates, cache an empty list so that the lookup is not repeated.
             let (wordings, told) = wordings(text);
             *place = Place { begin, wordings: if is_told(text, told) { wordings } else { Vec::new() }, other: 0 };
         }
@@ -103,25 +103,25 @@ impl Alike {
     }
 }
 
-/// How far other texts may differ from one that was met, and still say the same.
+/// How much other texts may differ from a given text and still match the same wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
-    /// In numbers alone.
+    /// Only in digits.
     Numbers,
-    /// In words without a blank, each in a hole of the wording that begins behind so many bytes.
+    /// In words without spaces, inside the placeholders that start after this byte offset.
     Words(usize),
-    /// In all that stands in such holes.
+    /// In any text inside the placeholders that start after this byte offset.
     Texts(usize),
 }
 
 impl Scope {
-    /// Of a text and the wording that it has, if it has one. None where others may have another one.
+    /// Returns the scope of a text, given its match if it has one. Returns `None` if similar texts may match another wording.
     pub fn of(text: &str, fit: Option<&Fit<'_>>) -> Option<Self> {
         let (wordings, told) = wordings(text);
         let is_it =
             |(from, template): &(usize, &Template)| fit.is_some_and(|fit| fit.is_of(template) && fit.begin_in(text) == *from);
         let place = wordings.iter().position(is_it);
-        // Those that would count instead, and do not fit here.
+        // The wordings that would take precedence but do not match this text.
         let better = wordings.get(..place.or(fit.is_none().then_some(wordings.len()))?)?;
         let lack = |lacks: fn(&Template, &str) -> bool| {
             better.iter().all(|(from, template)| text.get(*from..).is_some_and(|text| lacks(template, text)))
@@ -137,7 +137,7 @@ impl Scope {
     }
 }
 
-/// The wording with holes that zap's `msg` has, if all others have it that differ in numbers alone, whatever the fields of their records say.
+/// Matches zap's `msg` against the wordings with placeholders, but only if the result is the same for all digits and all record fields.
 pub fn steady_fit_of_zap(msg: &str) -> Option<Fit<'_>> {
     fn words(text: &str) -> impl Iterator<Item = u8> {
         text.bytes().filter(|byte| !byte.is_ascii_digit())
@@ -152,13 +152,12 @@ pub fn steady_fit_of_zap(msg: &str) -> Option<Fit<'_>> {
     (better.iter().all(|template| template.lacks(msg)) && CATALOGUE.zap.lacks_others(&fit, msg)).then_some(fit)
 }
 
-/// Whether all texts that begin like one may say the same, where what they may say is told by so many bytes.
+/// Whether the cached prefix is long enough to determine the candidates, given that `examined` bytes were needed to find them.
 fn is_told(text: &str, told: usize) -> bool {
     text.len() <= ALIKE || told <= ALIKE
 }
 
-/// What a text may say by its beginning, and behind how many bytes of prefixes: of those that fit the first one is the best; and up to which byte that
-/// beginning reaches.
+/// Returns the candidate wordings for a text with their byte offsets, best first, and the number of leading bytes that determine them.
 fn wordings(text: &str) -> (Vec<(usize, &'static Template)>, usize) {
     let mut told = 0;
     let mut found = Vec::new();
@@ -172,7 +171,7 @@ fn wordings(text: &str) -> (Vec<(usize, &'static Template)>, usize) {
         found.extend(CATALOGUE.text.likely_but_for_digits(start).into_iter().map(|wording| (from, wording)));
         rest = behind_prefix(start);
     }
-    // Of wordings with as many words the one behind fewer prefixes counts, and then the first one.
+    // Among wordings of equal weight, the one after fewer prefixes wins, and then the first one.
     found.sort_by_key(|(from, wording)| (std::cmp::Reverse(wording.weight), *from));
     (found, told)
 }
@@ -198,14 +197,14 @@ mod tests {
                 let words = sample.split_once(" | ").map_or(*sample, |(_, words)| words);
                 let words = words.split_once(": ").map_or(words, |(_, words)| words);
                 let text: Cow<'_, str> = match round {
-                    // Then the end is another one, or it is missing, or all numbers are others.
+                    // Later rounds extend the end, cut it off, or change all digits.
                     2 => format!("{words} again").into(),
                     3 => words.get(..words.len().saturating_sub(3)).unwrap_or_default().into(),
                     4 => words.chars().map(|c| if c.is_ascii_digit() { '8' } else { c }).collect::<String>().into(),
                     _ => words.into(),
                 };
                 for text in [text.to_string(), format!("etcdserver: {text}"), format!("rafthttp: peer/1: {text}")] {
-                    // Met twice, a beginning is remembered.
+                    // A prefix is cached the second time it is seen.
                     let _ = alike.find(&text);
                     match alike.find(&text) {
                         Some(fit) => {
@@ -224,7 +223,7 @@ mod tests {
     fn numbers_in_front_count_where_a_wording_has_them_there() {
         let mut alike = Alike::default();
         let text = |share: u32| format!("{share}% of the file descriptor limit is used [used = 900, limit = 1024]");
-        // The same beginning but for its digits, which is remembered, is that of another text.
+        // Cache a prefix that differs from the wording's only in digits.
         for _ in 0..3 {
             assert!(alike.find(&text(70)).is_none());
         }
@@ -238,10 +237,10 @@ mod tests {
         let scope = |text: &str| Scope::of(text, crate::catalog::messages::find_fit(text).as_ref());
         let slow = r#"read-only range request "key:\"/a\"" with result "range_response_count:1 size:9" took too long (152.3ms) to execute"#;
         assert!(matches!(scope(slow), Some(Scope::Texts(told)) if told <= slow.find("key").unwrap()));
-        // Another wording goes on behind the same words.
+        // Another wording starts with the same words.
         assert!(matches!(scope(r#"rejected connection from "10.0.0.9:5" (error "EOF", ServerName "")"#), Some(Scope::Words(_))));
         assert_eq!(scope("trace[77] range  (duration: 146.9ms)"), Some(Scope::Numbers));
-        // With another number it would have a wording.
+        // With another number, this text would match a wording.
         assert_eq!(scope("70% of the file descriptor limit is used [used = 900, limit = 1024]"), None);
     }
 }

@@ -1,22 +1,22 @@
-//! Looks for many words at once, by their last bytes. An automaton of Aho and Corasick takes longer to build than most of what people send takes to read.
+//! Searches for many words at once, indexed by their last bytes. Building an Aho-Corasick automaton takes longer than reading most inputs.
 
 use std::{cmp::Reverse, iter::successors, ops::Range};
 
-/// Many times as many as there are words: at most bytes of a text none ends.
+/// Far more slots than words, so that most positions in a text hit an empty slot.
 const SLOTS: usize = 4096;
 
-/// Finds any of some words.
+/// Finds any of a list of words in a text.
 pub(crate) struct Automaton {
-    /// Each with its place in the list, and the next shorter one in its slot.
+    /// Each word, its index in the original list, and the next shorter word in its slot.
     words: Vec<(&'static str, usize, Option<u16>)>,
     /// The longest word of each slot.
     slots: Box<[Option<u16>]>,
-    /// The bits of so many last bytes as all words have, up to four.
+    /// Selects the last bytes to hash: the length of the shortest word, at most four.
     mask: u32,
 }
 
 impl Automaton {
-    /// Of words of which none is empty.
+    /// Builds the index. No word may be empty.
     pub(crate) fn new(words: impl IntoIterator<Item = &'static str>) -> Self {
         let mut words: Vec<_> = words.into_iter().zip(0..).map(|(word, place)| (word, place, None)).collect();
         words.sort_by_key(|(word, place, _)| (word.len(), Reverse(*place)));
@@ -29,7 +29,7 @@ impl Automaton {
         Self { words, slots: slots.into(), mask }
     }
 
-    /// All that stand in a text, by their places in the list and in the text: in the order of their ends, and of two with one end the longer first.
+    /// Returns every match as the word's index and its range in `text`, ordered by end position, longer match first.
     pub(crate) fn all<'s>(&'s self, text: &'s str) -> impl Iterator<Item = (usize, Range<usize>)> {
         let mut end = 0;
         let ends = text.bytes().enumerate().filter_map(move |(at, byte)| {
@@ -44,7 +44,7 @@ impl Automaton {
         })
     }
 
-    /// Whether one stands there.
+    /// Whether `text` contains any of the words.
     pub(crate) fn is_in(&self, text: &str) -> bool {
         self.all(text).next().is_some()
     }

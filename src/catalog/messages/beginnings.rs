@@ -1,30 +1,30 @@
-//! Which wordings a text may have, by how it begins: most of the catalogue is passed over after a look at a few bytes.
+//! Indexes wordings by their first bytes, so that a few bytes of a text rule out most of the catalog.
 
-/// Wordings by their beginnings. A wording is known by its place in their list.
+/// An index of wordings by their first bytes. A wording is identified by its index in the list of wordings.
 #[derive(Default)]
 pub(super) struct Beginnings {
-    /// By the bytes with which the text begins.
+    /// Wordings that start with literal text, keyed by its first bytes.
     first: Table,
-    /// Of wordings that begin with a word of any kind: by the bytes from the text's first blank on.
+    /// Wordings that start with a one-word placeholder, keyed by the bytes from the first space on.
     behind_word: Table,
-    /// Those of both whose first bytes have a digit, with the words that they have there; whether behind a word.
+    /// The wordings of both tables with a digit in their key: the literal text, whether it follows a placeholder, and the index.
     with_digits: Vec<(&'static str, bool, usize)>,
-    /// Those that so few bytes do not tell apart.
+    /// Wordings that have too few literal bytes to be keyed.
     others: Vec<(Begin, usize)>,
 }
 
-/// How a text of a wording begins.
+/// How a text that matches a wording starts.
 enum Begin {
     /// With these words.
     Words(&'static str),
-    /// With a word that ends so, and what follows it.
+    /// With a word that has the first string as its suffix and is followed by the second.
     Word(&'static str, &'static str),
     /// In any way.
     Any,
 }
 
 impl Beginnings {
-    /// A wording that begins with these words.
+    /// Adds a wording that starts with `words`.
     pub(super) fn begins(&mut self, words: &'static str, place: usize) {
         if self.first.push(words, place) {
             self.note_digits(words, false, place);
@@ -33,12 +33,12 @@ impl Beginnings {
         }
     }
 
-    /// A wording that begins with a word of any kind, behind which these words stand.
+    /// Adds a wording that starts with a one-word placeholder followed by `words`.
     pub(super) fn begins_with_word(&mut self, words: &'static str, place: usize) {
         match words.find(' ').and_then(|blank| words.split_at_checked(blank)) {
             Some((_, rest)) if self.behind_word.push(rest, place) => self.note_digits(rest, true, place),
             Some((end, rest)) => self.others.push((Begin::Word(end, rest), place)),
-            // The word, or what is told behind it, may go on.
+            // Without a space in the literal, the first word may continue past it.
             None => self.others.push((Begin::Any, place)),
         }
     }
@@ -49,7 +49,7 @@ impl Beginnings {
         }
     }
 
-    /// Goes through those that a text may have by its first bytes if other digits stood there.
+    /// Calls `each` for the wordings that the first bytes of `text` could match, treating all digits as equal.
     pub(super) fn likely_but_for_digits(&self, text: &str, mut each: impl FnMut(usize)) {
         self.likely(text, &mut each);
         for (words, is_behind_word, place) in &self.with_digits {
@@ -61,23 +61,23 @@ impl Beginnings {
         }
     }
 
-    /// A wording that may begin in any way.
+    /// Adds a wording that can start with anything.
     pub(super) fn begins_anyhow(&mut self, place: usize) {
         self.others.push((Begin::Any, place));
     }
 
-    /// Goes through the wordings that a text may have by its first bytes.
+    /// Calls `each` for the wordings that the first bytes of `text` could match.
     pub(super) fn likely(&self, text: &str, mut each: impl FnMut(usize)) {
         self.first.of(text, &mut each);
         self.behind_word.of(behind_word(text), &mut each);
     }
 
-    /// All that are not found by the first bytes.
+    /// Returns all wordings that are not keyed by their first bytes.
     pub(super) fn all_others(&self) -> impl Iterator<Item = usize> {
         self.others.iter().map(|(_, place)| *place)
     }
 
-    /// The other ones that a text may have. It has none that is neither among these nor among those.
+    /// Returns the unkeyed wordings that `text` could match. Together with `likely`, this covers every possible match.
     pub(super) fn others<'s>(&'s self, text: &'s str) -> impl Iterator<Item = usize> + 's {
         let rest = behind_word(text);
         let word = text.strip_suffix(rest).unwrap_or(text);
@@ -90,39 +90,39 @@ impl Beginnings {
     }
 }
 
-/// The same for all digits.
+/// Maps every digit to `0`.
 pub(super) fn but_for_digits(byte: u8) -> u8 {
     if byte.is_ascii_digit() { b'0' } else { byte }
 }
 
-/// From the first blank on; nothing where there is none.
+/// Returns `text` from its first space on, or an empty string if it has none.
 fn behind_word(text: &str) -> &str {
     memchr::memchr(b' ', text.as_bytes()).and_then(|blank| text.get(blank..)).unwrap_or_default()
 }
 
-/// Most bytes of a beginning that are looked at.
+/// The maximum number of leading bytes in a key.
 pub(super) const KEY: usize = 16;
 
-/// Wordings by so many first bytes as they have: sixteen, eight, four or two.
+/// Wordings in four tiers by key length: 16, 8, 4 or 2 bytes.
 #[derive(Default)]
 struct Table([Tier; 4]);
 
-/// Wordings by one number of first bytes.
+/// The wordings with one key length.
 #[derive(Default)]
 struct Tier {
-    /// Of which pairs of bytes one begins: by [`pair_of`], a bit each. Most texts need no further look.
+    /// A bit set of the first two bytes of all keys, indexed by [`pair_of`]. It rules out most texts.
     pairs: [u64; PAIRS / 64],
-    /// By a hash, which only spreads them.
+    /// Hash buckets of keys and wording indexes.
     slots: Vec<Vec<(u128, usize)>>,
 }
 
-/// Bits for pairs of bytes.
+/// The size of `Tier::pairs` in bits.
 const PAIRS: usize = 1024;
-/// About as many as a tier has wordings: each page of memory that is touched costs as much as a dozen lines.
+/// About the number of wordings in a tier. Kept small because touching a memory page costs as much as parsing a dozen lines.
 const SLOTS: usize = 256;
 
 impl Table {
-    /// False where the words are too short.
+    /// Adds a wording. Returns `false` if `words` is too short for a key.
     fn push(&mut self, words: &str, place: usize) -> bool {
         let Some(pair) = pair_of(words) else { return false };
         let keys = keys(words);
@@ -153,13 +153,13 @@ impl Table {
     }
 }
 
-/// A number for the first two bytes, below [`PAIRS`].
+/// Hashes the first two bytes to a number below [`PAIRS`].
 fn pair_of(text: &str) -> Option<usize> {
     let [first, second] = *text.as_bytes().first_chunk()?;
     Some((usize::from(first) * 37 + usize::from(second)) % PAIRS)
 }
 
-/// The first bytes of a text as the tiers have them: the first one that there is, is that of a wording.
+/// Returns the key of `text` for each tier. A wording is stored in the first tier for which it is long enough.
 fn keys(text: &str) -> [Option<u128>; 4] {
     [0, 1, 2, 3].map(|tier| key(text, tier))
 }
@@ -174,7 +174,7 @@ fn key(text: &str, tier: usize) -> Option<u128> {
     }
 }
 
-/// By Fibonacci's hash: the high bits of a product depend on all bytes.
+/// Fibonacci hashing: the high bits of the product depend on all bytes.
 fn slot_of(key: u128) -> usize {
     const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
     let low = u64::try_from(key & u128::from(u64::MAX)).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The wordings of the catalogue, and which of them a text has.
+//! Holds the catalog's wordings and finds the one that a text matches.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -15,16 +15,15 @@ use super::{
     template::{Part, SHOWS_CUT, Template},
 };
 
-/// Wordings of one form, with what finds those that a text may have.
+/// The wordings of one form, with indexes for finding the candidates for a text.
 pub(super) struct Templates {
     templates: Vec<Template>,
     beginnings: Beginnings,
-    /// What some bytes of the words can be, by [`place_of`] a bit each; built when it is first needed.
+    /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`]. Built on first use.
     ends: OnceLock<Box<[u64; ENDS / 64]>>,
-    /// Of the telling words of those that the beginning of a text does not tell apart: few, and most texts have none. None only where this way of
-    /// searching cannot be had: then all are tried.
+    /// Searches for the longest literals of the few unkeyed wordings, which most texts do not contain. If this searcher is unavailable, all of them are tried.
     others: Option<packed::Searcher>,
-    /// The most words that one of them has.
+    /// The greatest weight among the unkeyed wordings.
     heaviest_other: usize,
 }
 
@@ -49,7 +48,7 @@ impl Templates {
         Self { templates, beginnings, ends: OnceLock::new(), others, heaviest_other }
     }
 
-    /// The wording that the whole text fits, the one with the most literal text, and what stands in its named holes.
+    /// Returns the match of the whole text with the most literal text.
     pub(super) fn best_at<'t>(&'static self, text: &'t str) -> Option<Fit<'t>> {
         let mut best: Option<(Fit<'t>, usize)> = None;
         self.beginnings.likely(text, |at| self.better(text, at, &mut best));
@@ -67,8 +66,7 @@ impl Templates {
         self.templates.iter()
     }
 
-    /// The wordings that a text may have by its first bytes if digits in these were others, the ones with most words first: the first one that fits is
-    /// the best of them.
+    /// Returns the wordings that the first bytes of `text` could match if all digits were equal. The heaviest comes first, so the first match is the best.
     pub(super) fn likely_but_for_digits(&'static self, text: &str) -> Vec<&'static Template> {
         let mut places = BTreeSet::new();
         self.beginnings.likely_but_for_digits(text, |at| {
@@ -79,26 +77,26 @@ impl Templates {
         likely
     }
 
-    /// Whether the best of the likely wordings is the best of all.
+    /// Whether `fit`, the best match among the keyed wordings, is also the best overall.
     pub(super) fn is_best(&self, fit: &Fit<'_>, text: &str) -> bool {
         self.is_beyond_others(fit) || self.others.as_ref().is_some_and(|others| others.find(text).is_none())
     }
 
-    /// Whether a text lacks words of all of those that have as many words as its own wording, and which its beginning does not tell apart.
+    /// Whether `text` lacks a word of every unkeyed wording that weighs at least as much as `fit`.
     pub(super) fn lacks_others(&self, fit: &Fit<'_>, text: &str) -> bool {
         let mut others = self.beginnings.all_others().filter_map(|at| self.templates.get(at));
         others.all(|other| other.weight < fit.weight() || other.lacks(text))
     }
 
-    /// Whether a wording has more words than any of those that the beginning of a text does not tell apart.
+    /// Whether `fit` has more literal text than every unkeyed wording.
     pub(super) fn is_beyond_others(&self, fit: &Fit<'_>) -> bool {
         fit.weight() > self.heaviest_other
     }
 
-    /// Takes a wording that fits, if it is better than the best.
+    /// Replaces `best` with the wording at index `at` if that wording matches and is better.
     fn better<'t>(&'static self, text: &'t str, at: usize, best: &mut Option<(Fit<'t>, usize)>) {
         let Some(template) = self.templates.get(at) else { return };
-        // Of two with as many words the first of the catalogue counts.
+        // On equal weight, the wording that comes first in the catalog wins.
         let is_less = |(fit, place): &(Fit<'_>, usize)| {
             (fit.weight(), std::cmp::Reverse(*place)) > (template.weight, std::cmp::Reverse(at))
         };
@@ -110,7 +108,7 @@ impl Templates {
         }
     }
 
-    /// The wording that the text fits, itself or behind prefixes like `etcdserver: `.
+    /// Returns the best match for the text, either from its start or after prefixes like `etcdserver: `.
     pub(super) fn best<'t>(&'static self, text: &'t str) -> Option<Fit<'t>> {
         let mut best: Option<Fit<'t>> = None;
         for start in starts(text) {
@@ -122,7 +120,7 @@ impl Templates {
         best
     }
 
-    /// Whether a text may end within the words of a wording, far enough in them to show it: a look at its last bytes.
+    /// Whether `text` may be cut off inside a literal of some wording, judging by its last bytes.
     pub(super) fn may_end_within(&self, text: &str) -> bool {
         let ends = self.ends.get_or_init(|| {
             let mut ends = Box::new([0_u64; ENDS / 64]);
@@ -141,7 +139,7 @@ impl Templates {
         place.is_some_and(|place| ends.get(place / 64).is_some_and(|bits| bits >> (place % 64) & 1 == 1))
     }
 
-    /// Wordings that a text may begin like, and whose telling words stand in it.
+    /// Returns the wordings that could match the start of `text` and whose longest literal it contains.
     pub(super) fn told_in<'s>(&'s self, text: &'s str) -> impl Iterator<Item = &'s Template> {
         let mut places: BTreeSet<usize> = self.beginnings.others(text).collect();
         self.beginnings.likely(text, |at| _ = places.insert(at));
@@ -149,19 +147,19 @@ impl Templates {
     }
 }
 
-/// Several times as many as there are groups of that many bytes in all wordings.
+/// The size of `Templates::ends` in bits: several times the number of distinct byte sequences in all wordings.
 const ENDS: usize = 1 << 16;
 
-/// A number for some bytes, below [`ENDS`]: the high bits of a product depend on all of them.
+/// Hashes bytes to a number below [`ENDS`]. The high bits of the product depend on all bytes.
 fn place_of(bytes: [u8; SHOWS_CUT]) -> usize {
     usize::try_from(u32::from_le_bytes(bytes).wrapping_mul(0x9e37_79b9) >> 16).unwrap_or_default()
 }
 
-/// All wordings, ready to be held against texts. Most logs have those of one form.
+/// All wordings, prepared for matching. Each form is built lazily because most logs use only one.
 pub(super) struct Catalogue {
     pub text: LazyLock<Templates>,
     pub zap: LazyLock<Templates>,
-    /// zap messages without holes, the ones with most needs first.
+    /// The zap messages without placeholders, by `msg`, most specific field conditions first.
     pub exact: BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>>,
 }
 

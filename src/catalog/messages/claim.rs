@@ -1,16 +1,16 @@
-//! What a sentence of a mail or a ticket claims: that somebody saw something, or that it might be, is asked about, or is advised.
+//! Classifies a sentence of an email or ticket as either a report of an observation, or a hypothesis, question or advice.
 
 use std::{ops::Range, sync::LazyLock};
 
 use super::automaton::Automaton;
 
-/// Whether a line is the heading of a guide, or of a list of changes: what it quotes is nobody's case.
+/// Whether a line is the heading of a guide or changelog. Errors quoted there do not describe a real incident.
 pub fn is_guide(text: &str) -> bool {
     let is_heading = text.starts_with('#') || text.len() < 60;
     is_heading && says(text, &GUIDES)
 }
 
-/// The sentence in which something stands, and where in it.
+/// Returns the sentence that contains the range `at`, and that range relative to the sentence.
 pub(super) fn sentence(text: &str, at: Range<usize>) -> (&str, Range<usize>) {
     const ENDS: [&str; 3] = [". ", "? ", "! "];
     let ends = |part: &str| ENDS.iter().filter_map(|end| part.rfind(end)).max();
@@ -20,17 +20,17 @@ pub(super) fn sentence(text: &str, at: Range<usize>) -> (&str, Range<usize>) {
     (text.get(from..until).unwrap_or(text), at.start - from..at.end - from)
 }
 
-/// Whether a sentence supposes, asks, advises or denies.
+/// Whether a sentence is a hypothesis, question, advice or denial.
 pub(super) fn supposes(text: &str) -> bool {
     says(text, &SUPPOSES) || SUPPOSES_IN_CHINESE.iter().any(|words| text.contains(words))
 }
 
-/// Whether a sentence says that somebody saw it.
+/// Whether a sentence reports an observation.
 pub(super) fn reports(text: &str) -> bool {
     says(text, &REPORTS) || REPORTS_IN_CHINESE.iter().any(|words| text.contains(words))
 }
 
-/// Errors, alarms and what is found, shown or met; does not start, crashed. Chinese has no blanks, so these stand anywhere.
+/// Chinese for error, alarm, found, shown, received, does not start and crashed. Chinese has no spaces, so these match anywhere.
 const REPORTS_IN_CHINESE: &[&str] = &[
     "报错",
     "告警",
@@ -49,7 +49,7 @@ const REPORTS_IN_CHINESE: &[&str] = &[
     "挂了",
 ];
 
-/// If, what it means, what to do, for example, please, avoid, mended, once, no longer, a manual.
+/// Chinese for phrases such as "if", "what does it mean", "what to do", "for example", "please", "avoid", "fixed", "no longer" and "manual".
 const SUPPOSES_IN_CHINESE: &[&str] = &[
     "如果",
     "假如",
@@ -80,7 +80,7 @@ const SUPPOSES_IN_CHINESE: &[&str] = &[
     "手册",
 ];
 
-/// Whether one of these words stands in the text, as words: case and signs aside.
+/// Whether `text` contains one of the phrases as whole words, ignoring case and punctuation.
 fn says(text: &str, words: &Automaton) -> bool {
     let plain: String =
         text.chars().map(|c| if c.is_alphanumeric() || c == '\'' { c.to_ascii_lowercase() } else { ' ' }).collect();
@@ -92,7 +92,7 @@ fn says(text: &str, words: &Automaton) -> bool {
     words.all(&plain).any(|(_, found)| is_apart(found.start, found.end))
 }
 
-/// Somebody saw it: in the first person, or in the past.
+/// Phrases that report an observation, in the first person or in the past tense.
 static REPORTS: LazyLock<Automaton> = LazyLock::new(|| {
     Automaton::new([
         "i get",

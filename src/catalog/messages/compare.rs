@@ -1,5 +1,4 @@
-//! A few bytes that are compared, or looked for, often. libc's way is made for many: it is called, and where it has AVX-512 it takes the bytes by a mask, which some
-//! processors do slowly where nothing lies, as behind the pointer of what is empty. That took a quarter of all time.
+//! Compares and searches short byte strings without libc, whose functions are tuned for long inputs. With AVX-512, libc uses masked loads, which some processors run slowly on unmapped memory such as the pointer of an empty slice. That cost a quarter of the total run time.
 
 /// Whether two texts are the same.
 #[inline]
@@ -7,14 +6,14 @@ pub(crate) fn is_equal(one: &[u8], other: &[u8]) -> bool {
     one.len() == other.len() && is_alike(one, other)
 }
 
-/// What stands behind a beginning.
+/// Returns the rest of `text` if it starts with `begin`.
 #[inline]
 pub(crate) fn behind<'t>(text: &'t [u8], begin: &[u8]) -> Option<&'t [u8]> {
     let (there, rest) = text.split_at_checked(begin.len())?;
     if is_alike(there, begin) { Some(rest) } else { None }
 }
 
-/// Where words first stand in a text: looked for by a byte of theirs, which had better be seldom (see [`telling_byte`]).
+/// Returns the first position of `words` in `text`. Scans for one of their bytes, which should be rare (see [`rarest_byte`]).
 #[inline]
 pub(super) fn find(words: &[u8], (byte, place): (u8, usize), text: &[u8]) -> Option<usize> {
     let mut from = 0;
@@ -27,7 +26,7 @@ pub(super) fn find(words: &[u8], (byte, place): (u8, usize), text: &[u8]) -> Opt
     }
 }
 
-/// Where a byte first stands. Mostly that is near, and a search would take longer to begin than a look at eight bytes at a time.
+/// Returns the first position of `byte`. It is usually near the start, where checking eight bytes at a time beats setting up `memchr`.
 #[inline]
 pub(super) fn find_byte(byte: u8, text: &[u8]) -> Option<usize> {
     const ONES: u64 = 0x0101_0101_0101_0101;
@@ -44,7 +43,7 @@ pub(super) fn find_byte(byte: u8, text: &[u8]) -> Option<usize> {
     Some(at + if rest.len() < 8 { rest.iter().position(|there| *there == byte) } else { memchr::memchr(byte, rest) }?)
 }
 
-/// The byte of some words that stands least often in what etcd's lines carry, which are keys, ids, numbers, and addresses; and its place.
+/// Returns the byte of `words` that is rarest in etcd's keys, ids, numbers and addresses, and its index.
 pub(super) fn telling_byte(words: &[u8]) -> (u8, usize) {
     let commonness = |byte: u8| match byte {
         b'0'..=b'9' | b'a'..=b'z' => 4,
@@ -53,12 +52,12 @@ pub(super) fn telling_byte(words: &[u8]) -> (u8, usize) {
         b'A'..=b'Z' => 1,
         _ => 0,
     };
-    // So many give a choice.
+    // Eight bytes give enough choice.
     let bytes = words.iter().copied().take(8).enumerate().map(|(place, byte)| (byte, place));
     bytes.min_by_key(|(byte, place)| (commonness(*byte), *place)).unwrap_or_default()
 }
 
-/// Of two texts as long as one another: eight bytes at a time, the last ones over again where they do not fill eight.
+/// Compares two slices of equal length eight bytes at a time. The last chunk may overlap the one before.
 #[inline]
 fn is_alike(one: &[u8], other: &[u8]) -> bool {
     let (ones, others) = (one.as_chunks::<8>().0, other.as_chunks::<8>().0);

@@ -1,32 +1,29 @@
-//! From the words of a line to the message: the wordings whose first words begin the text, or stand behind its first word, are held against it
-//! word by word.
+//! Finds the message for a line. The candidates are the wordings that match at the start of the text or after its first word; each is then compared in full.
 
 use std::borrow::Cow;
 
 use super::{Fit, Hit, Message, Says, Wording, catalogue::CATALOGUE, template::Template};
 
-/// Most prefixes like `panic: ` or `etcdserver: ` a message is looked for behind.
+/// The maximum number of prefixes like `panic: ` or `etcdserver: ` that are skipped to find a message.
 pub(super) const MOST_PREFIXES: usize = 3;
 
 /// Looks a zap field up by its name.
 pub type Lookup<'f, 'a> = &'f dyn Fn(&str) -> Option<Cow<'a, str>>;
 
-/// Finds what a text says. A message must begin the text, or follow prefixes like `etcdserver: `: prose that quotes one is none here
-/// (see `quoted`).
-/// Of several the one with the most literal text wins.
+/// Finds the message in a text. It must start the text or follow prefixes like `etcdserver: `; for messages quoted in prose, see `quoted`. Of several matches, the one with the most literal text wins.
 pub fn find_text(text: &str) -> Option<Hit<'_>> {
     find_fit(text).map(Fit::into_hit).or_else(|| find_unfit(text))
 }
 
-/// What [`find_text`] says of a text that has all words of a wording: nearly always all that it says.
+/// The first step of [`find_text`]: matches a complete wording. This finds nearly all messages.
 pub fn find_fit(text: &str) -> Option<Fit<'_>> {
     CATALOGUE.text.best(text.trim())
 }
 
-/// What [`find_text`] says of a text of which [`find_fit`] says nothing.
+/// The fallback of [`find_text`] when [`find_fit`] finds nothing: matches zap messages in a Go panic, and truncated lines.
 pub fn find_unfit(text: &str) -> Option<Hit<'_>> {
     let text = text.trim();
-    // zap's panics and exits are said once more by Go itself.
+    // The Go runtime prints the message of a zap panic a second time.
     if let Some(wordings) = text.strip_prefix("panic: ").and_then(|said| CATALOGUE.exact.get(said)) {
         let (message, wording) = wordings.iter().find(|(_, wording)| wording.needs.is_empty())?;
         return Some(Hit { message, wording, captures: Vec::new() });
@@ -34,20 +31,19 @@ pub fn find_unfit(text: &str) -> Option<Hit<'_>> {
     find_cut(text)
 }
 
-/// What ends a line that a terminal, a pager or a chat has cut.
+/// Marks that a terminal, pager or chat adds to a truncated line.
 const CUT_MARKS: &[&str] = &["…", "...", ">"];
 
-/// Finds what a line says whose end was cut off at the width of a terminal: a wording whose telling words stand in it, and which goes on
-/// where the line ends. The line must show that it is cut, and no other message may have begun like that.
+/// Finds the message of a line that was cut off at the terminal width. The line must contain the wording's longest literal, show that it is truncated, and match no other message equally well.
 fn find_cut(text: &str) -> Option<Hit<'_>> {
-    // A message of gRPC ends with the same sign that a pager sets where it cuts: there each `>` has its `<`.
+    // gRPC messages end with `>`, which is also a pager's truncation mark. In gRPC messages each `>` has a matching `<`.
     let (said, is_marked) = match CUT_MARKS.iter().find_map(|mark| text.strip_suffix(mark)) {
         Some(_) if text.ends_with('>') && count(text, b'<') == count(text, b'>') => (text, false),
         Some(said) => (said, true),
         None => (text, false),
     };
     let is_open = is_marked || is_left_open(said);
-    // Most texts are whole, and do not end as if they were not.
+    // Fast path: most texts are complete and do not look truncated.
     if !is_open && !CATALOGUE.text.may_end_within(said) {
         return None;
     }
@@ -70,7 +66,7 @@ fn find_cut(text: &str) -> Option<Hit<'_>> {
     Some(Hit { message: template.message, wording: template.wording, captures })
 }
 
-/// Whether a quotation or a bracket that was opened is not closed.
+/// Whether a quotation mark or parenthesis is left unclosed.
 fn is_left_open(text: &str) -> bool {
     count(text, b'"') % 2 == 1 || count(text, b'(') > count(text, b')')
 }
@@ -79,7 +75,7 @@ fn count(text: &str, sign: u8) -> usize {
     memchr::memchr_iter(sign, text.as_bytes()).count()
 }
 
-/// Finds what a zap record says by its `msg`, and by its fields where several messages share one `msg`.
+/// Finds the message of a zap record by its `msg`, and by its fields if several messages share that `msg`.
 pub fn find_zap<'a>(msg: &Cow<'a, str>, field: Lookup<'_, 'a>) -> Option<Hit<'a>> {
     if let Some(wordings) = CATALOGUE.exact.get(msg.trim_end()) {
         return exact(wordings, field);
@@ -96,7 +92,7 @@ pub fn find_zap<'a>(msg: &Cow<'a, str>, field: Lookup<'_, 'a>) -> Option<Hit<'a>
     Some(Hit { message, wording, captures: fields.chain(told).collect() })
 }
 
-/// Of the wordings with one `msg` the one whose needs the fields meet.
+/// Among the wordings with the same `msg`, picks the first whose field conditions hold.
 fn exact<'a>(wordings: &[(&'static Message, &'static Wording)], field: Lookup<'_, 'a>) -> Option<Hit<'a>> {
     let meets =
         |wording: &Wording| wording.needs.iter().all(|(name, text)| field(name).is_some_and(|value| value.contains(text)));
@@ -111,19 +107,19 @@ fn exact<'a>(wordings: &[(&'static Message, &'static Wording)], field: Lookup<'_
     Some(Hit { message, wording, captures })
 }
 
-/// What the catalogue knows of one `msg`, looked up once for the many records that have it.
+/// The catalog's wordings for one `msg`, looked up once and reused for all records with that `msg`.
 #[derive(Clone, Debug)]
 pub enum Wordings {
-    /// Wordings without a hole; none where the catalogue knows nothing.
+    /// Wordings without placeholders. Empty if the `msg` is unknown.
     Exact(&'static [(&'static Message, &'static Wording)]),
-    /// A wording with holes, and what this `msg` has in them.
+    /// A wording with placeholders, and the values captured from this `msg`.
     Told(&'static Message, &'static Wording, Vec<ToldByMsg>),
 }
 
-/// What a `msg` has in a hole, by the name of this.
+/// The name of a placeholder and its value in a `msg`.
 pub type ToldByMsg = (&'static str, String);
 
-/// The wordings that a `msg` has.
+/// Returns the wordings that match a zap `msg`.
 pub fn wordings_of_zap(msg: &str) -> Wordings {
     if let Some(wordings) = CATALOGUE.exact.get(msg.trim_end()) {
         return Wordings::Exact(wordings);
@@ -134,7 +130,7 @@ pub fn wordings_of_zap(msg: &str) -> Wordings {
 }
 
 impl Wordings {
-    /// The fields that decide whether a record has this wording, or none. None where it takes more than a look at these.
+    /// Returns the fields that decide whether a record matches `wording`, or no wording. Returns `None` if fields alone do not decide it.
     pub fn needed(&self, wording: Option<&Wording>) -> Option<Vec<&'static str>> {
         let Wordings::Exact(wordings) = self else {
             return self
@@ -148,7 +144,7 @@ impl Wordings {
         (is_one && !is_exit).then(|| needs.collect())
     }
 
-    /// The one wording that applies whatever the fields say, and what the `msg` itself carries.
+    /// Returns the wording that applies regardless of the fields, if there is one, with the captures from the `msg`.
     pub fn only(&self) -> Option<(&'static Message, &'static Wording, &[ToldByMsg])> {
         match self {
             Wordings::Exact([(message, wording), ..]) if wording.needs.is_empty() && !EXITS.contains(&wording.text) => {
@@ -159,7 +155,7 @@ impl Wordings {
         }
     }
 
-    /// What a record with these fields says, the same as [`find_zap`].
+    /// Returns the message of a record with these fields, like [`find_zap`].
     pub fn hit<'a>(&self, field: Lookup<'_, 'a>) -> Option<Hit<'a>> {
         match self {
             Wordings::Exact(wordings) => exact(wordings, field),
@@ -172,10 +168,10 @@ impl Wordings {
     }
 }
 
-/// zap's `msg` at the end of a start that failed, whatever the reason: the error has the words that capnslog ended with.
+/// zap's `msg` values for a failed start of any cause. The `error` field holds the text that capnslog printed as its last line.
 const EXITS: &[&str] = &["discovery failed", "bootstrap failed", "failed to start etcd"];
 
-/// What the error of a failed start says, if it says it in the words of a message that ends the process.
+/// Matches the error of a failed start against the fatal messages.
 fn last_words<'a>(error: &str) -> Option<Hit<'a>> {
     let hit = find_text(error).filter(|hit| hit.message.fatal)?;
     let mut captures: Vec<(&'static str, Cow<'a, str>)> =
@@ -186,29 +182,29 @@ fn last_words<'a>(error: &str) -> Option<Hit<'a>> {
     Some(Hit { message: hit.message, wording: hit.wording, captures })
 }
 
-/// What capnslog's last line of a failed start says: it has no words but the error's. What is not known by them is a failed start.
+/// Finds the message for capnslog's last line of a failed start, which holds only the error. An unknown error counts as a generic failed start.
 pub fn find_exit(error: &str) -> Option<Hit<'_>> {
     let field = |name: &str| (name == "error").then_some(Cow::Borrowed(error));
     find_text(error).or_else(|| find_zap(&Cow::Borrowed("discovery failed"), &field))
 }
 
-/// The text, and the text behind each prefix like `etcdserver: `.
+/// Returns the text, and then the text after each prefix like `etcdserver: `.
 pub(super) fn starts(text: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(text), |text| behind_prefix(text)).take(1 + MOST_PREFIXES)
 }
 
-/// A word that may name a package, with the colon behind it taken off, and what follows: `etcdserver` of `etcdserver: text`.
+/// Splits `etcdserver: text` into the word that may name a package and the text after the colon.
 pub fn word_before_colon(text: &str) -> Option<(&str, &str)> {
     let (word, rest) = text.split_at_checked(word_end(text)?)?;
     Some((word, rest.strip_prefix(": ")?))
 }
 
-/// Where the first word ends, if anything stands behind it.
+/// Returns the end of the first word, or `None` if nothing follows it.
 pub(super) fn word_end(text: &str) -> Option<usize> {
     text.bytes().position(|byte| !WORD.get(usize::from(byte)).is_some_and(|is_one| *is_one))
 }
 
-/// What a word that may name a package is made of.
+/// The bytes that can occur in a package name.
 static WORD: [bool; 256] = {
     let mut word = [false; 256];
     let mut byte = 0_u8;

@@ -1,14 +1,13 @@
-//! A wording that a text fits, and what stands in its holes.
+//! The match of a text against a wording, with the positions of its placeholders.
 
 use std::borrow::Cow;
 
 use super::{Hit, Measures, Message, Role, Says, Wording, template::Template};
 
-/// Most named holes of one wording.
+/// The maximum number of named placeholders in a wording.
 const MOST_HOLES: usize = 8;
 
-/// A wording that a text fits, and where in the text its named holes are. Most texts are held against a wording or two that they do not fit, so nothing
-/// is put on the heap for it.
+/// A wording that a text matches, and the positions of its named placeholders. It does not allocate, because most texts are first tried against a wording or two that fail.
 #[derive(Clone, Copy, Debug)]
 pub struct Fit<'t> {
     template: &'static Template,
@@ -16,42 +15,42 @@ pub struct Fit<'t> {
     holes: [(u32, u32); MOST_HOLES],
 }
 
-/// What stands in a hole of a wording.
+/// The part of a text that a placeholder matched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InHole {
-    /// The name of the hole, if it has one.
+    /// The name of the placeholder, if it has one.
     pub name: Option<&'static str>,
-    /// Where it begins in the text that fits.
+    /// The start offset in the matched text.
     pub from: usize,
-    /// Where it ends there.
+    /// The end offset in the matched text.
     pub to: usize,
-    /// How many bytes of the wording's words stand behind it, up to the next hole.
+    /// The length in bytes of the literal text between this placeholder and the next.
     pub behind: usize,
 }
 
-/// The wording of a text, for others that are known to have the same.
+/// A handle to a wording, for matching other texts that are known to have the same wording.
 #[derive(Clone, Copy, Debug)]
 pub struct SameWording(&'static Template);
 
 impl SameWording {
-    /// What stands in such a text.
+    /// Matches `text` against the wording.
     pub fn fit(self, text: &str) -> Option<Fit<'_>> {
         Fit::of(self.0, text)
     }
 }
 
 impl<'t> Fit<'t> {
-    /// The wording, for other texts.
+    /// Returns a handle for matching other texts against the same wording.
     pub fn same_wording(&self) -> SameWording {
         SameWording(self.template)
     }
 
-    /// The same for texts that differ from this one in digits alone. None where other digits could be words of the wording.
+    /// Returns this match for reuse on texts that differ only in digits. Returns `None` if the wording itself contains digits.
     pub fn for_other_digits(&self) -> Option<Fit<'static>> {
         (!self.wording().text.bytes().any(|byte| byte.is_ascii_digit())).then(|| self.in_text(""))
     }
 
-    /// The same in such a text.
+    /// Applies this match to a text that differs only in digits.
     pub fn in_text<'o>(&self, text: &'o str) -> Fit<'o> {
         Fit { template: self.template, text, holes: self.holes }
     }
@@ -61,7 +60,7 @@ impl<'t> Fit<'t> {
         template.fits(text.as_bytes(), &mut holes).then_some(Fit { template, text, holes })
     }
 
-    /// How much text of its own the wording has.
+    /// Returns the length of the wording's literal text.
     pub(super) fn weight(&self) -> usize {
         self.template.weight
     }
@@ -70,7 +69,7 @@ impl<'t> Fit<'t> {
         self.template.wording
     }
 
-    /// All holes of the wording in the text.
+    /// Returns the spans of all placeholders, named or not.
     pub fn holes(&self) -> Vec<InHole> {
         let mut holes = Vec::new();
         let mut keep = |name: &'static str, from, to| holes.push((name, from, to));
@@ -80,7 +79,7 @@ impl<'t> Fit<'t> {
         holes.map(|((name, from, to), behind)| InHole { name: (!name.is_empty()).then_some(name), from, to, behind }).collect()
     }
 
-    /// What becomes of what stands in the named hole at a place.
+    /// Returns the role of the named placeholder at index `place`.
     pub fn role(&self, place: usize) -> Role {
         self.template.measured.role(place)
     }
@@ -89,12 +88,12 @@ impl<'t> Fit<'t> {
         std::ptr::eq(self.template, template)
     }
 
-    /// Where the text begins that fits, in the one around it.
+    /// Returns the offset of the matched text, which is a suffix of `around`.
     pub fn begin_in(&self, around: &str) -> usize {
         around.len() - self.text.len()
     }
 
-    /// What stands in the named holes.
+    /// Returns the names and values of the named placeholders.
     pub(super) fn told(&self) -> impl Iterator<Item = (&'static str, &'t str)> {
         self.template.names.iter().zip(self.holes).filter_map(|(name, hole)| Some((*name, self.in_hole(hole)?)))
     }
@@ -103,7 +102,7 @@ impl<'t> Fit<'t> {
         self.text.get(usize::try_from(from).ok()?..usize::try_from(to).ok()?)
     }
 
-    /// The same, to be asked by name.
+    /// Converts the match to a `Hit`, which stores the captures by name.
     pub fn into_hit(self) -> Hit<'t> {
         let mut captures = Vec::with_capacity(self.template.names.len());
         captures.extend(self.told().map(|(name, text)| (name, Cow::Borrowed(text))));

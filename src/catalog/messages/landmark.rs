@@ -1,10 +1,10 @@
-//! The lines worth keeping from months of a journal: when etcd started, when and how it ended, and what it could not survive.
+//! Finds landmarks, the lines worth keeping from months of a journal: etcd's starts, stops and fatal errors.
 
 use aho_corasick::AhoCorasick;
 
 use super::{Class, all, template::longest_literal};
 
-/// Words of landmarks that no message of the catalogue has: levels of a line that ends the process, a panic of Go, and systemd about a unit.
+/// Landmark texts that are not in the catalog: fatal log levels, Go panics, and systemd's messages about a unit.
 const BESIDE: &[&str] = &[
     "\"level\":\"fatal\"",
     "\"level\":\"panic\"",
@@ -21,7 +21,7 @@ const BESIDE: &[&str] = &[
     "Stopped etcd",
 ];
 
-/// Literals below this length would meet ordinary lines too.
+/// Minimum literal length in bytes. Shorter literals would match ordinary lines too.
 const LEAST: usize = 8;
 
 /// Finds landmarks.
@@ -31,15 +31,15 @@ pub struct Landmarks {
 }
 
 impl Landmarks {
-    /// Of the whole catalogue: what starts, serves, stops, or ends the process.
+    /// Builds a matcher for all catalog messages about starting, serving, stopping or a fatal error.
     ///
     /// # Errors
-    /// None that is known: the words are constants.
+    /// No failure is known, because the patterns are constants.
     pub fn new() -> Result<Self, aho_corasick::BuildError> {
         Ok(Self { words: AhoCorasick::new(Self::words())? })
     }
 
-    /// The words of which a landmark has one, sorted.
+    /// Returns the sorted texts of which every landmark contains at least one.
     pub fn words() -> Vec<&'static str> {
         let is_one = |class| matches!(class, Class::Start | Class::Serving | Class::Stop);
         let of_life = all().filter(|message| message.fatal || is_one(message.class));
@@ -52,7 +52,7 @@ impl Landmarks {
         words
     }
 
-    /// Whether a line may be one. Some ordinary lines pass as well; none of the landmarks is missed.
+    /// Whether a line may be a landmark. Some ordinary lines match too, but no landmark is missed.
     pub fn may_be(&self, line: &[u8]) -> bool {
         self.words.is_match(line)
     }

@@ -1,6 +1,6 @@
-//! The catalogue of what etcd and the kernel say: a message's name, its wording by version, and what numbers it carries.
+//! The catalog of etcd and kernel messages: each message's id, its wordings by version, and the values that it contains.
 //!
-//! A rule names a message; only this room knows the words, which changed between versions.
+//! Rules refer to messages by id. Only this module knows the wordings, which differ between versions.
 
 mod alike;
 mod automaton;
@@ -32,7 +32,7 @@ pub use quoted::{find_embedded, find_quoted, may_quote};
 pub use reason::{Reason, reason_of};
 pub use said::{Hit, Measured, Measures, NAMING, Role, Says, peer_among};
 
-/// What a message is to a reader who does not know its rule.
+/// The general meaning of a message, independent of any rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Class {
     /// Names a fault by itself.
@@ -41,13 +41,13 @@ pub enum Class {
     Symptom,
     /// The process begins to run.
     Start,
-    /// The member opened its data and takes part: said only after the data directory was read.
+    /// The member has joined the cluster. Logged only after the data directory was read.
     Serving,
     /// A link to a peer came up. Capture `peer`.
     PeerUp,
     /// A peer cannot be reached. Captures `peer`, and `error` where there is one.
     PeerDown,
-    /// The process ends because it was told to.
+    /// The process is stopping on request.
     Stop,
     /// Known to be harmless though it looks bad.
     Harmless,
@@ -69,38 +69,36 @@ pub enum Form {
 pub struct Wording {
     /// Text or zap.
     pub form: Form,
-    /// The words; `{name}` stands for any text and is captured under that name, `{}` for any text that is not kept. At the very start
-    /// it stands for one word only, so that a sentence which mentions a message is not one.
+    /// The text. `{name}` matches any text and captures it; `{}` matches without capturing. At the very start, a placeholder matches only one word, so that a sentence that mentions the message does not match.
     pub text: &'static str,
     /// zap only: fields that must contain a text for this wording to apply, as `(field, text)`.
     pub needs: &'static [(&'static str, &'static str)],
     /// zap only: captures that come from fields, as `(capture, field)`.
     pub fields: &'static [(&'static str, &'static str)],
-    /// First version that prints it, like `2.0`; `kernel`, `systemd` or `k3s` where the words are theirs.
+    /// The first version that prints it, like `2.0`; or `kernel`, `systemd` or `k3s` for a message of that program.
     pub since: &'static str,
-    /// Last version that prints it, like `3.4`; `HEAD` for "still".
+    /// The last version that prints it, like `3.4`; `HEAD` if current versions still do.
     pub until: &'static str,
-    /// A line as a program printed it, from a recording or a public incident, at most without its stack trace. Never made from the
-    /// template. Empty: none is at hand.
+    /// A real line from a recording or a public incident, unchanged except that a stack trace may be removed. Never generated from the template. Empty if none is available.
     pub sample: &'static str,
 }
 
 /// One message of etcd, under one name for all its wordings.
 #[derive(Debug)]
 pub struct Message {
-    /// Its name in kebab-case, like `wal-open-failed`.
+    /// The id in kebab-case, like `wal-open-failed`.
     pub id: MessageId,
-    /// What it is to a reader.
+    /// The general meaning of the message.
     pub class: Class,
     /// Whether the process ends with it.
     pub fatal: bool,
-    /// What it means, in a sentence.
+    /// A one-sentence explanation.
     pub means: &'static str,
-    /// Its wordings, the newest first.
+    /// The wordings, newest first.
     pub wordings: &'static [Wording],
 }
 
-/// What the build makes of the files `*.txt` of this folder, in the order of their names. `build/wordings.rs` has their form.
+/// Generated from the `*.txt` files of this folder, in file name order. `build/wordings.rs` documents their format.
 const MESSAGES: &[Message] = include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
 /// All messages, in the order of the catalogue.
@@ -108,7 +106,7 @@ pub fn all() -> impl Iterator<Item = &'static Message> {
     MESSAGES.iter()
 }
 
-/// The message of a name.
+/// Returns the message with the given id.
 pub fn by_id(id: MessageId) -> Option<&'static Message> {
     all().find(|message| message.id == id)
 }

@@ -1,9 +1,6 @@
-//! Words by which a message is known wherever they stand: at the end of another program's error, and quoted in a sentence.
+//! Recognizes messages by key phrases, either at the end of another program's error or quoted in a sentence.
 //!
-//! A line of a log is evidence by its form. A sentence has none, so it takes words that name a fault by themselves, are long, and are
-//! etcd's or the kernel's own: nobody writes them who has not seen them. What can still go wrong is that they are quoted without being the
-//! case, as a runbook, a changelog or a question does. So a sentence counts only if it reads like a report (somebody saw it, or it is
-//! an error and nothing else), and not if it supposes, asks or advises. What is made of such a sighting is told in `facts::quoted`.
+//! A log line is recognizable by its format, but a sentence is not. The phrases are therefore long, specific to etcd or the kernel, and name a fault by themselves, so only a user who has seen them would write them. A runbook, changelog or question can still quote one without a real incident. So a sentence counts only if it reports an observation or is a bare error, and not if it is a hypothesis, question or advice. `facts::quoted` describes how such a sighting is used.
 
 use std::{borrow::Cow, ops::Range, sync::LazyLock};
 
@@ -15,12 +12,12 @@ use super::{
 };
 use crate::catalog::{MessageId, msg};
 
-/// Words that tell a message.
+/// A phrase that identifies a message.
 struct Phrase {
     text: &'static str,
-    /// Words of which one must stand in the line too, where the phrase is any program's: an error number of the kernel.
+    /// For a generic phrase such as a kernel error, the line must also contain one of these words.
     beside: &'static [&'static str],
-    /// The message.
+    /// The id of the message.
     id: MessageId,
 }
 
@@ -32,7 +29,7 @@ const fn errno(text: &'static str, id: MessageId) -> Phrase {
     Phrase { text, beside: OF_ETCD, id }
 }
 
-/// What makes an error of the file system one of etcd's.
+/// Words that tie a system error to etcd.
 const OF_ETCD: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
 
 const PHRASES: &[Phrase] = &[
@@ -49,7 +46,7 @@ const PHRASES: &[Phrase] = &[
     phrase("etcdserver: request is too large", msg::CLIENT_REQUEST_TOO_LARGE),
     phrase("etcdserver: too many operations in txn request", msg::CLIENT_TOO_MANY_OPERATIONS),
     phrase("etcdserver: too many requests", msg::CLIENT_TOO_MANY_REQUESTS),
-    // What OpenShift's operator measures: the slowest of a hundred syncs took more than a second. The misspelling is its own.
+    // OpenShift's operator reports this when p99 fsync exceeds one second. The misspelling is in the original.
     phrase("etcd disk metrics exceeded known tresholds", msg::WAL_SLOW_FSYNC),
     phrase("wal: file not found", msg::WAL_FILE_NOT_FOUND),
     phrase("open wal error: bad file descriptor", msg::WAL_OPEN_FAILED),
@@ -81,7 +78,7 @@ const PHRASES: &[Phrase] = &[
     phrase("detected disallowed v2 WAL for stage", msg::START_V2_CONTENT),
     phrase("detected disallowed custom content in v2store", msg::START_V2_CONTENT),
     phrase("etcdserver: rpc not supported for learner", msg::LEARNER_ASKED),
-    // Patroni, and the literal end of line with which Python shows a text.
+    // Patroni's error, including the escaped newline that Python prints.
     phrase(r"EtcdException('Bad response : 404 page not found\n'", msg::CLIENT_API_ABSENT),
     phrase("etcdserver: permission denied", msg::CLIENT_PERMISSION),
     phrase("etcdserver: user name is empty", msg::CLIENT_PERMISSION),
@@ -100,20 +97,20 @@ const PHRASES: &[Phrase] = &[
 
 static WORDS: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(PHRASES.iter().map(|phrase| phrase.text)));
 
-/// The container with which RKE tests whether ports are free: on a node that serves already they are taken, as they should be.
+/// The container that RKE uses to test whether ports are free. On a running node they are in use, which is expected.
 const PORT_TEST: &str = "port-listener";
 
-/// Where words stand that few texts have: it is sooner seen whether they do.
+/// Like `str::find`, but faster for words that are rarely present.
 fn find(text: &str, words: &str) -> Option<usize> {
     text.contains(words).then(|| text.find(words))?
 }
 
-/// The first phrase in a text, and where it stands.
+/// Returns the first phrase in a text, and its range.
 fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     if text.contains(PORT_TEST) {
         return None;
     }
-    // One that begins within an earlier one does not count.
+    // Skip matches that overlap an earlier one.
     let mut end = 0;
     WORDS
         .all(text)
@@ -126,7 +123,7 @@ fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
         .or_else(|| panic(text))
 }
 
-/// What Go prints before the reason for which a program ends, whatever that is.
+/// The prefix of every Go panic.
 const PANIC: Phrase = errno("panic: ", msg::GO_PANIC);
 
 fn panic(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
@@ -134,10 +131,10 @@ fn panic(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     Some((&PANIC, at..at + PANIC.text.len()))
 }
 
-/// The name of the alarm for a full quota: nobody but etcd calls it so, and people write it without more.
+/// The name of the quota alarm. It is unique to etcd, and users often write it alone.
 const ALARM: Phrase = phrase("NOSPACE", msg::QUOTA_ALARM_RAISED);
 
-/// That name as a word of its own; as a part of another one it is source code.
+/// Finds `NOSPACE` as a whole word. As part of a longer word it is source code.
 fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     let at = find(text, ALARM.text)?;
     let end = at + ALARM.text.len();
@@ -146,7 +143,7 @@ fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     is_apart.then_some((&ALARM, at..end))
 }
 
-/// Longest error that is kept, in characters: the phrase, and what it says behind itself, as the dates of a certificate.
+/// The maximum number of characters kept of an error: the phrase and the details after it, such as a certificate's dates.
 const MOST_WORDS: usize = 200;
 
 fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'static>> {
@@ -155,19 +152,18 @@ fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'st
     Some(Hit::of(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
 }
 
-/// Whether words of a fault stand in a text, be it that they would count only beside a number that others like it may have.
+/// Whether `text` contains any phrase. Context words are not checked, because they can be numbers that differ between similar texts.
 pub fn may_quote(text: &str) -> bool {
     text.contains(PANIC.text) || text.contains(ALARM.text) || WORDS.is_in(text)
 }
 
-/// Finds etcd's words at the end of another program's error: `Failed to update status for pod "a": etcdserver: …`. For lines that have
-/// a logger's header; of other lines see [`find_quoted`].
+/// Finds an etcd error at the end of another program's error, as in `Failed to update status for pod "a": etcdserver: …`. Use it for lines with a log header, and [`find_quoted`] for other lines.
 pub fn find_embedded(text: &str) -> Option<Hit<'static>> {
     let (phrase, at) = first(text)?;
     is_error(text, &at).then(|| hit(phrase, text, &at)).flatten()
 }
 
-/// Finds a message that prose quotes; `before` is what leads to it: the sentence or the line that ends with a colon.
+/// Finds a message quoted in prose. `before` is the introducing sentence or line, which ends with a colon.
 pub fn find_quoted(text: &str, before: &str) -> Option<Hit<'static>> {
     let (phrase, at) = first(text).filter(|_| !CODE.iter().any(|sign| text.contains(sign)))?;
     let (sentence, at) = sentence(text, at);
@@ -178,7 +174,7 @@ pub fn find_quoted(text: &str, before: &str) -> Option<Hit<'static>> {
     (is_report && !is_asked && !supposes(&around) && !supposes(before)).then(|| hit(phrase, sentence, &at)).flatten()
 }
 
-/// What only source code and rules of alerts hold.
+/// Texts that occur only in source code and alerting rules.
 const CODE: &[&str] = &[
     "status.",
     "errors.New",
@@ -193,17 +189,16 @@ const CODE: &[&str] = &[
     "message: \"",
 ];
 
-/// Signs of markup before a line.
+/// Markup characters that can precede a line.
 const MARKS: [char; 8] = ['#', '>', '*', '-', '_', '`', '"', ' '];
 
-/// Whether a line begins like an error that a program printed, and not like somebody's sentence about one.
+/// Whether a line starts like an error printed by a program, rather than a sentence about one.
 fn is_bare(text: &str) -> bool {
-    // `EtcdPermissionDeniedError: 7 PERMISSION_DENIED: …`, `grpc.RpcError: …`: the kind of an error, as languages print it; and a condition
-    // of OpenShift's operators, `FSyncControllerDegraded: …`.
+    // Error types as languages print them (`EtcdPermissionDeniedError: 7 PERMISSION_DENIED: …`, `grpc.RpcError: …`), and conditions of OpenShift's operators (`FSyncControllerDegraded: …`).
     if text.split(": ").any(|part| ["Error", "Exception", "Degraded"].iter().any(|kind| part.ends_with(kind))) {
         return true;
     }
-    // Talos writes what it does into the kernel's log: `user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed …`.
+    // Talos writes to the kernel log: `user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed …`.
     if text.contains("]: [talos] ") {
         return true;
     }
@@ -212,7 +207,7 @@ fn is_bare(text: &str) -> bool {
         || PHRASES.iter().any(|phrase| text.starts_with(&phrase.text.to_ascii_lowercase()))
 }
 
-/// What errors of programs begin with.
+/// Typical beginnings of a program's error message.
 const BARE: &[&str] = &[
     "error",
     "rpc error",
@@ -238,7 +233,7 @@ const BARE: &[&str] = &[
     "recovering ",
     "internal error",
     "unexpected error",
-    // What Go says of a request that failed: `Get "https://10.0.0.1:2379/health": …`.
+    // Go's error for a failed HTTP request: `Get "https://10.0.0.1:2379/health": …`.
     "get http",
     "get \"http",
     "post http",
@@ -251,10 +246,10 @@ fn shifted(at: &Range<usize>, text: &str) -> Range<usize> {
     at.start.saturating_sub(marks)..at.end.saturating_sub(marks)
 }
 
-/// Whether a text is an error that ends with the phrase: a chain of reasons stands before it, and nothing but signs behind it.
+/// Whether `text` is an error that ends with the phrase at `at`: a chain of causes precedes it, and no further words follow it.
 fn is_error(text: &str, at: &Range<usize>) -> bool {
     let (before, after) = (text.get(..at.start).unwrap_or_default(), text.get(at.end..).unwrap_or_default());
-    // `etcdserver: mvcc: ` is a part of it; so are the numbers of a limit behind it.
+    // A prefix like `etcdserver: mvcc: ` belongs to the error, as do the numbers of a limit after it.
     let before = before.trim_end_matches(|c: char| c.is_ascii_lowercase());
     let is_chain =
         before.is_empty() || [": ", "= ", "(", "=\"", ":\"", ": \"", "] ", "=", "=, "].iter().any(|end| before.ends_with(end));

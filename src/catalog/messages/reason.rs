@@ -1,60 +1,59 @@
-//! Why a connection or a request failed: the words of Go's network and TLS libraries, and of etcd's errors, which many messages quote.
+//! Classifies why a connection or request failed, from the Go network, TLS and etcd errors that many messages include.
 
 use std::sync::LazyLock;
 
 use super::automaton::Automaton;
 
-/// Why a connection or a request failed. What is not told apart has none.
+/// The reason why a connection or request failed. Unrecognized errors have no reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Reason {
-    /// The host answered that nobody listens, or a firewall sent a reset.
+    /// Nothing is listening on the port, or a firewall sent a reset.
     Refused,
-    /// No answer while connecting. A stopped process is no such case: its kernel still takes the connection.
+    /// Connecting timed out. A stopped process does not cause this, because its kernel still accepts the connection.
     DialTimeout,
-    /// An open connection fell silent.
+    /// An established connection timed out.
     SilentTimeout,
-    /// The network says that there is no way to the host, or a firewall rejects.
+    /// There is no route to the host, or a firewall rejects the packets.
     NoRoute,
     /// A name could not be looked up.
     NameUnresolved,
-    /// The name server answers, and knows no pod of this name: Kubernetes gives a pod of a set its name as long as it is there and ready.
+    /// DNS has no record for this pod. Kubernetes publishes the name of a StatefulSet pod only while the pod exists and is ready.
     PodAbsent,
-    /// A certificate ran out: the text says after when.
+    /// A certificate has expired. The error includes the expiry time.
     CertExpired,
-    /// A certificate is not valid yet: the text says before when.
+    /// A certificate is not valid yet. The error includes the start of its validity.
     CertNotYetValid,
-    /// A certificate is outside its time; the text does not say on which side.
+    /// A certificate is expired or not valid yet; the error does not specify which.
     CertOutsideTime,
     /// A certificate's authority is not known.
     CertAuthority,
     /// A certificate is refused for another reason: its names, its usage, or there is none.
     CertRefused,
-    /// A member can show or accept no certificate, for its own settings: its key is not the certificate's, or it wants other names of its peers.
+    /// The member's own settings prevent TLS: its key does not match its certificate, or it requires other peer names.
     CertUnfit,
-    /// The far side refuses the certificate and keeps the reason for its own log.
+    /// The remote side rejects the certificate and logs the reason only in its own log.
     CertEcho,
-    /// The far side refuses the certificate for its time: it has run out, or is not valid yet by the far side's clock.
+    /// The remote side rejects the certificate as expired, or as not valid yet by its own clock.
     CertEchoOutsideTime,
-    /// Both sides speak TLS, and have no version of it in common.
+    /// The two sides have no TLS version in common.
     TlsVersions,
-    /// One side speaks TLS, the other does not.
+    /// One side uses TLS and the other does not.
     Plaintext,
-    /// An HTTP proxy that the environment names stands in the way: it refuses the connection, or cannot be reached.
+    /// An HTTP proxy set in the environment rejects the connection or is unreachable.
     Proxied,
-    /// What came over a connection is not what was sent: bytes were altered on the way.
+    /// Data was corrupted in transit.
     Altered,
-    /// A request was refused for who asks: no name, a wrong token, no permission.
+    /// Authentication or authorization failed: no user name, an invalid token, or no permission.
     AuthRefused,
-    /// A request was larger than the limit, or a transaction longer.
+    /// A request exceeded the size limit, or a transaction had too many operations.
     RequestTooLarge,
-    /// An answer was larger than gRPC carries.
+    /// A response exceeded gRPC's size limit.
     AnswerTooLarge,
-    /// A revision that was compacted was asked for.
+    /// The requested revision has been compacted.
     Compacted,
 }
 
-/// What decoders say of bytes that nobody wrote: TLS's checksum, protocol buffers, HTTP's chunks, and etcd's own frames (rafthttp of 3.0 to
-/// 3.7).
+/// Decoder errors for corrupted bytes, from the TLS checksum, protocol buffers, HTTP chunking, and etcd's framing (rafthttp of 3.0 to 3.7).
 const ALTERED: &[&str] = &[
     "bad record MAC",
     "proto: illegal wireType",
@@ -68,8 +67,7 @@ const ALTERED: &[&str] = &[
     "invalid byte in chunk length",
 ];
 
-/// What gRPC (`proxy.go`), Go's `net/http` in two generations, and curl say of a proxy between the two. The proxy's own answer can stand behind it, with
-/// words of any kind.
+/// Proxy errors of gRPC (`proxy.go`), two generations of Go's `net/http`, and curl. The proxy's own response may follow and can contain any text.
 const PROXIED: &[&str] = &[
     "failed to do connect handshake",
     "proxyconnect tcp",
@@ -78,12 +76,11 @@ const PROXIED: &[&str] = &[
     "CONNECT tunnel failed",
 ];
 
-/// The words of a status with which a proxy turns down a connection, squid's own among them. Go's `net/http` tells nothing else: `Get "https://…": Forbidden`.
+/// HTTP status texts with which proxies, including squid, reject a connection. Go's `net/http` reports only these: `Get "https://…": Forbidden`.
 const TURNED_DOWN: &[&str] =
     &["Forbidden", "Proxy Authentication Required", "Bad Gateway", "Service Unavailable", "Gateway Timeout", "Gateway Time-out"];
 
-/// All words by which [`reason_of`] tells reasons apart, beside [`ALTERED`] and [`PROXIED`]. Most errors have one or two of them, so they are looked
-/// for together.
+/// All phrases that [`reason_of`] tests, apart from [`ALTERED`] and [`PROXIED`]. Most errors contain only one or two, so one pass searches for all.
 const PHRASES: &[&str] = &[
     "private key does not match public key",
     "client certificate authentication failed",
@@ -156,14 +153,14 @@ fn phrases() -> impl Iterator<Item = &'static str> {
     PHRASES.iter().chain(ALTERED).chain(PROXIED).copied()
 }
 
-/// Looks for all of them at once.
+/// Searches for all phrases at once.
 static TOLD: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(phrases()));
 
-/// Whether a proxy turned a connection down: then the words of its status stand alone, or behind the request that was to go through.
+/// Whether a proxy rejected the connection: the error is its status text, alone or after the failed request.
 fn is_turned_down(error: &str) -> bool {
     let error = error.trim_end_matches([')', '"', '\\']);
     let Some(asked) = TURNED_DOWN.iter().find_map(|status| error.strip_suffix(status)) else { return false };
-    // squid's page for it has a title of its own.
+    // squid uses its own title for this error.
     if asked.is_empty() || asked == "Tunnel or SSL " {
         return true;
     }
@@ -171,7 +168,7 @@ fn is_turned_down(error: &str) -> bool {
     words.next().is_some_and(|url| url.contains("://")) && words.next().is_some_and(|verb| ["Get", "Post", "Put"].contains(&verb))
 }
 
-/// The words that stand last in a line that a terminal cut within what is wrong with a certificate.
+/// Returns the text after `x509: ` if it could be a truncated form of the certificate validity error.
 fn cut_words(error: &str) -> Option<&str> {
     const TIME: &str = "certificate has expired or is not yet valid";
     let (_, rest) = error.rsplit_once("x509: ")?;
@@ -179,8 +176,7 @@ fn cut_words(error: &str) -> Option<&str> {
     TIME.starts_with(rest).then_some(rest)
 }
 
-/// Whether the name that was looked up is a pod's of a set: `db-etcd-1.db-etcd-headless`, and the same with `.NAMESPACE.svc.cluster.local`. A
-/// service has one label less before `svc`.
+/// Whether the name that was looked up belongs to a StatefulSet pod: `db-etcd-1.db-etcd-headless`, optionally followed by `.NAMESPACE.svc.cluster.local`. A service name has one label fewer before `svc`.
 fn is_of_pod(error: &str) -> bool {
     let Some((_, name)) = error.split_once("lookup ") else { return false };
     let labels: Vec<&str> = name.split([' ', ':']).next().unwrap_or_default().split('.').collect();
@@ -190,16 +186,15 @@ fn is_of_pod(error: &str) -> bool {
     in_set && labels.first().is_some_and(|pod| has_number(pod))
 }
 
-/// Whether what was looked up is the path of a socket, which a client library took for the name of a host: `unix://etcd.socket`.
+/// Whether a client library mistook a socket path such as `unix://etcd.socket` for a host name and looked it up.
 fn is_of_socket(error: &str) -> bool {
     let name = error.split_once("lookup ").and_then(|(_, rest)| rest.split([' ', ':']).next()).unwrap_or_default();
     name.ends_with(".sock") || name.ends_with(".socket")
 }
 
-/// Go's wording, from crypto/x509, crypto/tls, net and net/http of the releases that etcd 2.1 to 3.7 were built with.
+/// Classifies an error. The texts are from crypto/x509, crypto/tls, net and net/http of the Go releases that etcd 2.1 to 3.7 were built with.
 ///
-/// `remote error: tls: …` is the echo of what the other side found, and says nothing of why; `EOF` says nothing at all. curl's and OpenSSL's
-/// words for the same are taken too: operators paste them.
+/// `remote error: tls: …` only relays the other side's rejection, without the cause, and `EOF` has no information. The equivalent errors of curl and OpenSSL are recognized too, because operators paste them.
 pub fn reason_of(error: &str) -> Option<Reason> {
     let told: Vec<&str> = TOLD.all(error).filter_map(|(at, _)| phrases().nth(at)).collect();
     let says = |text: &str| {
@@ -216,7 +211,7 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         // Go 1.11 and older.
         || says("client offered an unsupported, maximum protocol version")
         || says("server selected unsupported protocol version")
-        // What the far side says then, in Go's words and in OpenSSL's.
+        // The alert that the other side receives, as Go and OpenSSL print it.
         || says("protocol version not supported")
         || says("alert protocol version")
     {
@@ -229,7 +224,7 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if says("alert certificate expired") {
         Reason::CertEchoOutsideTime
     } else if says("alert bad certificate") || says("alert unknown ca") || says("alert certificate ") {
-        // OpenSSL's words for the same echo.
+        // OpenSSL's form of the remote rejection.
         Reason::CertEcho
     } else if says("certificate has expired or is not yet valid") {
         if says(" is after ") {
@@ -244,7 +239,7 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if says("certificate is not yet valid") || says("certificate is not valid yet") {
         Reason::CertNotYetValid
     } else if says("does not match any of DNSNames") {
-        // A reverse look-up that failed says nothing of the certificate: etcd asks for the peer's name only to compare it.
+        // A failed reverse lookup is not a certificate problem: etcd resolves the peer's name only to compare it.
         let is_reverse = says(".arpa") && (says("server misbehaving") || says("i/o timeout"));
         if is_reverse { Reason::NameUnresolved } else { Reason::CertRefused }
     } else if says("certificate signed by unknown")
@@ -254,10 +249,10 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     {
         Reason::CertAuthority
     } else if says("private key does not match public key") || says("client certificate authentication failed") {
-        // Go reads the pair anew for each connection (`X509KeyPair`); etcd checks the names that a setting allows (`transport/listener.go`, 3.4 to 3.7).
+        // Go reloads the key pair for each connection (`X509KeyPair`), and etcd checks the allowed names (`transport/listener.go`, 3.4 to 3.7).
         Reason::CertUnfit
     } else if let Some(words) = cut_words(error) {
-        // `x509: certi` could go on in any way.
+        // `x509: certi` could be the start of any certificate error.
         return (words.len() > "certificate ".len()).then_some(Reason::CertOutsideTime);
     } else if says("x509: ") || says("provide a certificate") || says("no alternative certificate subject name") {
         Reason::CertRefused
@@ -266,7 +261,7 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         || says("malformed HTTP response \"\\x15")
         || says("malformed HTTP response \\\"\\x15")
         || says("record received with length 20527")
-        // The hello of TLS, where something else was awaited.
+        // A TLS hello where plain text was expected.
         || says("\\x16\\x03")
         || says("HTTP request to an HTTPS server")
         || says("SSL routines") && says("wrong version number")
@@ -289,7 +284,7 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if says("connection ref") || says("Connection refused") {
         Reason::Refused
     } else if says("message larger than max (") {
-        // The limit tells whose message it was: etcd sends what gRPC can count (`math.MaxInt32`), a client that set nothing takes 4 MiB.
+        // The limit identifies the direction: etcd's send limit is `math.MaxInt32`, and a client's default receive limit is 4 MiB.
         if says(" vs. 2147483647)") || says(" vs. 4194304)") { Reason::AnswerTooLarge } else { Reason::RequestTooLarge }
     } else if says("request is too large") || says("too many operations in txn request") {
         Reason::RequestTooLarge

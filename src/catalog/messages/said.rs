@@ -1,64 +1,64 @@
-//! What a line says: a message of the catalogue, and what it carries.
+//! The result of matching a line: a catalog message and its captured values.
 
 use std::borrow::Cow;
 
 use super::{Message, Wording};
 
-/// A message found, with what it carries.
+/// A matched message with its captured values.
 #[derive(Clone, Debug)]
 pub struct Hit<'a> {
     /// The message.
     pub message: &'static Message,
-    /// Its wording that was met.
+    /// The wording that matched.
     pub wording: &'static Wording,
     pub(super) captures: Vec<(&'static str, Cow<'a, str>)>,
 }
 
 impl<'a> Hit<'a> {
-    /// A message with what it carries, by the names that the catalogue gives it.
+    /// Creates a hit from captures, which use the catalog's names.
     pub fn of(message: &'static Message, wording: &'static Wording, captures: Vec<(&'static str, Cow<'a, str>)>) -> Self {
         Hit { message, wording, captures }
     }
 
-    /// A captured text by the name the catalogue gives it; the same name in text and in zap.
+    /// Returns a capture by its catalog name, which is the same for text and zap wordings.
     #[inline]
     pub fn get(&self, name: &str) -> Option<&str> {
         self.captures.iter().find(|(capture, _)| *capture == name).map(|(_, text)| &**text)
     }
 }
 
-/// The captures by which a peer is named, the better one first.
+/// The captures that identify a peer, in order of preference.
 const PEERS: [&str; 2] = ["peer", "process"];
 
-/// Which of these names is that of the capture by which a peer is named.
+/// Returns the index of the capture in `names` that identifies a peer.
 pub fn peer_among(names: &[&str]) -> Option<usize> {
     PEERS.iter().find_map(|peer| names.iter().position(|name| name == peer))
 }
 
-/// What most lines carry that carry anything: how long something took, how much there was of it, and in which term, each as it was printed.
+/// The most common captures of a line, as printed: duration, amounts and term.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Measures<'a> {
     /// A duration.
     pub took: Option<&'a str>,
     /// Raft's term.
     pub term: Option<&'a str>,
-    /// Keys and bytes of an answer in one: `range_response_count:500 size:1048576`.
+    /// The key count and size of a response together: `range_response_count:500 size:1048576`.
     pub result: Option<&'a str>,
-    /// Keys of an answer.
+    /// The number of keys in a response.
     pub count: Option<&'a str>,
-    /// Bytes of an answer.
+    /// The size of a response in bytes.
     pub size: Option<&'a str>,
-    /// Whether the line says besides which ones, who, or why ([`NAMING`]).
+    /// Whether the line also has one of the [`NAMING`] captures.
     pub has_names: bool,
 }
 
-/// Captures that are durations, the one first that says most.
+/// The captures that are durations, most informative first.
 const DURATIONS: [&str; 3] = ["took", "late", "difference"];
 
-/// Captures that say which ones, who, and why.
+/// The captures that identify an object, a client or a cause.
 pub const NAMING: &[&str] = &["want", "got", "tocommit", "last", "type", "remote", "user", "error"];
 
-/// Which captures of a wording are measures, by their places among its names: looked up once, and not by name in each line.
+/// The indexes of a wording's measure captures, computed once to avoid lookups by name for each line.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Measured {
     took: Option<usize>,
@@ -70,7 +70,7 @@ pub struct Measured {
 }
 
 impl Measured {
-    /// By the names that the catalogue gives to what a wording carries. Of several durations the first of these counts.
+    /// Finds the measures among a wording's capture names. Of several durations, the first in `DURATIONS` is used.
     pub fn among(names: &[&str]) -> Self {
         let place = |wanted: &str| names.iter().position(|name| *name == wanted);
         Self {
@@ -83,7 +83,7 @@ impl Measured {
         }
     }
 
-    /// What stands in those places.
+    /// Collects the measures, using `in_place` to get the capture at an index.
     #[inline]
     pub fn of<'a>(&self, in_place: impl Fn(usize) -> Option<&'a str>) -> Measures<'a> {
         Measures {
@@ -97,25 +97,25 @@ impl Measured {
     }
 }
 
-/// What becomes of something that a line carries.
+/// How a capture is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// It is the duration that counts.
+    /// The line's main duration.
     Took,
-    /// It is raft's term.
+    /// The raft term.
     Term,
-    /// It tells keys and bytes of an answer.
+    /// The key count and size of a response.
     Result,
-    /// It tells the keys.
+    /// The number of keys.
     Count,
-    /// It tells the bytes.
+    /// The size in bytes.
     Size,
-    /// It is one of [`NAMING`], a peer, or what else is told apart.
+    /// One of [`NAMING`], a peer, or any other capture.
     Name,
 }
 
 impl Measured {
-    /// Of the capture at a place.
+    /// Returns the role of the capture at index `place`.
     pub fn role(&self, place: usize) -> Role {
         let roles = [
             (self.took, Role::Took),
@@ -128,27 +128,27 @@ impl Measured {
     }
 }
 
-/// What a line says: a message, and what it carries.
+/// A line that matched a message, with access to its captures.
 pub trait Says {
     /// The message.
     fn message(&self) -> &'static Message;
 
-    /// All that it carries, by the names that the catalogue gives it.
+    /// Returns all captures with their catalog names.
     fn captures(&self) -> impl Iterator<Item = (&'static str, &str)>;
 
-    /// One thing that it carries.
+    /// Returns a capture by name.
     #[inline]
     fn capture(&self, name: &str) -> Option<&str> {
         self.captures().find(|(capture, _)| *capture == name).map(|(_, text)| text)
     }
 
-    /// What of that is measured.
+    /// Returns the captures that are measures.
     fn measures(&self) -> Measures<'_>;
 
-    /// The peer or the process that it tells of.
+    /// Returns the peer or process that the line is about.
     fn peer(&self) -> Option<&str>;
 
-    /// The same, to be asked by name.
+    /// Returns the match as a `Hit`.
     fn hit(&self) -> Cow<'_, Hit<'_>>;
 }
 

@@ -1,4 +1,4 @@
-//! A wording as its words and holes, and how a text is held against it.
+//! Splits a wording into literals and placeholders, and matches texts against it.
 
 use super::{
     Measured, Message, Wording,
@@ -6,21 +6,21 @@ use super::{
     peer_among,
 };
 
-/// Fewest signs of a wording's next words at the end of a line that show that it is cut there.
+/// The minimum number of bytes of a wording's next literal that must end a line to show that the line is truncated.
 pub(super) const SHOWS_CUT: usize = 4;
 
-/// Words, or a hole with its name.
+/// Literal text, or a placeholder with its name.
 #[derive(Debug)]
 pub(super) enum Part {
     Literal(Literal),
     Hole(&'static str),
 }
 
-/// Words of a wording.
+/// A piece of literal text in a wording.
 #[derive(Debug)]
 pub(super) struct Literal {
     pub text: &'static str,
-    /// What they are looked for by.
+    /// The byte to search for, and its index in `text`.
     telling: (u8, usize),
 }
 
@@ -29,32 +29,32 @@ impl Literal {
         Self { text, telling: telling_byte(text.as_bytes()) }
     }
 
-    /// Where the words first stand.
+    /// Returns the first position of the literal in `text`.
     #[inline]
     fn find(&self, text: &[u8]) -> Option<usize> {
         find(self.text.as_bytes(), self.telling, text)
     }
 
-    /// The text before and behind the first place where the words stand.
+    /// Returns the text before and after the first occurrence of the literal.
     fn split<'t>(&self, text: &'t str) -> Option<(&'t str, &'t str)> {
         let at = self.find(text.as_bytes())?;
         Some((text.get(..at)?, text.get(at + self.text.len()..)?))
     }
 }
 
-/// A wording, ready to be held against texts.
+/// A wording prepared for matching.
 #[derive(Debug)]
 pub(super) struct Template {
     pub message: &'static Message,
     pub wording: &'static Wording,
     pub parts: Vec<Part>,
-    /// The names of its named holes, in their order.
+    /// The names of the named placeholders, in order.
     pub names: Vec<&'static str>,
-    /// Which of them names a peer.
+    /// The index in `names` of the capture that identifies a peer.
     pub peer: Option<usize>,
-    /// Which of them are measures.
+    /// The indexes in `names` of the measures.
     pub measured: Measured,
-    /// How much text of its own it has.
+    /// The total length of the literals in bytes.
     pub weight: usize,
 }
 
@@ -71,19 +71,19 @@ impl Template {
         Self { message, wording, parts, names, peer, measured, weight }
     }
 
-    /// Its own words.
+    /// Returns the literals.
     pub(super) fn literals(&self) -> impl Iterator<Item = &'static str> {
         self.parts.iter().filter_map(Part::literal)
     }
 
-    /// How long the words behind each hole are.
+    /// Returns the length of the literal after each placeholder.
     pub(super) fn words_behind_holes(&self) -> impl Iterator<Item = usize> {
         let nexts = self.parts.iter().skip(1).map(Some).chain([None]);
         let holes = self.parts.iter().zip(nexts).filter(|(part, _)| matches!(part, Part::Hole(_)));
         holes.map(|(_, next)| next.and_then(Part::literal).map_or(0, str::len))
     }
 
-    /// Whether some of its words between two blanks do not stand in a text, nor would they with other numbers there, or with other words in one piece.
+    /// Whether `text` lacks a digit-free, space-delimited word of the wording. Changing digits or single words cannot then make it match.
     pub(super) fn lacks(&self, text: &str) -> bool {
         let words = self.literals().flat_map(|literal| {
             literal
@@ -94,17 +94,17 @@ impl Template {
         words.flatten().any(|word| word.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(word))
     }
 
-    /// Whether some of its words do not stand in a text, nor would they with other numbers there.
+    /// Whether `text` lacks a digit-free literal of the wording. Changing digits cannot then make it match.
     pub(super) fn lacks_but_for_digits(&self, text: &str) -> bool {
         self.literals().any(|words| words.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(words))
     }
 
-    /// The literal that tells most: the longest.
+    /// Returns the longest literal, which is the most distinctive.
     pub(super) fn telling(&self) -> &'static str {
         self.parts.iter().filter_map(Part::literal).max_by_key(|literal| literal.len()).unwrap_or_default()
     }
 
-    /// Whether the whole text fits. Then `holes` say from where to where the named ones reach in it.
+    /// Whether the whole text matches. If so, `spans` receives the ranges of the named placeholders.
     pub(super) fn fits(&self, text: &[u8], holes: &mut [(u32, u32)]) -> bool {
         let mut holes = holes.iter_mut();
         self.fits_with(text, |name, from, to| {
@@ -116,7 +116,7 @@ impl Template {
         })
     }
 
-    /// The same; told are all holes, with their names, those without one among them.
+    /// Like `fits`, but calls `keep` with the name and range of every placeholder, including unnamed ones.
     pub(super) fn fits_with(&self, text: &[u8], mut keep: impl FnMut(&'static str, usize, usize)) -> bool {
         let (mut at, mut hole) = (0, None);
         for (place, part) in self.parts.iter().enumerate() {
@@ -135,7 +135,7 @@ impl Template {
                 at += words.len();
                 continue;
             };
-            // The last literal must end the text; any other is taken where it comes first.
+            // The last literal must end the text; any other matches at its first occurrence.
             let is_last = place + 1 == self.parts.len();
             let length = if is_last {
                 let length = rest.len().checked_sub(words.len());
@@ -144,7 +144,7 @@ impl Template {
                 literal.find(rest)
             };
             let Some(length) = length else { return false };
-            // A hole at the very start is one word.
+            // A placeholder at the very start matches one word.
             if place == 1 && (length == 0 || find_byte(b' ', rest).is_some_and(|blank| blank < length)) {
                 return false;
             }
@@ -160,7 +160,7 @@ impl Template {
 }
 
 impl Template {
-    /// How much of the wording's own words a text has that ends before the wording does; none where it does not end like that.
+    /// Matches a text that ends before the wording does, and returns the number of literal bytes matched. Returns `None` for other texts.
     pub(super) fn met_until_cut<'a>(
         &self,
         text: &'a str,
@@ -182,7 +182,7 @@ impl Template {
                 None => rest.strip_prefix(literal.text).map(|after| ("", after)),
             };
             if let Some((before, after)) = after {
-                // A hole at the very start is one word.
+                // A placeholder at the very start matches one word.
                 if met == 0 && hole.is_some() && (before.is_empty() || before.contains(' ')) {
                     return None;
                 }
@@ -202,7 +202,7 @@ impl Template {
             }
             return Some(met + begun);
         }
-        // A wording that ends with what it tells is cut within that.
+        // The wording ends with a placeholder, so the text was cut inside it.
         let name = hole.filter(|_| is_open)?;
         if !name.is_empty() {
             keep(name, rest);
@@ -211,13 +211,13 @@ impl Template {
     }
 }
 
-/// How many bytes at the end of a text are the beginning of a literal.
+/// Returns the length of the longest suffix of `text` that is a proper prefix of `literal`.
 fn begun(text: &str, literal: &str) -> usize {
     let ends = literal.char_indices().map(|(at, _)| at).rev();
     ends.into_iter().find(|end| literal.get(..*end).is_some_and(|begin| text.ends_with(begin))).unwrap_or(0)
 }
 
-/// The longest text of a wording that holds no placeholder.
+/// Returns the longest literal of a wording.
 pub(super) fn longest_literal(text: &'static str) -> &'static str {
     parts(text).iter().filter_map(Part::literal).max_by_key(|literal| literal.len()).unwrap_or_default()
 }
