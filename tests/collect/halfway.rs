@@ -139,7 +139,7 @@ fn a_signal_while_the_archive_is_written_leaves_a_whole_one() {
         site.tool("journalctl", LONG_LOG);
         let child = by.command(&site).spawn().unwrap();
         await_condition("an archive that is being written", || {
-            // The script has further files there until it ends.
+            // The script keeps additional files there until it ends.
             assert!(matches!(by, By::Script(_)) || site.entries_in_out() < 3, "{by:?}");
             site.leftovers().iter().any(|name| name.ends_with(".partial"))
         });

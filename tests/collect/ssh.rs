@@ -1,4 +1,4 @@
-//! Bundles of the script that come from elsewhere: over ssh, which is made up here and runs the script on this host, and packed again from a file.
+//! Tests bundles that the script made elsewhere: over a fake ssh that runs it on this host, and repacked from a file.
 
 #![expect(clippy::unwrap_used, clippy::panic, reason = "what fails here fails the test, with its place")]
 
@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::site::{self, Run, Site, analyze, rows};
 
-/// Checks how it is called, then does as its host does.
+/// A fake ssh that records its arguments and behaves according to the host name.
 const SSH: &str = r#"printf '%s\n' "$*" >>"$RAN.ssh"
     while [ "$1" != -- ]; do shift; done
     host=$2; shift 2
@@ -133,7 +133,7 @@ fn a_host_without_sudo_is_asked_without_it_and_says_so() {
     assert_eq!(row(&manifest, "nodes/db-2/etcdctl/member-list.json")["state"], "collected");
 }
 
-/// From the end on each run of `tr` takes as long as on a host that is overloaded: what is not gathered any more must cost none.
+/// Once the collection is ending, makes each run of `tr` as slow as on an overloaded host. Skipped rows must not run it.
 const SLOW_AT_THE_END: &str = "[ ! -e \"$RAN.late\" ] || sleep 0.2; exec /usr/bin/tr \"$@\"";
 
 #[test]
@@ -155,7 +155,7 @@ fn a_signal_or_a_deadline_costs_rows_of_a_node_and_not_the_node_and_a_silent_one
         ];
         let child = site.command(site::URL, &flags).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         if ends == "signal" {
-            // No etcd runs here, so that only the other host is asked.
+            // No etcd runs locally, so only the remote host runs etcdctl.
             site::await_condition("etcdctl to be run there", || {
                 fs::read_to_string(site.ran()).is_ok_and(|ran| ran.contains("begun"))
             });
@@ -189,7 +189,7 @@ fn a_second_signal_waits_for_no_node_and_leaves_no_folder() {
     assert_eq!(site::processes_with(&["7622"]), Vec::<String>::new(), "nothing is left running");
 }
 
-/// An archive whose manifest plans what its entries hold, at paths of its own choice, and what they do not hold.
+/// Builds an archive that contains `files` at arbitrary paths. Its manifest also lists `lost`, which the archive lacks.
 fn lie(site: &Site, files: &[(&str, &str)], lost: &[(&str, &str)]) -> Vec<u8> {
     let folder = site.home().join("lie");
     let rows: Vec<Value> = files
@@ -207,7 +207,7 @@ fn lie(site: &Site, files: &[(&str, &str)], lost: &[(&str, &str)]) -> Vec<u8> {
     output.stdout
 }
 
-/// A tar archive with one file, which is text for the most part.
+/// Returns a tar archive with one file, as a string.
 fn within(path: &str, text: &str) -> String {
     let mut archive = tar::Builder::new(Vec::new());
     let mut header = tar::Header::new_ustar();

@@ -1,15 +1,15 @@
-//! etcdctl's answers in another of its output forms than the one that was recorded, and what other tools make of metrics and listings.
+//! Converts recorded etcdctl output to its other output formats, and metrics and listings to the formats of other tools.
 
 use serde_json::{Value, json};
 
 use super::recording::{Node, Recording};
 
-/// `endpoint health -w json` of all endpoints, from the lines that the plain form printed.
+/// Builds `endpoint health -w json` for all endpoints from the plain output.
 pub(super) fn health_json(node: &Node) -> String {
     health_list(&node.both("etcdctl/endpoint-health-cluster.txt"))
 }
 
-/// The same of the node's own endpoint.
+/// Builds `endpoint health -w json` for the node's own endpoint.
 pub(super) fn own_health_json(node: &Node) -> String {
     health_list(&node.both("etcdctl/endpoint-health.txt"))
 }
@@ -54,7 +54,7 @@ pub(super) fn member_lines(node: &Node) -> String {
     members.iter().map(line).collect()
 }
 
-/// The list as etcd's JSON gateway prints it (`/v3/cluster/member/list`): 64-bit numbers in quotation marks, what is empty left out.
+/// The member list as etcd's JSON gateway prints it (`/v3/cluster/member/list`): 64-bit numbers quoted, empty fields omitted.
 pub(super) fn gateway_members(node: &Node) -> String {
     let list = value(node.stdout("etcdctl/member-list.json"));
     let Some(members) = list["members"].as_array() else {
@@ -73,7 +73,7 @@ pub(super) fn gateway_members(node: &Node) -> String {
     json!({"header": header, "members": members.iter().map(of).collect::<Vec<_>>()}).to_string()
 }
 
-/// `endpoint status -w table` of all endpoints, with what failed before it.
+/// `endpoint status -w table` for all endpoints, preceded by any errors.
 pub(super) fn status_table(node: &Node) -> String {
     let failed = node.stdout("etcdctl/endpoint-status-cluster.json.stderr");
     let list = value(node.stdout("etcdctl/endpoint-status-cluster.json"));
@@ -120,7 +120,7 @@ fn table(rows: &[[String; 10]]) -> String {
     [frame.clone(), line(header), frame.clone(), rows.iter().map(line).collect(), frame].concat()
 }
 
-/// As etcdctl's tables print sizes: two digits, decimal units.
+/// Formats a size as etcdctl's tables do: two digits, decimal units.
 fn human(bytes: u64) -> String {
     let units = ["B", "kB", "MB", "GB", "TB"];
     let (mut size, mut at) = (bytes as f64, 0);
@@ -164,7 +164,7 @@ pub(super) fn listing(node: &Node) -> String {
     out
 }
 
-/// The metrics that etcd-diagnosis keeps of each endpoint that a member of the list has.
+/// Returns the metrics that etcd-diagnosis keeps for each listed member's endpoint.
 pub(super) fn endpoint_metrics(recording: &Recording, members: &Value) -> Vec<Value> {
     const KEPT: [&str; 4] = [
         "etcd_disk_backend_commit_duration_seconds_bucket",

@@ -1,4 +1,4 @@
-//! What the built program says of evidence. A recording in each form is some thousand diagnoses: the release build needs a fifth of the time for them.
+//! Runs the built program on evidence. All recordings in all forms need thousands of diagnoses, and the release build is five times faster.
 
 use std::{collections::BTreeSet, io::Write, process::Command};
 
@@ -7,17 +7,17 @@ use tempfile::NamedTempFile;
 
 use super::{program::program, recording::Files};
 
-/// A finding that counts: code, members, how often. Of a symptom that a cause accounts for it does not matter how many lines show it.
+/// A finding's code, members and count. The count is omitted for a symptom that a cause explains.
 pub(super) type Told = (String, Vec<String>, Option<u64>);
 
-/// What is compared of a diagnosis.
+/// The parts of a diagnosis that tests compare.
 #[derive(Clone, Debug)]
 pub(super) struct Answer {
     pub(super) primary: Option<String>,
     pub(super) also: Vec<String>,
     pub(super) layout: String,
     pub(super) told: BTreeSet<Told>,
-    /// Codes that a cause accounts for.
+    /// The codes of findings that a cause explains.
     pub(super) accounted: BTreeSet<String>,
 }
 
@@ -41,12 +41,12 @@ impl From<&Value> for Answer {
     }
 }
 
-/// What is compared of what the program says of inputs.
+/// Analyzes the inputs and returns the parts to compare.
 pub(super) fn ask(inputs: &[Files]) -> Answer {
     (&diagnosis(inputs)).into()
 }
 
-/// Has the program read inputs, each as an archive.
+/// Runs the program on the inputs, each packed as an archive.
 pub(super) fn diagnosis(inputs: &[Files]) -> Value {
     let archives: Vec<NamedTempFile> = inputs.iter().map(archive).collect();
     let output = Command::new(program())

@@ -1,5 +1,4 @@
-//! Counts and durations against somebody else's arithmetic: `grep` and `jq` count the lines, and durations are printed here from known
-//! numbers.
+//! Checks counts and durations independently: `grep` and `jq` count the lines, and durations are printed from known numbers.
 
 use std::{collections::BTreeMap, fs, path::Path, process::Command, time::Duration};
 
@@ -10,7 +9,7 @@ use etcd_triage::{
 
 use super::{jq::jq, recording::Files};
 
-/// A sequence of numbers that looks random and is the same in each run.
+/// A deterministic pseudo-random number generator.
 pub(super) struct Seeded(pub(super) u64);
 
 impl Seeded {
@@ -45,7 +44,7 @@ pub(super) fn go_string(nanos: u64) -> String {
     }
 }
 
-/// A message of etcd 3.5, its id in the catalogue, and its line but for the time.
+/// Messages of etcd 3.5: catalog id, `msg` and fields.
 const MESSAGES: [(&str, &str, &str); 4] = [
     (
         "apply-too-long",
@@ -65,7 +64,7 @@ const MESSAGES: [(&str, &str, &str); 4] = [
     ),
 ];
 
-/// The message as it stands in a line.
+/// Returns the `msg` with member ids filled in.
 fn msg_of(message: &(&str, &str, &str)) -> String {
     message.1.replace("ID", "be3e6b4c8a4c1d25").replace("OTHER", "1a9569e9f9a338")
 }
@@ -80,7 +79,7 @@ pub(super) fn line(second: u64, message: &(&str, &str, &str), took: &str) -> Str
     )
 }
 
-/// How many lines of a file have this message, minute by minute, as jq counts them.
+/// Counts the lines with this message per minute, using jq.
 fn jq_by_minute(file: &Path, msg: &str) -> BTreeMap<String, u64> {
     let counts = jq(
         file,
@@ -90,7 +89,7 @@ fn jq_by_minute(file: &Path, msg: &str) -> BTreeMap<String, u64> {
     counts.as_object().unwrap().iter().map(|(minute, count)| (minute.clone(), count.as_u64().unwrap())).collect()
 }
 
-/// Three members, each with its own share of each message, fifty minutes, in the layout of a must-gather.
+/// Builds a must-gather with fifty minutes of logs from three members, each with a different message rate.
 fn must_gather() -> Files {
     let mut random = Seeded(9);
     let mut files = Files::new();
@@ -98,7 +97,7 @@ fn must_gather() -> Files {
         let mut text = String::new();
         for second in 0..3000 {
             let message = &MESSAGES[random.below(4) as usize];
-            // What is kept by the minute is bounded; rare messages stay below the bound.
+            // Per-minute history is bounded; rare messages stay below the bound.
             let is_rare = message.0 != "peer-inactive";
             if random.below(if is_rare { 120 / more } else { 4 }) == 0 {
                 text += &line(second, message, &go_string(100_000_000 + random.below(4_000_000_000)));
@@ -113,7 +112,7 @@ fn read(files: Files) -> Evidence {
     analyze::read(&[Input::Memory(files)], &Limits::default()).unwrap()
 }
 
-/// How many lines of a file hold all of these words, as grep counts them.
+/// Counts the lines that contain both texts, using grep.
 fn grep(file: &Path, words: [&str; 2]) -> u64 {
     let first = Command::new("grep").args(["-F", "--", words[0]]).arg(file).output().unwrap().stdout;
     let between = file.with_extension("part");

@@ -1,4 +1,4 @@
-//! A recording in the form of another project, as its collector would have laid it out.
+//! Converts a recording to the layouts that other projects' collectors produce.
 
 use serde_json::{Value, json};
 
@@ -7,15 +7,14 @@ use super::{
     recording::{Files, Node, Recording, logged, print},
 };
 
-/// A form: what it is called in `docs/foreign-bundles.md`, the layout that is told, and how a recording looks in it; a list of files for
-/// each input that a customer would send.
+/// A bundle form: its name in `docs/foreign-bundles.md`, the layout that the program reports, and a function that converts a recording to one file list per input.
 pub(super) struct Form {
     pub(super) name: &'static str,
     pub(super) layout: &'static str,
     pub(super) make: fn(&Recording) -> Vec<Files>,
 }
 
-/// The forms.
+/// All forms.
 pub(super) const FORMS: &[Form] = &[
     Form { name: "must-gather", layout: "must-gather", make: must_gather },
     Form { name: "insights", layout: "insights", make: insights },
@@ -35,7 +34,7 @@ fn file(path: impl Into<String>, text: impl Into<String>) -> (String, Vec<u8>) {
     (path.into(), text.into().into_bytes())
 }
 
-/// `oc adm must-gather`: etcdctl in one running pod, all endpoints asked, standard output alone; a folder for each container's logs.
+/// `oc adm must-gather`: the standard output of etcdctl for all endpoints, run in one pod, and a log folder for each container.
 pub(super) fn must_gather(recording: &Recording) -> Vec<Files> {
     let top = "must-gather.local.5421342344627712289/quay-io-openshift-release-dev-ocp-v4-0-art-dev-sha256-1f0c";
     let mut files = vec![file(format!("{top}/version"), "openshift/must-gather\n4.16.3-202406241905.p0\n")];
@@ -56,7 +55,7 @@ pub(super) fn must_gather(recording: &Recording) -> Vec<Files> {
     vec![files]
 }
 
-/// The insights-operator: logs of the pods of an operator that is degraded, nothing of etcdctl.
+/// The insights-operator: pod logs of a degraded operator, and no etcdctl output.
 fn insights(recording: &Recording) -> Vec<Files> {
     let mut files = vec![
         file("config/id", "1b1e5f0c-0b65-4c3a-9d1f-6d3b1b0a7b11"),
@@ -72,7 +71,7 @@ fn insights(recording: &Recording) -> Vec<Files> {
     vec![files]
 }
 
-/// Replicated's troubleshoot on kURL: etcdctl's JSON in the first etcd pod, its own endpoint asked; pods' logs.
+/// Replicated's troubleshoot on kURL: etcdctl's JSON for the first etcd pod's own endpoint, and pod logs.
 fn troubleshoot(recording: &Recording) -> Vec<Files> {
     let top = "support-bundle-2026-11-26T10_15_00";
     let version = "apiVersion: troubleshoot.sh/v1beta2\nkind: SupportBundle\nspec:\n  versionNumber: v0.105.2\n";
@@ -101,8 +100,7 @@ fn troubleshoot(recording: &Recording) -> Vec<Files> {
     vec![files]
 }
 
-/// Rancher's support-bundle-kit: logs of pods, with `--timestamps`; each node's own bundle is an archive in the archive, sent beside it
-/// unpacked here.
+/// Rancher's support-bundle-kit: pod logs with `--timestamps`. Each node's nested archive is returned here as a separate, unpacked input.
 fn rancher_bundle(recording: &Recording) -> Vec<Files> {
     let top = "supportbundle_2f1c_2026-11-26T10-15-00Z";
     let meta = "projectName: Harvester\nprojectVersion: v1.3.1\nbundleVersion: 0.1.0\nkubernetesVersion: v1.27.13+rke2r1\n";
@@ -121,7 +119,7 @@ fn rancher_bundle(recording: &Recording) -> Vec<Files> {
     std::iter::once(files).chain(recording.nodes.iter().map(own)).collect()
 }
 
-/// What Rancher's v2.x collector writes on any node: facts of the host.
+/// The host files that Rancher's v2.x collector writes on every node.
 fn rancher_host(node: &Node) -> Files {
     vec![
         file("systeminfo/hostname", format!("{}\n", node.name)),
@@ -132,7 +130,7 @@ fn rancher_host(node: &Node) -> Files {
     ]
 }
 
-/// The same, of etcd: tables and lines, with what went wrong among them.
+/// The etcd files of Rancher's v2.x collector: tables and lines, with errors mixed in.
 fn rancher_etcd(node: &Node) -> Files {
     vec![
         file("etcd/memberlist", member_lines(node)),
@@ -157,13 +155,13 @@ fn rancher_rke(recording: &Recording) -> Vec<Files> {
     recording.nodes.iter().map(of).collect()
 }
 
-/// The metrics of all members that the node's own etcd lists, asked from that node.
+/// Returns the metrics of all members in the member list of `asker`.
 fn rancher_metrics(recording: &Recording, asker: &Node) -> Files {
     let list: Value = serde_json::from_str(asker.stdout("etcdctl/member-list.json")).unwrap_or(Value::Null);
     let of = |member: &Value| {
         let node = recording.nodes.iter().find(|node| member["name"].as_str() == Some(&node.name))?;
         let endpoint = member["clientURLs"][0].as_str()?.split_once("://")?.1;
-        // What curl did not get leaves an empty file.
+        // A failed curl leaves an empty file.
         Some(file(format!("etcd/etcd-metrics-{endpoint}.txt"), node.stdout("metrics/1.prom")))
     };
     list["members"].as_array().into_iter().flatten().filter_map(of).collect()
@@ -185,7 +183,7 @@ fn rancher_k3s(recording: &Recording) -> Vec<Files> {
     recording.nodes.iter().map(of).collect()
 }
 
-/// On RKE2: the logs of all pods, asked through the API server, in the bundle of each server.
+/// On RKE2: each server's bundle has the logs of all pods, fetched through the API server.
 fn rancher_rke2(recording: &Recording) -> Vec<Files> {
     let of = |node: &Node| {
         let mut files = rancher_host(node);
@@ -206,7 +204,7 @@ fn rancher_rke2(recording: &Recording) -> Vec<Files> {
     recording.nodes.iter().map(of).collect()
 }
 
-/// kubespray's collect-info: what commands printed, and syslog.
+/// kubespray's collect-info: command output and syslog.
 fn kubespray(recording: &Recording) -> Vec<Files> {
     let mut files = Vec::new();
     for node in &recording.nodes {
@@ -217,7 +215,7 @@ fn kubespray(recording: &Recording) -> Vec<Files> {
         let syslog = |text: &str| -> String { text.lines().filter_map(|line| syslog_line(line, &node.name)).collect() };
         files.push(file(format!("{logs}/syslog"), syslog(&node.journal())));
         files.push(file(format!("{logs}/kern.log"), syslog(node.stdout("journal/kernel.log"))));
-        // `journalctl -p err`. What etcd prints to its standard error has no priority of its own.
+        // `journalctl -p err`. etcd's standard error has no per-line priority.
         let is_error = |line: &&str| ["Failed to start ", "Out of memory", "I/O error"].iter().any(|words| line.contains(words));
         let journals = node.journal() + node.stdout("journal/kernel.log");
         let errors: String = journals.lines().filter(is_error).filter_map(|line| syslog_line(line, &node.name)).collect();
@@ -248,7 +246,7 @@ fn cluster_info(recording: &Recording) -> Vec<Files> {
     vec![files]
 }
 
-/// A folder into which somebody wrote `kubectl logs POD > POD.log`, and the same with `-p`.
+/// A folder with the output of `kubectl logs POD > POD.log`, with and without `-p`.
 fn kubectl_logs(recording: &Recording) -> Vec<Files> {
     let mut files = Vec::new();
     for node in &recording.nodes {

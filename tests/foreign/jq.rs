@@ -1,10 +1,10 @@
-//! jq as a second reader of logs.
+//! Runs jq as an independent log reader.
 
 use std::{path::Path, process::Command};
 
 use serde_json::Value;
 
-/// What a filter of jq makes of the lines of a file, which are its `inputs`; `$msg` stands for a message.
+/// Runs a jq filter with the lines of `file` as `inputs` and `msg` as `$msg`.
 pub(super) fn jq(file: &Path, filter: &str, msg: &str) -> Value {
     let output = Command::new("jq").args(["-nR", "--arg", "msg", msg, filter]).arg(file).output();
     let output =

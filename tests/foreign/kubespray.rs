@@ -1,5 +1,4 @@
-//! Files of kubespray's `scripts/collect-info.yaml`: lines that stand in several of them count once, a list of failed units counts, and
-//! where the shell of the hosts left all answers empty the report says so.
+//! Tests the output of kubespray's `scripts/collect-info.yaml`: duplicate lines count once, failed units are detected, and the report mentions hosts whose shell left all output empty.
 
 use super::{
     diagnose,

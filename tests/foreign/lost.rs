@@ -1,5 +1,4 @@
-//! What each form loses of each recording, and for want of which artifact: `lost.tsv` holds it recording by recording, so that none can get
-//! worse behind the exception of another. That the artifact is the reason is tried: with it the diagnosis is there.
+//! Tracks which diagnoses each form loses, and which missing artifact is the cause. `lost.tsv` lists each recording separately, so one exception cannot hide another regression. The cause is verified by adding the artifact.
 
 use std::{collections::BTreeMap, fs};
 
@@ -12,7 +11,7 @@ use super::{
 
 const FILE: &str = "tests/foreign/lost.tsv";
 
-/// A kind of artifact that our own bundles hold: what it is called, and its paths below `nodes/NODE/`.
+/// The kinds of artifact in our own bundles: name, and paths below `nodes/NODE/`.
 const ARTIFACTS: &[(&str, &[&str])] = &[
     ("logs", &["journal/etcd.log", "journal/etcd.history.log", "journal/etcd.history-after.log"]),
     ("metrics", &["metrics/"]),
@@ -37,20 +36,20 @@ const ARTIFACTS: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// What became of a recording's diagnosis.
+/// How a form loses a recording's diagnosis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Lost {
     pub(super) shown: Shown,
-    /// The code that our own bundle has first.
+    /// The primary code from our own bundle.
     pub(super) code: String,
-    /// The artifacts that bring it back; `all` where it takes more than two of them.
+    /// The artifacts that restore the diagnosis, or `all` if more than two are needed.
     pub(super) wants: String,
 }
 
-/// By form and recording.
+/// Losses by form and recording.
 pub(super) type Losses = BTreeMap<(String, String), Lost>;
 
-/// The losses that are known.
+/// Reads the known losses from `lost.tsv`.
 pub(super) fn known() -> Losses {
     let text = fs::read_to_string(FILE).unwrap();
     let row = |line: &str| {
@@ -71,7 +70,7 @@ pub(super) fn write(losses: &Losses) {
     fs::write(FILE, text).unwrap();
 }
 
-/// The same by form and code, as the page has it.
+/// Groups losses by form and code, as the documentation page does.
 pub(super) fn by_code(losses: &Losses) -> Table {
     let mut table = Table::new();
     for ((form, _), lost) in losses {
@@ -80,13 +79,13 @@ pub(super) fn by_code(losses: &Losses) -> Table {
     table
 }
 
-/// Whether a text is a log of etcd: our own one takes its place, or lines would count twice.
+/// Whether a file is an etcd log. Our own log replaces it, so that lines do not count twice.
 fn is_log(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(bytes);
     ["\"caller\":\"", " I | ", " W | ", " C | "].iter().any(|words| text.contains(words)) || text.contains("etcd[")
 }
 
-/// The evidence of a form with artifacts of our own bundles beside it.
+/// Returns a form's files plus the named artifacts from our own bundle.
 fn with(recording: &Recording, flat: &Files, names: &[&str]) -> Files {
     let replaces_logs = names.contains(&"logs");
     let mut files: Files = flat.iter().filter(|(_, bytes)| !(replaces_logs && is_log(bytes))).cloned().collect();
@@ -109,7 +108,7 @@ pub(super) fn brings_back(recording: &Recording, native: &Answer, flat: &Files, 
     shown(native, &ask(&[with(recording, flat, &names)])) == Shown::Same
 }
 
-/// The fewest artifacts that bring the diagnosis back.
+/// Returns the smallest set of artifacts that restores the diagnosis.
 pub(super) fn wants(recording: &Recording, native: &Answer, flat: &Files) -> String {
     let names = || ARTIFACTS.iter().map(|(name, _)| (*name).to_owned());
     let pairs = || names().enumerate().flat_map(|(at, one)| names().skip(at + 1).map(move |other| format!("{one} + {other}")));

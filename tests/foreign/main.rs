@@ -1,4 +1,4 @@
-//! Other people's bundles: a recording in the form of another project gets the diagnosis that it gets in ours.
+//! Checks that a recording gets the same diagnosis in other projects' bundle formats as in ours.
 
 #![expect(clippy::disallowed_methods, reason = "recordings are read from `fixtures/`")]
 #![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "what fails here fails the test, with its place")]
@@ -49,7 +49,7 @@ fn diagnose(inputs: Vec<Files>) -> Diagnosis {
     analyze::analyze(&inputs, &Limits::default(), &EN).unwrap()
 }
 
-/// The findings that count: code, members, how often. Of a symptom that a cause accounts for it does not matter how many lines show it.
+/// Returns the code, members and count of each finding above info. The count is omitted for a symptom that a cause explains.
 fn told(diagnosis: &Diagnosis) -> BTreeSet<(String, Vec<String>, Option<u64>)> {
     let of = |f: &Finding| {
         let members = f.members.iter().map(|member| member.raw().to_owned()).collect();
@@ -58,7 +58,7 @@ fn told(diagnosis: &Diagnosis) -> BTreeSet<(String, Vec<String>, Option<u64>)> {
     diagnosis.findings.iter().filter(|finding| finding.severity > Severity::Info).map(of).collect()
 }
 
-/// How a form shows a recording. A further symptom that a cause accounts for makes it no other diagnosis.
+/// Compares a form's diagnosis with the native one. Additional symptoms that a cause explains do not count as a difference.
 fn shown(native: &Answer, form: &Answer) -> Shown {
     let is_same = native.primary == form.primary
         && native.also == form.also
@@ -73,12 +73,12 @@ fn shown(native: &Answer, form: &Answer) -> Shown {
     }
 }
 
-/// The same files, each in the folder of the node whose it is, as our own layout has it, under names that say nothing else.
+/// Moves the files into per-node folders as in our own layout, under names that do not reveal the form.
 fn plain(recording: &Recording, inputs: &[Files]) -> Files {
     let is_one_each = inputs.len() == recording.nodes.len();
     let mut all: Vec<_> =
         inputs.iter().enumerate().flat_map(|(at, input)| input.iter().map(move |(path, bytes)| (at, path, bytes))).collect();
-    // In the order in which the form's own paths are read.
+    // Keep the order in which the form's own paths are read.
     all.sort_by_key(|(at, path, _)| (*at, path.as_str()));
     let flat = |(n, (at, path, bytes)): (usize, (usize, &String, &Vec<u8>))| {
         let named = recording.nodes.iter().find(|node| path.contains(&node.name));
@@ -92,7 +92,7 @@ fn plain(recording: &Recording, inputs: &[Files]) -> Files {
     all.into_iter().enumerate().map(flat).collect()
 }
 
-/// What a form loses of a recording, or what is wrong with it. What brings it back is looked for where it is not known.
+/// Returns what a form loses of a recording, or an error. Searches for the missing artifacts unless `known` still applies.
 fn hold(recording: &Recording, native: &Answer, form: &Form, known: Option<&Lost>) -> Result<Option<Lost>, String> {
     let inputs = (form.make)(recording);
     if inputs.is_empty() {
@@ -118,10 +118,10 @@ fn hold(recording: &Recording, native: &Answer, form: &Form, known: Option<&Lost
     Ok(Some(Lost { shown, code, wants }))
 }
 
-/// A form, a recording, and what is lost of it there.
+/// The names of a form and a recording, and the result of checking them.
 type Held = ((String, String), Result<Option<Lost>, String>);
 
-/// Every so many recordings in each run; all of them, which takes minutes, where `ETCD_TRIAGE_ALL` is set.
+/// Each run checks every nth recording. `ETCD_TRIAGE_ALL` checks all of them, which takes minutes.
 const STEP: usize = 37;
 
 #[test]

@@ -1,5 +1,4 @@
-//! What all members logged, in one text, as stern, compose, pdsh, tail or a loop over hosts print it: each line or part names whose it is, so the
-//! findings are those of the logs apart.
+//! Tests the logs of all members in one text, as printed by stern, compose, pdsh, tail or a loop over hosts. Each line or section names its host, so the findings must equal those of the separate logs.
 
 use super::{
     asked::ask,
@@ -8,7 +7,7 @@ use super::{
     table::Shown,
 };
 
-/// A line, and on which host it was printed.
+/// A log line and the host that printed it.
 struct Line {
     host: String,
     moment: String,
@@ -21,7 +20,7 @@ fn lines(recording: &Recording) -> Vec<Line> {
         let journal = node.journal();
         let mut last = String::new();
         for logged in node.runs(&journal).iter().flatten() {
-            // Text has whole seconds: a line comes behind those that were written before it on the same host.
+            // Text logs have whole seconds, so keep each line after the earlier lines of its host.
             last = last.max(logged.moment());
             lines.push(Line { host: node.name.clone(), moment: last.clone(), text: logged.printed() });
         }
@@ -29,7 +28,7 @@ fn lines(recording: &Recording) -> Vec<Line> {
     lines
 }
 
-/// Puts a name before each line; the lines of all members come in the order of their time.
+/// Prefixes a line with its host. In these forms, the lines of all members are merged by time.
 type Named = fn(&Line) -> String;
 
 const NAMED: &[(&str, Named)] = &[
@@ -41,7 +40,7 @@ const NAMED: &[(&str, Named)] = &[
     ("grep", |line| format!("logs/{}.log:{}", line.host, line.text)),
 ];
 
-/// A line before what each member logged.
+/// Builds the heading that precedes a member's log.
 type Headed = fn(&str) -> String;
 
 const HEADED: &[(&str, Headed)] = &[
@@ -56,7 +55,7 @@ const HEADED: &[(&str, Headed)] = &[
 
 #[test]
 fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
-    // Every fifth recording, in which the forms take turns; all of them in all forms where the environment asks for it.
+    // By default, test every fifth recording and rotate through the forms. `ETCD_TRIAGE_ALL` tests every combination.
     let is_all = std::env::var_os("ETCD_TRIAGE_ALL").is_some();
     let step = if is_all { 1 } else { 5 };
     let mut turns = 0..;
@@ -82,7 +81,7 @@ fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
         for (form, text) in named.chain(headed).filter(is_due) {
             let together = ask(&[vec![("input".into(), text.into_bytes())]]);
             read += 1;
-            // A further symptom that a cause accounts for makes it no other diagnosis.
+            // Additional symptoms that a cause explains do not count as a difference.
             if shown(&apart, &together) != Shown::Same {
                 let less: Vec<_> = apart.told.difference(&together.told).collect();
                 let more: Vec<_> = together.told.difference(&apart.told).collect();

@@ -1,4 +1,4 @@
-//! The order of paths decides nothing: the same files under folders that turn the order around say the same.
+//! Checks that the order of paths does not affect the diagnosis.
 
 use std::{collections::BTreeSet, env, thread};
 
@@ -12,7 +12,7 @@ use super::{
     recordings,
 };
 
-/// All that a diagnosis says but for paths: the verdict, who is a member, and each finding with its members, counts and state.
+/// Summarizes a diagnosis without paths: the verdict, the members, and each finding with its members, count and state.
 fn said(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     let members =
@@ -26,7 +26,7 @@ fn said(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
     std::iter::once(verdict).chain(who).chain(findings.iter().map(of)).collect()
 }
 
-/// The files with a folder in front of each, so that what came first comes last: as a whole where they lie in the folders of bundles.
+/// Prefixes each path with a folder that reverses the sort order. Files of the same `group` move together.
 fn turned(files: &Files, group: fn(&str) -> &str) -> Files {
     let mut groups: Vec<&str> = files.iter().map(|(path, _)| group(path)).collect();
     groups.sort_unstable();
@@ -35,14 +35,14 @@ fn turned(files: &Files, group: fn(&str) -> &str) -> Files {
     files.iter().map(|(path, bytes)| (format!("{:04}/{path}", place(path)), bytes.clone())).collect()
 }
 
-/// What a node is called instead: the first one becomes the last.
+/// Returns a node name that reverses the sort order of the nodes.
 fn other_name(name: &str) -> String {
     let (before, letter) = name.split_at(name.len() - 1);
     let letter = u32::from('a') + u32::from('z') - u32::from(letter.chars().next().unwrap());
     format!("{before}{}", char::from_u32(letter).unwrap())
 }
 
-/// A text with another name in the place of a whole name: `etcd-e` also begins in `etcd-etcd-a`.
+/// Replaces `name` only where it is a whole name: `etcd-e` also occurs inside `etcd-etcd-a`.
 fn replaced(text: &str, name: &str, other: &str) -> String {
     let mut parts = text.split(name);
     let mut out = parts.next().unwrap().to_owned();
@@ -53,18 +53,18 @@ fn replaced(text: &str, name: &str, other: &str) -> String {
     out
 }
 
-/// Files in which `etcd-a` is called `etcd-z`, `etcd-b` `etcd-y`, in all paths and all texts.
+/// Renames `etcd-a` to `etcd-z`, `etcd-b` to `etcd-y` and so on, in all paths and contents.
 fn renamed(files: &Files, nodes: &[String]) -> Files {
     let others = |text: &str| nodes.iter().fold(text.to_owned(), |text, name| replaced(&text, name, &other_name(name)));
     files.iter().map(|(path, bytes)| (others(path), others(std::str::from_utf8(bytes).unwrap()).into_bytes())).collect()
 }
 
-/// The names as they were.
+/// Restores the original node names.
 fn named_back(line: &str, nodes: &[String]) -> String {
     nodes.iter().fold(line.to_owned(), |line, name| replaced(&line, &other_name(name), name))
 }
 
-/// What two diagnoses say otherwise.
+/// Returns the lines in which two summaries differ.
 fn differences(name: &str, one: &[String], other: &[String]) -> Vec<String> {
     let only = |mark: &'static str, these: &[String], those: &[String]| -> Vec<String> {
         these.iter().filter(|line| !those.contains(line)).map(|line| format!("{name}: {mark} {line}")).collect()

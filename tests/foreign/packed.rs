@@ -1,4 +1,4 @@
-//! Bundles as customers send them: several archives in one, which say what they say side by side.
+//! Checks that nested archives, as customers send them, give the same diagnosis as separate ones.
 
 use std::{
     fs,
@@ -21,7 +21,7 @@ use super::{
     told,
 };
 
-/// As Info-ZIP packs (`zip -r`): what is called `.zip` is stored as it is.
+/// Packs files like Info-ZIP's `zip -r`, which stores `.zip` files uncompressed.
 fn zip(files: &Files) -> Vec<u8> {
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, bytes) in files {
@@ -46,8 +46,7 @@ fn assert_same(one: &Diagnosis, apart: &Diagnosis, what: &str) {
     assert!(one.coverage.unread.is_empty(), "{what}: {:?}", one.coverage.unread);
 }
 
-/// The manager of rancher/support-bundle-kit (`pkg/manager/httpserver.go`) puts what a node sends to `nodes/NODE.zip`, and `zip -r` packs all
-/// (`pkg/manager/manager.go`); on the node `zip -r node_bundle.zip NODE` packed it (`hack/support-bundle-collector.sh`).
+/// In rancher/support-bundle-kit, each node runs `zip -r node_bundle.zip NODE` (`hack/support-bundle-collector.sh`). The manager stores that as `nodes/NODE.zip` (`pkg/manager/httpserver.go`) and packs everything with `zip -r` (`pkg/manager/manager.go`).
 #[test]
 fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -63,14 +62,14 @@ fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
         let whole = opened(&zip(&sent));
         assert_same(&whole, &diagnose(inputs.clone()), name);
         assert_eq!(whole.input.layout, "rancher-bundle");
-        // What only a node's own archive has counts: the kernel's log tells of processes that it killed.
+        // Evidence that is only in a node's archive counts: here, the OOM kills in the kernel log.
         let without = opened(&zip(&inputs[0]));
         let has_kernel = |diagnosis: &Diagnosis| told(diagnosis).iter().any(|(code, ..)| code == "mem.oom");
         assert_eq!((has_kernel(&whole), has_kernel(&without)), (name.contains("oom"), false), "{name}");
     }
 }
 
-/// What `dmesg -T` prints on a node: no line names the host.
+/// Returns the node's kernel log as `dmesg -T` prints it, without host names.
 fn dmesg(node: &Node) -> Vec<String> {
     let line = |line: &str| {
         let logged = logged(line)?;
@@ -79,13 +78,13 @@ fn dmesg(node: &Node) -> Vec<String> {
     node.stdout("journal/kernel.log").lines().filter_map(line).collect()
 }
 
-/// Whose etcd was killed for its memory.
+/// Returns the members of each OOM finding.
 fn killed(diagnosis: &Diagnosis) -> Vec<Vec<String>> {
     let found = diagnosis.findings.iter().filter(|finding| finding.code.to_string() == "mem.oom");
     found.map(|finding| finding.members.iter().map(|member| member.raw().to_owned()).collect()).collect()
 }
 
-/// What SUSE's supportconfig packs of a host: sections of commands in a few texts.
+/// Builds a SUSE supportconfig archive: a few text files with one section per command.
 fn supportconfig(node: &Node, top: &str) -> Vec<u8> {
     let header = "#==[ Command ]======================================#\n";
     let boot = format!("{header}# /usr/bin/dmesg -T\n{}\n\n{header}# /usr/bin/uptime\n", dmesg(node).join("\n"));
@@ -100,8 +99,7 @@ fn supportconfig(node: &Node, top: &str) -> Vec<u8> {
     xz.wait_with_output().unwrap().stdout
 }
 
-/// Harvester's collector (`hack/collector-harvester` of support-bundle-kit) puts it into the node's own archive: since v0.0.39 into `scc/`,
-/// before that into `logs/`.
+/// Harvester's collector (`hack/collector-harvester` of support-bundle-kit) puts a supportconfig into each node's archive: in `scc/` since v0.0.39, in `logs/` before.
 #[test]
 fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -127,7 +125,7 @@ fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
     }
 }
 
-/// support-bundle-kit's collector for Longhorn takes `dmesg -HTx`, kubelet's log and a list of processes: no line of them names the host.
+/// support-bundle-kit's Longhorn collector takes `dmesg -HTx`, the kubelet log and a process list, none of which names the host.
 #[test]
 fn the_archive_of_a_node_in_rancher_s_bundle_says_whose_its_files_are() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -144,7 +142,7 @@ fn the_archive_of_a_node_in_rancher_s_bundle_says_whose_its_files_are() {
     // Packed once more, as a part of a ticket.
     let ticket = vec![("ticket/supportbundle.zip".to_owned(), zip(&sent)), ("ticket/call.txt".to_owned(), b"hallo\n".to_vec())];
     assert_eq!(of(zip(&ticket)), [["etcd-b"]]);
-    // In another form a name is a name.
+    // Outside a Rancher bundle, the archive's name does not identify a host.
     let loose = sent.iter().filter(|(path, _)| path.contains("/nodes/") || path.contains("/logs/")).cloned().collect();
     assert_ne!(of(zip(&loose)), [["etcd-b"]]);
 }

@@ -1,4 +1,4 @@
-//! A recording as our own bundles hold it, and what other collectors would have seen on the same nodes at the same time.
+//! Reads a recording in our own bundle format, and derives what other collectors would have seen on the same nodes.
 
 use std::collections::BTreeMap;
 
@@ -27,14 +27,14 @@ pub(super) struct Recording {
 pub(super) struct Logged<'a> {
     /// Its date as journald has it, to the second: `2026-11-26T02:15:45`.
     pub(super) date: &'a str,
-    /// Program and number of its process.
+    /// The program name and process id.
     pub(super) process: &'a str,
-    /// What was printed.
+    /// The message.
     pub(super) text: &'a str,
 }
 
 impl Logged<'_> {
-    /// As a container of this etcd prints it: JSON as it is, older text behind the header that journald was given apart.
+    /// Returns the line as a container prints it: JSON unchanged, older text with the header that journald stores separately.
     pub(super) fn printed(&self) -> String {
         if self.text.starts_with('{') {
             return self.text.to_owned();
@@ -42,7 +42,7 @@ impl Logged<'_> {
         format!("{} {}.000000 I | etcdserver: {}", self.date.get(..10).unwrap(), self.date.get(11..).unwrap(), self.text)
     }
 
-    /// The moment as a container runtime writes it before each line.
+    /// Returns the timestamp that a container runtime puts before the line.
     pub(super) fn moment(&self) -> String {
         let ts = self.text.split_once("\"ts\":\"").and_then(|(_, rest)| rest.split('"').next()).filter(|ts| ts.ends_with('Z'));
         let (second, fraction) = ts.and_then(|ts| ts.trim_end_matches('Z').split_once('.')).unwrap_or((self.date, "0"));
@@ -64,7 +64,7 @@ impl Recording {
         Self { nodes: nodes.into_iter().map(|(name, files)| Node { name, files }).collect(), native }
     }
 
-    /// The node on which somebody asks the whole cluster: the first whose etcd lists the members.
+    /// Returns the node on which cluster-wide commands run: the first that has a member list.
     pub(super) fn asker(&self) -> Option<&Node> {
         self.nodes.iter().find(|node| node.stdout("etcdctl/member-list.json").contains("\"members\""))
     }
@@ -76,17 +76,17 @@ impl Node {
         self.files.get(path).map_or("", String::as_str)
     }
 
-    /// What a command printed, with `2>&1`.
+    /// Returns a command's output as with `2>&1`.
     pub(super) fn both(&self, path: &str) -> String {
         format!("{}{}", self.stdout(path), self.stdout(&format!("{path}.stderr")))
     }
 
-    /// The journal of etcd's unit, what was gathered of its history included.
+    /// Returns the journal of etcd's unit, including the collected history.
     pub(super) fn journal(&self) -> String {
         ["journal/etcd.history.log", "journal/etcd.log", "journal/etcd.history-after.log"].map(|path| self.stdout(path)).concat()
     }
 
-    /// What etcd itself printed in one run after the other.
+    /// Returns etcd's own lines, grouped by process.
     pub(super) fn runs<'a>(&self, journal: &'a str) -> Vec<Vec<Logged<'a>>> {
         let mut runs: Vec<Vec<Logged<'a>>> = Vec::new();
         for logged in journal.lines().filter_map(logged).filter(|logged| logged.process.starts_with("etcd[")) {
@@ -107,7 +107,7 @@ impl Node {
     }
 }
 
-/// Lines as a container's log holds them.
+/// Formats lines as a container log.
 pub(super) fn print(lines: &[Logged<'_>], stamped: bool) -> String {
     let line = |logged: &Logged<'_>| match stamped {
         true => format!("{} {}\n", logged.moment(), logged.printed()),
@@ -116,7 +116,7 @@ pub(super) fn print(lines: &[Logged<'_>], stamped: bool) -> String {
     lines.iter().map(line).collect()
 }
 
-/// A line of the journal in journalctl's `short-iso`.
+/// Parses a journal line in journalctl's `short-iso` format.
 pub(super) fn logged(line: &str) -> Option<Logged<'_>> {
     let (date, rest) = line.split_once("+0000 ")?;
     let (process, text) = rest.split_once(' ')?.1.split_once(": ")?;

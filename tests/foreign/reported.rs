@@ -1,5 +1,4 @@
-//! What the whole program reports of counts, times and durations of a must-gather's members, against jq and against the numbers from which
-//! the durations were printed.
+//! Checks the counts, times and durations reported for a must-gather against jq, and against the numbers from which the durations were printed.
 
 use std::{
     fs,
@@ -14,7 +13,7 @@ use super::{
     jq::jq,
 };
 
-/// A message whose finding tells count, first and last time, and the longest duration.
+/// A message whose finding reports the count, first and last time, and longest duration.
 const SLOW: (&str, &str, &str) = ("wal-slow-fdatasync", "slow fdatasync", r#""took":"TOOK","expected-duration":"1s""#);
 
 /// Other lines, which must not count.
@@ -43,17 +42,17 @@ const FORMS: [(u64, &str); 16] = [
     (362_462_500_000_000, "100h41m2.5s"),
 ];
 
-/// The other ways in which µ is written: by Go when it parses, and by keyboards and pages.
+/// The spellings of microseconds: as Go prints it, in ASCII, and with the Greek letter.
 const MICRO: [&str; 3] = ["µs", "us", "μs"];
 
 const MEMBERS: [&str; 3] = ["m-0", "m-1", "m-2"];
 
-/// Where a must-gather has the log of a member.
+/// Returns the path of a member's log in a must-gather.
 fn log_of(member: &str) -> String {
     format!("mg/ns/namespaces/openshift-etcd/pods/etcd-{member}/etcd/etcd/logs/current.log")
 }
 
-/// The log of a member: so many slow syncs among other lines, the longest of which is this duration.
+/// Builds a log with slow fsyncs among other lines. The longest fsync takes `most` nanoseconds.
 fn log(random: &mut Seeded, most: u64, micro: &str) -> String {
     let chance = 3 + random.below(20);
     let slow: Vec<u64> = (0..1200).filter(|_| random.below(chance) == 0).collect();
@@ -68,13 +67,13 @@ fn log(random: &mut Seeded, most: u64, micro: &str) -> String {
     text
 }
 
-/// What the program says of each of these inputs.
+/// Returns the program's output for each input.
 fn analyzed(inputs: &[PathBuf]) -> Vec<Value> {
     let output = Command::new(crate::program::program()).args(["analyze", "--each"]).args(inputs).output().unwrap();
     String::from_utf8(output.stdout).unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
-/// Count, and the seconds of the first and the last line, as jq has them.
+/// Returns the count and the first and last timestamps, computed by jq.
 fn by_jq(file: &Path) -> Value {
     let all = r#"[inputs | sub("^[^{]*"; "") | fromjson? | select(.msg == $msg) | .ts[0:19]]"#;
     jq(file, &format!("{all} | {{count: length, first: min, last: max}}"), SLOW.1)

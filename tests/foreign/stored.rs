@@ -30,7 +30,7 @@ fn form(name: &str) -> &'static Form {
     FORMS.iter().find(|form| form.name == name).unwrap()
 }
 
-/// What a customer sent, unpacked side by side where it is several archives.
+/// Converts a recording to a form. Several archives are unpacked side by side.
 fn made(form: &Form, recording: &str) -> Files {
     let recording = Recording::read(recording);
     let inputs = (form.make)(&recording);
@@ -45,7 +45,7 @@ fn made(form: &Form, recording: &str) -> Files {
     files
 }
 
-/// A tar of them, in which nothing depends on when and where it was made.
+/// Packs files into a reproducible tar.gz.
 fn packed(files: &Files) -> Vec<u8> {
     let gz = flate2::GzBuilder::new().mtime(0).write(Vec::new(), flate2::Compression::best());
     let mut tar = tar::Builder::new(gz);
@@ -66,7 +66,7 @@ fn provenance(name: &str, form: &str, recording: &str) -> String {
     )
 }
 
-/// Writes the stored inputs anew, where that is asked for; `verify --bless` then writes what is expected of them.
+/// Rewrites a stored input. `verify --bless` then updates its expected result.
 fn write(name: &str, form: &str, recording: &str, files: &Files) {
     let folder = Path::new("fixtures").join(name);
     fs::create_dir_all(&folder).unwrap();
@@ -121,6 +121,6 @@ fn the_coverage_says_what_a_form_never_holds_and_what_to_ask_for() {
     assert!(alone.starts_with("must-gather bundles do not hold: "));
     assert!(gaps(&["cluster-info-wal-not-found-3.5.1"]).contains("`etcdctl endpoint health --cluster`"));
     assert!(!gaps(&["sosreport-wal-hole-3.5.30"]).contains("other nodes"), "all three are there");
-    // What our own bundle of the same cluster brings is not asked for.
+    // The report does not ask for anything that our own bundle of the cluster supplies.
     assert_eq!(gaps(&["must-gather-partition-3.5.30", "lab-partition-3.5.30"]), "");
 }

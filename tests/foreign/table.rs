@@ -1,4 +1,4 @@
-//! The table of `docs/foreign-bundles.md`: which diagnoses each form does not show, and which it shows with other numbers or companions.
+//! Reads and writes the table in `docs/foreign-bundles.md`: the diagnoses that each form misses, or shows with other counts or findings.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -8,7 +8,7 @@ use std::{
 const PAGE: &str = "docs/foreign-bundles.md";
 const HEADER: &str = "| form | not shown | shown with other members, counts or companions |\n| --- | --- | --- |\n";
 
-/// How a form shows what a recording shows in our own bundle.
+/// How a form's diagnosis compares with that of our own bundle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Shown {
     Same,
@@ -19,7 +19,7 @@ pub(super) enum Shown {
 /// Codes by form, and by how they are shown.
 pub(super) type Table = BTreeMap<String, BTreeMap<Shown, BTreeSet<String>>>;
 
-/// What the page says.
+/// Reads the table from the page.
 pub(super) fn of_page() -> Table {
     let page = fs::read_to_string(PAGE).unwrap();
     let (_, behind) = page.split_once(HEADER).expect("the page has the table");
@@ -32,7 +32,7 @@ pub(super) fn of_page() -> Table {
     behind.lines().take_while(|line| line.starts_with('|')).map(row).collect()
 }
 
-/// Puts what was found into the page.
+/// Writes the table to the page.
 pub(super) fn write(found: &Table, forms: &[&str]) {
     let page = fs::read_to_string(PAGE).unwrap();
     let (before, behind) = page.split_once(HEADER).unwrap();

@@ -1,5 +1,4 @@
-//! What is known to go wrong with other people's bundles: answers that hold nothing, errors in the place of answers, clusters in pieces,
-//! containers that were started anew, and size.
+//! Tests known pitfalls of other projects' bundles: empty output, errors in place of output, partial clusters, restarted containers, and size.
 
 use std::{fs, process::Command};
 
@@ -66,7 +65,7 @@ fn must_gathers_of_one_cluster_are_one_evidence_and_a_bundle_takes_an_extra_log(
     let recording = Recording::read("lab-partition-3.5.30");
     let whole = must_gather(&recording).remove(0);
     let expected = diagnose(vec![whole.clone()]);
-    // Three, each of which reached one node's logs; the answers are in the first.
+    // Three must-gathers, each with one node's logs. The first also has the etcdctl output.
     let part = |n: usize| -> Files {
         let name = &recording.nodes[n].name;
         let is_its = |path: &str| path.contains(&format!("pods/etcd-{name}/")) || n == 0 && path.contains("etcd_info/");
@@ -76,7 +75,7 @@ fn must_gathers_of_one_cluster_are_one_evidence_and_a_bundle_takes_an_extra_log(
     assert_eq!(merged.verdict.primary, expected.verdict.primary);
     assert_eq!(told(&merged), told(&expected));
     assert_eq!(merged.members.len(), expected.members.len());
-    // One that was gathered twice counts once.
+    // A duplicate must-gather counts once.
     let twice = diagnose(vec![whole.clone(), whole]);
     assert_eq!(told(&twice), told(&expected));
     // Our own bundle of two nodes, and the third one's log.
@@ -113,7 +112,7 @@ fn what_somebody_took_out_of_a_log_counts_once_and_a_log_of_another_time_counts_
     }
     let both = with(&|path| path.replace(".log", ".2.log"), &|text| text.replace("T02:", "T03:"));
     assert_ne!(told(&both), told(&alone));
-    // Of one log, under a name that tells nothing: it counts for itself only where a line is another one.
+    // An excerpt under an uninformative name counts separately only if its lines differ.
     let nameless = |text: &str| {
         let more = [("errors.txt".to_owned(), text.as_bytes().to_vec())];
         diagnose(vec![files.iter().cloned().chain(more).collect()])
@@ -123,7 +122,7 @@ fn what_somebody_took_out_of_a_log_counts_once_and_a_log_of_another_time_counts_
     assert_ne!(told(&nameless(&text.replace("T02:15", "T02:16"))), told(&alone));
 }
 
-/// A start that went well, five minutes later.
+/// Returns the log of a successful start, five minutes after `BEFORE`.
 fn present() -> String {
     let recording = Recording::read("lab-partition-3.5.30");
     let node = recording.nodes.iter().find(|node| node.name == "etcd-c").unwrap();
@@ -158,7 +157,7 @@ fn what_a_container_s_run_before_says_of_its_end_is_over_once_it_runs_again() {
         let found: Vec<_> = got.findings.iter().filter(|f| f.code.to_string() == "config.port-in-use").collect();
         assert!(!found.is_empty() && found.iter().all(|finding| finding.state == State::Recovered), "{before}: {found:?}");
     }
-    // Without a later run, and in the log of somebody else, it is not over.
+    // The failure stays active without a later run, or if the later run belongs to another member.
     let alone = diagnose(vec![vec![("etcd-0.previous.log".into(), BEFORE.into())]]);
     let apart =
         diagnose(vec![vec![("etcd-0.previous.log".into(), BEFORE.into()), ("etcd-1.log".into(), present().into_bytes())]]);
@@ -167,7 +166,7 @@ fn what_a_container_s_run_before_says_of_its_end_is_over_once_it_runs_again() {
     }
 }
 
-/// Kilobytes that a process held at most, as the shell that waited for it is told.
+/// Returns the peak memory in kB of analyzing `input`, polled from `/proc` by a shell.
 fn peak_kilobytes(input: &std::path::Path) -> u64 {
     let script = "\"$1\" analyze --format json --fail-on never \"$2\" >/dev/null & pid=$!; peak=0; \
                   while kill -0 $pid 2>/dev/null; do \

@@ -1,4 +1,4 @@
-//! A cluster of real etcd, a member a node.
+//! A cluster of real etcd processes, one member per node.
 
 use std::{
     env, fs,
@@ -20,12 +20,12 @@ use crate::{
     unit::Unit,
 };
 
-/// How long a cluster may take until it is as a test wants it.
+/// The maximum time to wait for a cluster condition.
 const LIMIT: Duration = Duration::from_secs(45);
-/// Between two looks at a condition.
+/// The interval between checks of a condition.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// Where the packaged units keep their data.
+/// The data directory of the packaged units.
 pub(crate) const DATA: &str = "/var/lib/etcd";
 const PKI: &str = "/etc/etcd/pki";
 
@@ -38,10 +38,10 @@ pub(crate) struct Member {
 
 /// Members, their network, and the clients' host.
 pub(crate) struct Cluster {
-    /// Before the network, whose bridge carries their cables.
+    /// Declared before `network` so that the members are dropped before their bridge.
     pub(crate) members: Vec<Member>,
     network: Network,
-    /// Who signed the certificates.
+    /// The CA that signed the certificates.
     authority: Option<Authority>,
     plan: Plan,
 }
@@ -52,7 +52,7 @@ pub(crate) fn unpacked() -> PathBuf {
         .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"), PathBuf::from)
 }
 
-/// Where the programs of a version lie.
+/// Returns the folder with the binaries of an etcd version.
 pub(crate) fn programs(version: &str) -> PathBuf {
     let unpacked = unpacked();
     let programs = unpacked.join(version);
@@ -102,13 +102,13 @@ impl Cluster {
         ('a'..='z').nth(index).map(|letter| format!("etcd-{letter}")).expect("few members")
     }
 
-    /// Where other members reach this one.
+    /// Returns a member's peer URL.
     pub(crate) fn peer_url(&self, index: usize) -> String {
         let host = if self.plan.by_name { Self::name(index) } else { self.network.address(index).to_string() };
         format!("{}://{host}:2380", self.scheme())
     }
 
-    /// `--initial-cluster` of so many members.
+    /// Returns `--initial-cluster` for the first `members` members.
     pub(crate) fn initial(&self, members: usize) -> String {
         (0..members).map(|i| format!("{}={}", Self::name(i), self.peer_url(i))).collect::<Vec<_>>().join(",")
     }
@@ -163,7 +163,7 @@ impl Cluster {
         self.network.client()
     }
 
-    /// What the cluster is made of.
+    /// Returns the cluster's configuration.
     pub(crate) fn plan(&self) -> Plan {
         self.plan
     }
@@ -177,7 +177,7 @@ impl Cluster {
         }
     }
 
-    /// Gives a member another certificate: of the cluster's authority, or of a foreign one.
+    /// Gives a member a new certificate, from the cluster's CA or from an unrelated one.
     pub(crate) fn recertify(&self, who: usize, foreign: bool, validity: Validity) {
         let other = foreign.then(|| Authority::new("etcd-ca"));
         let authority = other.as_ref().or(self.authority.as_ref()).expect("a cluster with TLS");
@@ -185,7 +185,7 @@ impl Cluster {
         store(node, &authority.issue(node.name(), node.address(), validity));
     }
 
-    /// Gives a member a certificate for peers, of the cluster's authority, that names another host.
+    /// Gives a member a peer certificate from the cluster's CA that names another host.
     pub(crate) fn mistake(&self, who: usize, name: &str, address: Ipv4Addr) {
         let authority = self.authority.as_ref().expect("a cluster with TLS");
         let pair = authority.issue_without_loopback(name, address);
@@ -193,7 +193,7 @@ impl Cluster {
         self.members[who].node.write(&format!("{PKI}/peer.key"), &pair.key);
     }
 
-    /// Puts the programs of another version in the place of a member's.
+    /// Replaces a member's binaries with those of another version.
     pub(crate) fn exchange(&self, who: usize, version: &str) {
         for program in ["etcd", "etcdctl"] {
             let binary = fs::read(programs(version).join(program)).expect("a program of etcd can be read");
@@ -201,13 +201,13 @@ impl Cluster {
         }
     }
 
-    /// The member's clients' URL, as other hosts reach it.
+    /// Returns the member's client URL, as other hosts reach it.
     pub(crate) fn url(&self, who: usize) -> String {
         let member = &self.members[who];
         format!("{}://{}:2379", member.scheme, member.node.address())
     }
 
-    /// Whether the member, asked over the network, says that it is healthy.
+    /// Whether the member's `/health` reports healthy over the network.
     pub(crate) fn healthy(&self, who: usize) -> bool {
         let url = format!("{}/health", self.url(who));
         let argv = [&["curl", "-s", "--max-time", "3"], self.curl_tls(), &[&url]].concat();
@@ -215,7 +215,7 @@ impl Cluster {
         String::from_utf8_lossy(&output.stdout).replace(' ', "").contains("\"health\":\"true\"")
     }
 
-    /// What curl needs besides, on any node of the cluster.
+    /// Returns the TLS flags that curl needs on any node of the cluster.
     pub(crate) fn curl_tls(&self) -> &'static [&'static str] {
         if self.plan.tls {
             &["--cacert", "/etc/etcd/pki/ca.crt", "--cert", "/etc/etcd/pki/etcd.crt", "--key", "/etc/etcd/pki/etcd.key"]
@@ -239,12 +239,12 @@ impl Cluster {
         self.await_lines(who, words, 1);
     }
 
-    /// Waits until so many lines of the member's journal hold `words`.
+    /// Waits until at least `least` lines of the member's journal contain `words`.
     pub(crate) fn await_lines(&self, who: usize, words: &str, least: usize) {
         self.await_that(words, || self.members[who].node.journal().count(words) >= least);
     }
 
-    /// Waits for a condition; fails with the ends of all journals where it does not come.
+    /// Waits for a condition. On timeout, fails with the last lines of every journal.
     pub(crate) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
         let until = Instant::now() + LIMIT;
         while !holds() {
@@ -275,7 +275,7 @@ impl Cluster {
         self.members[who].node.run(&[&["etcdctl"], arguments].concat(), &environment)
     }
 
-    /// Which member leads.
+    /// Returns the index of the leader.
     pub(crate) fn leader(&self) -> usize {
         let leads = |who: usize| {
             // The etcdctl of 2.3 has no such command.
@@ -298,7 +298,7 @@ fn store(node: &Node, pair: &Pair) {
     node.write(&format!("{PKI}/etcd.key"), &pair.key);
 }
 
-/// Command line and environment that carry the settings.
+/// Returns the command line and environment that pass the settings to etcd.
 fn told(plan: Plan, settings: &[(String, String)]) -> (Vec<String>, Vec<(String, String)>) {
     let program = "/usr/local/bin/etcd".to_owned();
     match plan.settings {

@@ -1,4 +1,4 @@
-//! Numbers that follow from a seed, so that a recording can be made again.
+//! Seeded random numbers, so that a recording can be reproduced.
 
 /// SplitMix64: <https://prng.di.unimi.it/splitmix64.c>.
 pub(crate) struct Dice(u64);
@@ -21,7 +21,7 @@ impl Dice {
         low + self.roll() % (high - low + 1)
     }
 
-    /// One of the first `count` numbers, from 0 on.
+    /// Returns a random index below `count`.
     pub(crate) fn index(&mut self, count: usize) -> usize {
         let count = u64::try_from(count).expect("a count fits");
         usize::try_from(self.roll() % count).expect("an index fits")

@@ -1,4 +1,4 @@
-//! Hashes of the members' data while writes come in: all are asked at one revision, by the program and by the script.
+//! Checks that the program and the script hash all members' data at the same revision while writes continue.
 
 use std::io::Read;
 
@@ -19,7 +19,7 @@ use crate::{
 /// Writes without a pause, to all members.
 const WRITES: Load = Load { batch: 20, pause_ms: 0, value_bytes: 60 };
 
-/// What etcdctl said of the hashes.
+/// Returns the output of `etcdctl endpoint hashkv` from a bundle.
 fn answer(bundle: &[u8]) -> Value {
     let mut archive = tar::Archive::new(flate2::read::MultiGzDecoder::new(bundle));
     let entries = archive.entries().expect("an archive").map(|entry| entry.expect("a whole entry"));
@@ -30,7 +30,7 @@ fn answer(bundle: &[u8]) -> Value {
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// The bundle holds hashes of all members at one revision, while each member was at a later one when it answered.
+/// Asserts that all members were hashed at one revision, although each had already moved past it.
 #[track_caller]
 fn assert_at_one_revision(bundle: &[u8]) {
     let manifest = manifest(bundle);
@@ -67,7 +67,7 @@ fn told_under_writes(version: &'static str, seed: u64, collect: Collect) {
     assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{diagnosis:#}");
     drop(writing);
 
-    // One value is another one below etcd: each member is well by itself.
+    // Change one value in the database file. Each member still looks healthy on its own.
     cluster.members[2].unit.stop();
     damage::change_value(&cluster, 2, "one-hundred-and-eleven", "two-hundred-and-twelve");
     cluster.members[2].unit.start();

@@ -1,4 +1,4 @@
-//! Images of disks: an ext4 in a file, which a node mounts by way of a loop device.
+//! Disk images: an ext4 in a file, which a node mounts through a loop device.
 
 use std::{
     fs::{self, File},
@@ -9,25 +9,24 @@ use std::{
 
 use crate::{plan::Disk, program::must, record};
 
-/// Memory under a frail disk: the log's files are reserved and take next to nothing, so this is enough for a while.
+/// The memory that backs a frail disk. WAL files are preallocated and use almost none, so this lasts a while.
 const FRAIL_MIB: u64 = 96;
 
-/// What a file in memory takes beside its content.
+/// The overhead in MiB of an in-memory image beyond its content.
 const FOR_THE_FILE_SYSTEM: u64 = 16;
 
-/// The image until it is mounted.
+/// A disk image that is not mounted yet.
 pub(crate) struct Image {
     pub(crate) path: PathBuf,
-    /// Of a disk in memory: the folder that it lies in, and a file beside it that can take the rest of that memory.
+    /// For an in-memory disk: its tmpfs folder, and a file that can use up the remaining memory.
     beside: Option<(PathBuf, File)>,
 }
 
-/// Takes what a frail disk's writes would need.
+/// A file that can use up the memory that a frail disk needs for writes.
 pub(crate) struct Ballast(File);
 
 impl Image {
-    /// An empty ext4. It is sparse, and lies in memory: what else writes to this machine's disk would be taken for etcd's trouble. A recording
-    /// is to show how long syncs take, so its sound disks lie in the build folder.
+    /// Creates an empty, sparse ext4 image. It is kept in memory, so that other writes on this machine do not look like an etcd problem. Recordings must show real fsync times, so their healthy disks are in the build folder.
     pub(crate) fn new(mib: u64, disk: Disk) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
         let name = format!("disk-{}-{}.img", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
@@ -42,7 +41,7 @@ impl Image {
         Self { path, beside }
     }
 
-    /// Once it is mounted the loop device keeps it; so nothing is left over, whatever happens.
+    /// Unlinks the mounted image. The loop device keeps it alive, and nothing is left behind however the test ends.
     pub(crate) fn unlink(self) -> Option<Ballast> {
         fs::remove_file(&self.path).expect("the image of a disk can be unlinked");
         let (folder, ballast) = self.beside?;
@@ -52,18 +51,18 @@ impl Image {
     }
 }
 
-/// A place for the image in a file system of its own, of so much memory at most; with the file that can take the rest of it.
+/// Mounts a tmpfs of `mib` MiB for the image. Returns the image path, and the folder with its ballast file.
 fn in_memory(path: &Path, mib: u64) -> (PathBuf, Option<(PathBuf, File)>) {
     let folder = path.with_extension("memory");
     fs::create_dir_all(&folder).expect("a folder can be made in the build folder");
     must(&["mount", "-t", "tmpfs", "-o", &format!("size={mib}m"), "disk", &folder.to_string_lossy()], Vec::new());
     let ballast = File::create(folder.join("ballast")).expect("a file in memory can be made");
-    // Once the folder is gone, the loop device knows the image by this name alone.
+    // After the folder is removed, only this file name identifies the loop device.
     (folder.join(path.file_name().expect("an image has a name")), Some((folder, ballast)))
 }
 
 impl Ballast {
-    /// Takes all that is left.
+    /// Uses up all remaining memory of the tmpfs.
     pub(crate) fn fill(&self) {
         let piece = vec![1; 1 << 16];
         while (&self.0).write_all(&piece).is_ok() {}

@@ -1,4 +1,4 @@
-//! A node's journal: what journald would have written of a unit, in journald's own file format.
+//! A node's journal: the entries that journald would have written for the unit, in its own file format.
 
 use std::{
     fmt::Write as _,
@@ -13,7 +13,7 @@ use std::{
 /// The unit that etcd runs as.
 pub(crate) const UNIT: &str = "etcd.service";
 
-/// Who a node is, to journald.
+/// A node's identity in the journal.
 pub(crate) struct Host {
     pub(crate) name: String,
     /// 32 hex digits.
@@ -44,7 +44,7 @@ pub(crate) fn now_us() -> u64 {
 
 impl Journal {
     pub(crate) fn new(host: Host) -> Self {
-        // As `/proc/uptime` in the node tells.
+        // Must agree with `/proc/uptime` in the node.
         let uptime = fs::read_to_string("/proc/uptime").expect("the kernel tells its uptime");
         let seconds = uptime.split('.').next().and_then(|text| text.parse::<u64>().ok()).expect("the uptime is a number");
         Self {
@@ -74,11 +74,9 @@ impl Journal {
         self.entries().push(Entry { at_us, fields });
     }
 
-    /// A line that etcd printed at `at_us`, as journald stores it.
+    /// Records a line that etcd printed at `at_us`, as journald would store it.
     ///
-    /// etcd's older logger, once it finds that systemd is its parent, hands message, level and package over by themselves
-    /// (`init.go` and `journald_formatter.go` of capnslog, in github.com/coreos/pkg); here it finds no systemd and prints them,
-    /// so they are taken apart.
+    /// Under systemd, capnslog sends message, level and package as separate fields (`init.go` and `journald_formatter.go` in github.com/coreos/pkg). The lab has no systemd, so the printed line is split here.
     pub(crate) fn printed(&self, at_us: u64, pid: u32, line: &str) {
         let mut fields = match handed_over(line) {
             Some((priority, package, message)) => vec![
@@ -124,7 +122,7 @@ impl Journal {
         self.kernel_at(now_us(), priority, message);
     }
 
-    /// A line that the kernel said so many microseconds after this machine's start.
+    /// Records a kernel line with a timestamp in microseconds since this machine booted.
     pub(crate) fn kernel_since_boot(&self, since_us: u64, priority: u8, message: &str) {
         self.kernel_at(self.booted_us + since_us, priority, message);
     }
@@ -173,7 +171,7 @@ impl Journal {
             out.extend(head.as_bytes());
             for (key, value) in &entry.fields {
                 out.extend(key.as_bytes());
-                // A value with other control characters than tabs is told by its length.
+                // A value with control characters other than tabs uses the length-prefixed form.
                 if value.bytes().any(|byte| byte < b' ' && byte != b'\t') {
                     out.push(b'\n');
                     out.extend(u64::try_from(value.len()).expect("a length fits").to_le_bytes());

@@ -1,4 +1,4 @@
-//! `collect` on real clusters, and its bundle on another machine.
+//! Runs `collect` on real clusters and analyzes the bundle in isolation.
 
 use std::{fs, path::Path, process::Output, time::Instant};
 
@@ -15,7 +15,7 @@ use crate::{
     record::{self, PROGRAM, bring_program, named, program as binary, run_collect},
 };
 
-/// The diagnosis of a bundle on a machine that has nothing else: an empty root and no network.
+/// Analyzes a bundle in an empty chroot without a network.
 pub(crate) fn elsewhere(bundle: &[u8]) -> (Value, Vec<u8>) {
     let root = TempDir::new().expect("a folder can be made");
     fs::copy(binary(), root.path().join("etcd-triage")).expect("the program can be copied");
@@ -43,7 +43,7 @@ fn stdout(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Starts a cluster whose members want certificates of clients, lets it work, and gathers on one node: the verdict is the same here and elsewhere.
+/// Starts a cluster that requires client certificates and collects on one node. The diagnosis must be the same on the node and in isolation.
 fn healthy_cluster_is_told_alike(plan: Plan) {
     let cluster = Cluster::start(plan, &mut Dice::new(21));
     cluster.await_all();
@@ -56,14 +56,14 @@ fn healthy_cluster_is_told_alike(plan: Plan) {
     assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{diagnosis:#}");
     let id = diagnosis["id"].as_str().expect("an id");
     assert!(stdout(&output).contains(id), "{id} is not in: {told}");
-    // In the node itself, as JSON: the same bytes.
+    // Analyzing on the node itself gives byte-identical JSON.
     let name = node.shell("ls /tmp/evidence").trim().to_owned();
     let here = node.run(&["/tmp/etcd-triage", "analyze", "--format", "json", &format!("/tmp/evidence/{name}")], &[]);
     assert_eq!(here.stdout, bytes, "the same bytes on both sides");
     let members = diagnosis["members"].as_array().expect("members");
     let names: Vec<&str> = members.iter().filter_map(|member| member["key"].as_str()).collect();
     assert_eq!(names, ["etcd-a", "etcd-b", "etcd-c"]);
-    // API version 2 is asked of old ones alone.
+    // The v2 API is queried only on old versions.
     let is_old = plan.version.starts_with("3.3");
     let expected = if is_old { "collected" } else { "skipped" };
     assert_eq!(state(&manifest(&bundle), "etcdctl/cluster-health.txt"), expected);
@@ -95,13 +95,13 @@ fn healthy_clusters_of_later_3_5_with_tls_are_told_alike_on_both_sides() {
     }
 }
 
-/// Requests of a collection on a cluster of three: each of the nine runs of etcdctl asks once, or asks for the members and then each of them.
+/// The request limit for a collection on three members. Each of the nine etcdctl runs sends one request, or lists the members and queries each.
 const MOST_REQUESTS: f64 = 20.0;
 
 /// Raft entries of a collection on a cluster of three, as `docs/collecting.md` states them.
 const MOST_RAFT_ENTRIES: f64 = 5.0;
 
-/// Requests by gRPC that all members have answered, by their own count.
+/// Returns the total number of gRPC requests handled by all members, from their metrics.
 fn requests(cluster: &Cluster) -> f64 {
     let answered = |text: &str| -> f64 {
         let lines = text.lines().filter(|line| line.starts_with("grpc_server_handled_total"));
@@ -120,7 +120,7 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
     let cluster = Cluster::start(Plan::of("3.5.16"), &mut Dice::new(25));
     cluster.await_all();
     let node = &cluster.members[1].node;
-    // A log of 20 MiB beside what etcd wrote itself.
+    // Add a 20 MiB log file to etcd's own output.
     node.shell("mkdir -p /var/log/etcd; yes '2026-11-22T10:00:01Z db-1 etcd[9]: applying entries took a while, and this line is as long as most' | head -c 20971520 >/var/log/etcd/etcd.log");
     node.store_journal();
     let ask = format!(
@@ -170,7 +170,7 @@ fn with_two_of_three_members_dead_there_is_a_bundle_within_the_deadline_and_ever
     assert!(stdout(&output).contains(diagnosis["id"].as_str().expect("an id")));
 }
 
-/// Whether a cluster that is well is called that, or nothing is said of it.
+/// Whether the verdict is healthy or absent.
 fn is_no_accusation(diagnosis: &Value) -> bool {
     matches!(diagnosis["verdict"]["primary"].as_str(), None | Some("healthy"))
 }
@@ -182,7 +182,7 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
     cluster.await_all();
     let node = &cluster.members[0].node;
     node.store_journal();
-    // Empty and not executable, as if it were not there.
+    // Make the tools empty and not executable, as if they were not installed.
     let mask = |tools: &[&str]| {
         let files =
             tools.iter().map(|tool| format!("$(command -v {tool}) /usr/bin/{tool} /bin/{tool}")).collect::<Vec<_>>().join(" ");
@@ -212,7 +212,7 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
         assert!(is_no_accusation(&diagnosis), "without {tool}: {diagnosis:#}");
         node.shell(&unmask);
     }
-    // Without all of them the host still tells of itself, and nobody is accused.
+    // Without any of the tools, host data is still collected and no fault is diagnosed.
     let unmask = mask(&["curl", "wget", "etcdctl", "journalctl"]);
     let (output, bundle) = run_collect(node, &["--interval", "0s"]);
     node.shell(&unmask);
@@ -224,7 +224,7 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
     assert_eq!((state(&rows, "host/data-dir.txt"), state(&rows, "host/etcd-cmdline.txt")), ("collected", "collected"));
     let (diagnosis, _) = elsewhere(&bundle);
     assert!(is_no_accusation(&diagnosis), "{diagnosis:#}");
-    // It accepts connections, and never answers.
+    // A stopped etcd accepts connections but never responds.
     node.shell("kill -STOP $(pidof etcd)");
     let begun = Instant::now();
     let (output, bundle) =
@@ -233,14 +233,14 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
     assert!(begun.elapsed().as_secs() < 45, "{:?}", begun.elapsed());
     assert_eq!(output.status.code(), Some(3), "{}", stdout(&output));
     let manifest = manifest(&bundle);
-    // The version was asked for and did not come, so the first sample would only have waited.
+    // The version request failed, so the first metrics sample was skipped instead of timing out too.
     assert_eq!((state(&manifest, "http/version.json"), state(&manifest, "metrics/1.prom")), ("failed", "timed out"));
     assert_eq!(state(&manifest, "journal/etcd.log"), "collected");
     let rows = manifest["rows"].as_array().expect("rows");
     assert!(rows.iter().all(|row| row["state"].is_string()), "{manifest:#}");
 }
 
-/// Runs `collect` in a node by a line of its shell; what it said, and its bundle.
+/// Runs `collect` on a node through its shell, prefixed by `before`. Returns the output and the bundle.
 fn collect_by_shell(node: &Node, before: &str) -> (String, Vec<u8>) {
     bring_program(node);
     let folder = node.shell("d=$(mktemp -d); chmod 0777 $d; echo $d").trim().to_owned();
@@ -287,8 +287,7 @@ fn with_authentication_on_what_needs_no_name_is_there_and_with_a_name_all_is() {
     assert_eq!(elsewhere(&bundle).0["verdict"]["primary"], "healthy", "{told}");
 }
 
-/// Codes, states and members' number of the findings, and the verdict: what two recordings of one fault share. Where this machine was too busy for etcd the
-/// program rightly says so; then that is the verdict, and no part of what they share.
+/// Returns what two recordings of one fault must share: each finding's code, state and number of members. CPU starvation is left out, because the program correctly reports it when this machine is too busy.
 fn gist(folder: &Path) -> Vec<String> {
     let input = folder.to_string_lossy().into_owned();
     let binary = binary().to_string_lossy().into_owned();

@@ -1,15 +1,15 @@
-//! Load on a cluster: small writes through etcd's own gateway, from the clients' host or from a member.
+//! Generates load on a cluster: small writes through etcd's gateway, from the clients' host or from a member.
 
 use std::{fmt::Write as _, sync::Arc};
 
 use crate::{cluster::Cluster, dice::Dice, program::said, task::Task};
 
-/// What is written, and how fast.
+/// The size and rate of the writes.
 #[derive(Clone, Copy)]
 pub(crate) struct Load {
-    /// Writes in a row, one after the other.
+    /// The number of consecutive writes in a batch.
     pub(crate) batch: u64,
-    /// Between two rows.
+    /// The pause between batches.
     pub(crate) pause_ms: u64,
     /// Bytes of each value.
     pub(crate) value_bytes: u64,
@@ -21,7 +21,7 @@ pub(crate) fn start(cluster: &Cluster, from: usize, targets: &[usize], load: Loa
     let value_letters = usize::try_from(load.value_bytes / 3 * 4).expect("a small value");
     for number in 0..load.batch {
         let target = targets[dice.index(targets.len())];
-        // Base64 is asked for, and any text of its alphabet is base64.
+        // The gateway expects base64, and any string of base64 letters is valid.
         let letter = char::from(b'a' + u8::try_from(dice.between(0, 25)).expect("a letter"));
         let value = letter.to_string().repeat(value_letters);
         let url = cluster.url(target);
@@ -48,11 +48,11 @@ pub(crate) fn start(cluster: &Cluster, from: usize, targets: &[usize], load: Loa
     (format!("load from here on: rows of {batch} writes of {value_bytes} bytes, {pause_ms} ms between rows"), task)
 }
 
-/// What became of large writes.
+/// The result of a series of large writes.
 pub(crate) struct Put {
-    /// How many were taken.
+    /// The number of accepted writes.
     pub(crate) taken: u32,
-    /// What etcdctl said of the one that was not; none were tried after it.
+    /// etcdctl's output for the first rejected write, which ends the series.
     pub(crate) refusal: Option<String>,
 }
 
@@ -63,7 +63,7 @@ pub(crate) fn put_values(cluster: &Cluster, who: usize, kib: u64, most: u32) -> 
     let (api, put) = if cluster.plan().gateway().is_some() { ("3", "put") } else { ("2", "set") };
     let environment = [("ETCDCTL_API", api), ("ETCDCTL_ENDPOINTS", "http://127.0.0.1:2379")];
     for taken in 0..most {
-        // Few keys: so the log grows, and not the index.
+        // Reuse a few keys, so that the log grows but the index does not.
         let command = format!("etcdctl {put} value/{} </tmp/value", taken % 10);
         let output = node.run(&["sh", "-c", &command], &environment);
         if !output.status.success() {

@@ -1,4 +1,4 @@
-//! The lab: real clusters of etcd on one machine, with faults, seen through nodes that look like hosts.
+//! The lab: real etcd clusters with injected faults on one machine, in nodes that look like separate hosts.
 //!
 //! Needs root, namespaces, loop devices, and what `tests/run` installs. All traffic stays within namespaces; nothing is left
 //! over, however a test ends.
@@ -82,7 +82,7 @@ fn write_time(cluster: &Cluster) -> Duration {
     before.elapsed()
 }
 
-/// What each program of the node is called.
+/// Returns the names of the node's processes.
 fn processes(node: &Node) -> String {
     node.shell("cat /proc/[0-9]*/comm")
 }

@@ -1,4 +1,4 @@
-//! The network of a lab: a bridge in a node of its own, which stands for the clients' host, and a cable to each member.
+//! The lab's network: a bridge in the clients' host, and a veth pair to each member.
 
 use std::{net::Ipv4Addr, sync::Arc};
 
@@ -8,14 +8,14 @@ use crate::{
     program::must,
 };
 
-/// The clients' host, through whose bridge all members reach each other. Nothing of it is in the machine's own network.
+/// The clients' host, whose bridge connects all members. It is isolated from this machine's network.
 pub(crate) struct Network {
     client: Arc<Node>,
     subnet: [u8; 3],
 }
 
 impl Network {
-    /// A bridge without cables, in a private /24.
+    /// Creates a bridge with no ports, in a private /24.
     pub(crate) fn new(dice: &mut Dice) -> Self {
         let byte = |dice: &mut Dice| u8::try_from(dice.between(1, 254)).expect("a byte");
         let subnet = [10, byte(dice), byte(dice)];
@@ -38,10 +38,10 @@ impl Network {
         Ipv4Addr::new(a, b, c, u8::try_from(index + 11).expect("few members"))
     }
 
-    /// Lays a cable from the bridge to the node, and gives it its address.
+    /// Connects the node to the bridge and assigns its address.
     pub(crate) fn connect(&self, node: &Node) {
         let port = node.name();
-        // Only the network is entered: the node is named by its process as this machine counts.
+        // Enter only the network namespace, because the node is identified by its process id on this machine.
         let in_bridge = |argv: &[&str]| {
             let enter = ["nsenter", "--target", self.client.first_process(), "--net", "--", "ip", "link"];
             must(&[&enter[..], argv].concat(), Vec::new());

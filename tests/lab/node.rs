@@ -1,4 +1,4 @@
-//! A node: namespaces and a root of its own, so that programs in it see a host.
+//! A node: its own namespaces and root directory, so that programs inside see a separate host.
 
 use std::{
     fs,
@@ -17,15 +17,14 @@ use crate::{
     program::{self, must},
 };
 
-/// How long a command in a node may take, where the caller does not say otherwise.
+/// The default timeout for a command in a node.
 const USUAL: Duration = Duration::from_secs(20);
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/node.sh");
 
-/// A host to those inside: own hostname, network, processes, root, disk for etcd, machine id, boot id and journal.
+/// A simulated host with its own hostname, network, processes, root, etcd disk, machine id, boot id and journal.
 ///
-/// Its first process lives until its standard input ends. So the node ends with the value, and with this process however that
-/// ends.
+/// Its first process runs until its standard input closes. The node therefore ends when this value is dropped or this process exits in any way.
 pub(crate) struct Node {
     name: String,
     address: Ipv4Addr,
@@ -35,7 +34,7 @@ pub(crate) struct Node {
     ballast: Option<Ballast>,
 }
 
-/// What a node is made of.
+/// The configuration of a node.
 pub(crate) struct Blueprint<'a> {
     /// The hostname.
     pub(crate) name: &'a str,
@@ -93,12 +92,12 @@ impl Node {
         &self.journal
     }
 
-    /// What can be made to take the memory under a frail disk.
+    /// Returns the file that can use up the memory behind a frail disk.
     pub(crate) fn ballast(&self) -> &Ballast {
         self.ballast.as_ref().expect("the node has a frail disk")
     }
 
-    /// The node's first process, as this machine counts.
+    /// Returns the id of the node's first process, as seen from this machine.
     pub(crate) fn first_process(&self) -> &str {
         &self.first
     }
@@ -128,7 +127,7 @@ impl Node {
         self.must(&["sh", "-ec", command])
     }
 
-    /// Where a file of the node lies for this process.
+    /// Returns the path under which this process can access a file of the node.
     pub(crate) fn path(&self, path: &str) -> PathBuf {
         PathBuf::from(format!("/proc/{}/root{path}", self.first))
     }

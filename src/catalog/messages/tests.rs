@@ -1,4 +1,4 @@
-//! The catalogue holds what it promises.
+//! Tests of the message catalog and its parser.
 
 use std::borrow::Cow;
 
@@ -7,8 +7,7 @@ use super::*;
 #[path = "../../../build/wordings.rs"]
 mod rows;
 
-/// Wordings for which no printed line is at hand: known from the source of a version alone. A recorded line lowers it; so does none of a
-/// wording that is new.
+/// The number of wordings that have no real sample line and are known only from etcd's source. Update it when a sample or a wording is added.
 const WITHOUT_SAMPLE: usize = 670;
 
 #[test]
@@ -33,10 +32,10 @@ fn a_line_that_a_terminal_cut_says_what_it_says_so_far() {
     ] {
         assert_eq!(found(cut).map(|found| found.0), Some(id), "{cut}");
     }
-    // Nothing shows that this one is cut: the sign at its end is its own.
+    // This line is not truncated: the final `>` is part of its text.
     let whole = r#"request "header:<ID:9 > put:<key:\"a\" >" with result "size:18" took too long (152.3ms) <now>"#;
     assert_eq!(found(whole), None);
-    // Nothing shows that these are cut: they may be words of another release.
+    // Nothing shows that these are truncated. They may be wordings of another release.
     for other in
         ["sync duration of 1.3s", "sync duration of 1.352372352s, expected nothing", r#"rejected connection from "10.0.0.9:5""#]
     {
@@ -56,13 +55,13 @@ fn a_wording_is_found_whatever_stands_in_its_holes() {
             text.push_str("x7");
             text.push_str(piece.split_once('}').unwrap().1);
         }
-        // A heavier wording may fit as well.
+        // A wording with more literal text may match too.
         let found = find_text(&text).unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
         assert!(found.message.id == message.id || found.wording.text.len() >= wording.text.len(), "{text}: {}", found.message.id);
     }
 }
 
-/// What the build says of files with these texts.
+/// Returns the errors that the build reports for catalog files with these texts.
 fn mistakes(texts: &[&str]) -> Vec<String> {
     let files: Vec<_> = texts.iter().enumerate().map(|(place, text)| (format!("{place}.txt"), (*text).to_owned())).collect();
     rows::constants(&files).1

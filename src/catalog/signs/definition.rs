@@ -1,4 +1,4 @@
-//! Signs: one observation each, whoever reports it, and what ends or excuses it.
+//! Sign definitions. A sign is one symptom, whichever program reports it, with the conditions that end or excuse it.
 
 use std::collections::BTreeMap;
 
@@ -7,44 +7,44 @@ use crate::catalog::{
     table::{Entry, Mistake, Value, entries},
 };
 
-/// A kind of sign.
+/// The definition of a sign.
 #[derive(Clone, Debug, Default)]
 pub struct Kind {
-    /// Its name.
+    /// The name of the sign.
     pub name: Box<str>,
-    /// It speaks of health, or of nothing.
+    /// Whether the sign indicates health or is harmless.
     pub is_good: bool,
-    /// Why it may be ignored.
+    /// The reason why the sign can be ignored.
     pub why: Box<str>,
-    /// It is a question whose answer is that nothing is wrong: the reason is the answer.
+    /// Whether the sign is a user's question about something harmless. `why` holds the answer.
     pub is_question: bool,
-    /// Any program says so: a line about another one than etcd does not count.
+    /// Whether any program can print this error. If so, only lines about etcd count.
     pub is_anybodys: bool,
-    /// All programs of a machine have that trouble.
+    /// Whether the problem affects every program on the host.
     pub is_hosts: bool,
-    /// A line that shows it says nothing else.
+    /// Whether a line with this sign shows no other sign.
     pub is_whole: bool,
-    /// Requests of clients are slow with it, or fail.
+    /// Whether client requests are slow or fail while the sign is present.
     pub is_felt: bool,
-    /// Causes of a mere symptom, the likelier first.
+    /// For a mere symptom, the possible causes, most likely first.
     pub points_to: Vec<Box<str>>,
-    /// Later signs that end it.
+    /// Signs that end this one when they occur later.
     pub over_by: Vec<SignAt>,
-    /// Whoever meets it says so again within so many seconds, as long as it lasts. 0: not everybody does.
+    /// While the problem lasts, it is logged again within this many seconds. 0 means that it may not repeat.
     pub repeats: u64,
-    /// Once over, it is as if it had not been.
+    /// Whether the sign is ignored once it is over.
     pub is_forgiven: bool,
-    /// Fewer than that are nothing where all members are healthy.
+    /// Fewer occurrences than this are ignored if all members are healthy.
     pub mild: u64,
-    /// Fewer lines than that are weather.
+    /// Minimum number of lines; fewer are noise.
     pub least: u64,
-    /// It is made of others: all of these,
+    /// For a composite sign, the signs that must all be present.
     pub all_of: Vec<SignAt>,
-    /// and none of these.
+    /// For a composite sign, the signs that must be absent.
     pub none_of: Vec<SignAt>,
-    /// What is dated of each of these happened within so many seconds. 0: at any time.
+    /// The time window in seconds for the dated occurrences of the component signs. 0 means no limit.
     pub within: u64,
-    /// Signs that say less about the same thing.
+    /// Less specific signs of the same problem, which this one supersedes.
     pub takes: Vec<SignAt>,
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn read(file: &str, text: &str) -> Result<Vec<Kind>, Mistake> {
     Ok(kinds)
 }
 
-/// The places of signs, by their names.
+/// Returns the id of each sign by name.
 pub(crate) fn names(kinds: &[Kind]) -> BTreeMap<&str, SignAt> {
     (0..).zip(kinds).map(|(at, kind)| (&*kind.name, at)).collect()
 }

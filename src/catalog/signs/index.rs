@@ -1,21 +1,21 @@
-//! Finds the texts of the table in a line: by one rare word of each, so that most lines cost a look at their words.
+//! Finds the table's texts in a line. Each text is indexed by one rare word, so most lines cost only one lookup per word.
 
 use std::sync::OnceLock;
 
 use super::pattern::Text;
 
-/// A text's place in the table.
+/// The index of a text in the table.
 pub type TextAt = u16;
 
-/// No text follows.
+/// Marks the end of a slot's chain.
 const END: TextAt = TextAt::MAX;
 const SLOTS: usize = 1 << 14;
-/// Texts that the end of the evidence breaks off are known by so many bytes.
+/// A text cut off by the end of the evidence is recognized only if more than this many bytes remain.
 const BEGINNING: usize = 12;
-/// Shorter ones that go on elsewhere tell nothing.
+/// Minimum size in bytes of a text that can be recognized from a part of it.
 pub(crate) const TELLING: usize = 20;
 
-/// All texts: those that are constants, and behind them those that were read.
+/// All texts: the built-in ones, followed by those read at run time.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Texts<'t>(pub(crate) &'t [Text], pub(crate) &'t [Text]);
 
@@ -29,17 +29,17 @@ impl<'t> Texts<'t> {
     }
 }
 
-/// Texts by the words by which they are found.
+/// An index of texts by their key word.
 #[derive(Clone, Debug)]
 pub(crate) struct Index {
     /// The first text of each slot.
     slots: Vec<TextAt>,
-    /// What follows each text in its slot.
+    /// For each text, the link to the next text in its slot.
     links: Vec<Link>,
-    /// Texts that are not found by a word.
+    /// The ASCII texts that have no key word.
     ascii: Vec<TextAt>,
     wide: Vec<TextAt>,
-    /// Texts by how their longest piece begins, sorted when a line is broken off.
+    /// The texts sorted by their longest piece. Built when a truncated line first needs it.
     beginnings: OnceLock<Vec<TextAt>>,
 }
 
@@ -47,28 +47,28 @@ pub(crate) struct Index {
 struct Link {
     /// The next text of the same slot.
     next: TextAt,
-    /// Where the word stands in the longest piece, if it is one of that.
+    /// The offset of the key word in the longest piece, if it is in that piece.
     within: Option<u16>,
 }
 
-/// The word by which a text is found.
+/// The key word under which a text is indexed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FoundBy {
     pub(crate) slot: u16,
-    /// Where it stands in the longest piece, if it is one of that.
+    /// The offset of the word in the longest piece, if it is in that piece.
     pub(crate) within: Option<u16>,
 }
 
-/// Where the longest piece of a text may stand in a line.
+/// The possible position of a text's longest piece in a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Near {
-    /// There, or before another place that is named.
+    /// At this byte offset. Other occurrences of the key word are reported separately.
     At(usize),
     /// Anywhere.
     Anywhere,
 }
 
-/// Has each text be found by the word that fewest of them have.
+/// Chooses each text's key word, preferring long words that few texts contain.
 pub(crate) fn choose_words(texts: &mut [Text]) {
     let mut often = vec![0_i32; SLOTS];
     for word in texts.iter().flat_map(Text::pieces).flat_map(words) {
@@ -109,7 +109,7 @@ impl Index {
         index
     }
 
-    /// Texts that may stand in a line that is spelt plainly. Each is named once or more.
+    /// Calls `each` at least once for every text that may occur in a normalized line.
     pub(crate) fn near(&self, line: &str, mut each: impl FnMut(TextAt, Near)) {
         for word in words(line) {
             let mut at = self.slots.get(word.slot).copied().unwrap_or(END);
@@ -128,7 +128,7 @@ impl Index {
         }
     }
 
-    /// Texts whose longest piece begins with what a line ends with.
+    /// Returns the texts whose longest piece starts with the end of a truncated line.
     pub(crate) fn broken_off<'t>(&self, line: &str, texts: Texts<'t>) -> Vec<(TextAt, &'t Text)> {
         const LONGEST: usize = 100;
         let text = |at: TextAt| texts.get(at);
@@ -147,7 +147,7 @@ impl Index {
     }
 }
 
-/// Texts that a part of tells enough, by how their longest piece begins.
+/// Returns the texts that can be recognized from a prefix, sorted by their longest piece.
 fn beginnings(texts: Texts<'_>) -> Vec<TextAt> {
     let is_telling = |text: &Text| text.size >= TELLING && text.key().len() > BEGINNING && !text.has_limit();
     let mut all: Vec<(&str, TextAt)> =
@@ -161,7 +161,7 @@ fn beginnings(texts: Texts<'_>) -> Vec<TextAt> {
 struct Word {
     from: usize,
     length: usize,
-    /// By FNV-1a: what it finds is compared, so two words in one slot cost a moment.
+    /// The FNV-1a hash slot. Candidates are verified afterwards, so a collision only costs time.
     slot: usize,
     is_letters: bool,
 }

@@ -1,6 +1,6 @@
-//! One spelling for all wrappings: a text is the same in JSON, in HTML, in colours, with full-width signs, in any case.
+//! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors, full-width punctuation and case.
 
-/// A line in lower case, without escapes and colours, with single blanks.
+/// Returns the line in lower case, without escapes and colors, and with single spaces.
 pub fn plain(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let bytes = line.as_bytes();
@@ -28,7 +28,7 @@ pub fn plain(line: &str) -> String {
     out
 }
 
-/// How many bytes stay as they are, but for their case: most of most lines.
+/// Returns the number of leading bytes that need no change except for case. This covers most of a typical line.
 fn ordinary(text: &[u8]) -> usize {
     let is_ordinary = |byte: &u8| matches!(byte, b'!'..=b'~') && !matches!(byte, b'\\' | b'&');
     let mut end = 0;
@@ -41,7 +41,7 @@ fn ordinary(text: &[u8]) -> usize {
     }
 }
 
-/// Adds a character, of blanks one alone and none at the beginning. What it stands for has so many bytes.
+/// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input bytes consumed.
 fn put(c: char, length: usize, out: &mut String) -> usize {
     if c != ' ' || !out.is_empty() && !out.ends_with(' ') {
         out.push(c);
@@ -49,7 +49,7 @@ fn put(c: char, length: usize, out: &mut String) -> usize {
     length
 }
 
-/// `\"`, `\\\"`, `\n`, `\t`, as JSON within JSON has them.
+/// Decodes `\"`, `\\\"`, `\n` and `\t`, including those of JSON nested in JSON.
 fn escape(rest: &str, out: &mut String) -> usize {
     let marks = rest.bytes().take_while(|byte| *byte == b'\\').count();
     match rest.as_bytes().get(marks) {
@@ -62,7 +62,7 @@ fn escape(rest: &str, out: &mut String) -> usize {
     }
 }
 
-/// What HTML and chats write for signs.
+/// Decodes an HTML entity, as web pages and chats write them.
 fn entity(rest: &str, out: &mut String) -> usize {
     const KNOWN: [(&str, char); 8] = [
         ("&quot;", '"'),
@@ -79,14 +79,14 @@ fn entity(rest: &str, out: &mut String) -> usize {
     put(sign, name.len(), out)
 }
 
-/// The length of a terminal's colour.
+/// Returns the length of a terminal color sequence.
 fn colour(rest: &str) -> Option<usize> {
     let inside = rest.strip_prefix("\u{1b}[")?;
     let end = inside.find(|c: char| !c.is_ascii_digit() && c != ';')?;
     inside.as_bytes().get(end).filter(|last| last.is_ascii_alphabetic()).map(|_| end + 3)
 }
 
-/// A character beyond ASCII: signs of Chinese typing as those of others.
+/// Appends a non-ASCII character, mapping full-width punctuation to ASCII.
 fn wide(rest: &str, out: &mut String) -> usize {
     let Some(c) = rest.chars().next() else { return 1 };
     let sign = match c {

@@ -1,4 +1,4 @@
-//! A text that programs print: fixed pieces in their order, and between two of them anything, or a figure within a limit.
+//! Patterns for texts that programs print: fixed pieces in order, separated by any text or by a number within a limit.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -11,16 +11,16 @@ use crate::catalog::{
     table::{self, Mistake, Place},
 };
 
-/// What a text can show by itself.
+/// How strongly a text on its own indicates its sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Degree {
-    /// Whoever prints it has what the sign says.
+    /// The text proves the sign.
     Proves,
-    /// It fits, and others print it too.
+    /// The text fits the sign, but has other causes too.
     Suggests,
-    /// A symptom, which every trouble brings along.
+    /// The text is a symptom that accompanies almost any problem.
     Points,
-    /// It may be ignored, or speaks of nothing.
+    /// The text can be ignored.
     Harmless,
 }
 
@@ -36,7 +36,7 @@ impl Degree {
     }
 }
 
-/// A figure that has to stand behind a piece.
+/// A bound on the number that must follow a piece.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Limit {
     pub(crate) is_above: bool,
@@ -49,29 +49,29 @@ pub(crate) struct Piece {
     pub(crate) limit: Option<Limit>,
 }
 
-/// A text of a table. Those of the program's own are constants.
+/// A pattern from a table. The built-in ones are constants.
 #[derive(Clone, Debug)]
 pub struct Text {
-    /// What it shows.
+    /// The sign that the text indicates.
     pub sign: SignAt,
-    /// How far it shows it.
+    /// How strongly the text indicates the sign.
     pub degree: Degree,
     pub(crate) pieces: Cow<'static, [Piece]>,
-    /// Which of them is the longest.
+    /// The index of the longest piece.
     pub(crate) longest: usize,
-    /// Bytes of all pieces.
+    /// The total length of all pieces in bytes.
     pub size: usize,
-    /// Whether it is the same for all lines that differ in digits alone.
+    /// Whether the result is the same for all lines that differ only in digits.
     pub is_fixed: bool,
     pub(crate) has_limit: bool,
-    /// The word by which it is found, if one surely stands by itself: figures do not, nor does Chinese.
+    /// The key word for the index. Absent if no word is sure to be delimited, as with numbers and Chinese.
     pub(crate) found_by: Option<FoundBy>,
 }
 
-/// A piece of so many bytes is enough: lines get torn.
+/// A longest piece of this many bytes can match without the others, because lines get split.
 const ENOUGH: usize = 24;
 
-/// Letters of a text that may show anything alone.
+/// Minimum length in bytes of an ASCII text.
 const SHORTEST: usize = 5;
 
 /// Reads a table of texts.
@@ -99,7 +99,7 @@ pub(crate) fn read_row(
 }
 
 impl Text {
-    /// Reads one; its word is not chosen yet.
+    /// Parses a pattern. Its key word is chosen later.
     pub(crate) fn read(sign: SignAt, degree: Degree, template: &str, place: Place<'_>) -> Result<Self, Mistake> {
         let mut pieces = Vec::new();
         let mut rest = template;
@@ -129,22 +129,22 @@ impl Text {
         Ok(text)
     }
 
-    /// Its longest piece.
+    /// Returns the longest piece.
     pub fn key(&self) -> &str {
         self.pieces.get(self.longest).map_or("", |piece| &piece.text)
     }
 
-    /// Whether a figure in it decides.
+    /// Whether matching depends on the value of a number.
     pub fn has_limit(&self) -> bool {
         self.has_limit
     }
 
-    /// Its pieces.
+    /// Returns the fixed pieces in order.
     pub(crate) fn pieces(&self) -> impl Iterator<Item = &str> {
         self.pieces.iter().map(|piece| &*piece.text)
     }
 
-    /// Whether it stands in a line that is spelt plainly, and its longest piece there.
+    /// Whether the pattern matches a normalized line, with its longest piece at `near`.
     pub(crate) fn is_in(&self, line: &str, near: Near) -> bool {
         let key = self.key();
         let has_key = match near {
@@ -169,13 +169,13 @@ impl Text {
         })
     }
 
-    /// Whether it could stand in a line that differs from this one in digits alone.
+    /// Whether the pattern could match a line that differs from `line` only in digits.
     pub(crate) fn could_be_in(&self, line: &str) -> bool {
         self.key().split(|c: char| c.is_ascii_digit()).all(|part| line.contains(part))
     }
 }
 
-/// The first gap of a template: what stands before it, what it says, what stands behind.
+/// Splits a template at its first placeholder into the text before, the placeholder's content, and the text after.
 fn gap(template: &str) -> Option<(&str, &str, &str)> {
     let mut from = 0;
     loop {
@@ -188,9 +188,9 @@ fn gap(template: &str) -> Option<(&str, &str, &str)> {
     }
 }
 
-/// What stands behind a piece. A number in it is a whole one: the port 34042 is no `404`.
+/// Returns the rest of `line` after `piece`. Numbers must match whole: `404` does not match in the port 34042.
 fn behind<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
-    /// Fewer digits at the end can be how a year begins.
+    /// Fewer trailing digits may be the start of a year.
     const WHOLE: usize = 3;
     let is_digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
     let begins = is_digit(piece.as_bytes().first());
@@ -202,7 +202,7 @@ fn behind<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
     line.match_indices(piece).find(is_whole).and_then(|(at, _)| line.get(at + piece.len()..))
 }
 
-/// Whether a figure stands in a piece that is no part of a name, as that of `v3` is.
+/// Whether a piece contains a number that is not part of a name like `v3`.
 fn has_figure(piece: &str) -> bool {
     let bytes = piece.as_bytes();
     (0..bytes.len()).any(|at| {
@@ -211,7 +211,7 @@ fn has_figure(piece: &str) -> bool {
     })
 }
 
-/// The number or time that a text begins with; a time in seconds.
+/// Parses the number or duration at the start of `text`. A duration is returned in seconds.
 pub(crate) fn figure(text: &str) -> Option<f64> {
     const UNITS: [(&str, f64); 8] =
         [("ns", 1e-9), ("µs", 1e-6), ("μs", 1e-6), ("us", 1e-6), ("ms", 1e-3), ("s", 1.0), ("m", 60.0), ("h", 3600.0)];

@@ -1,4 +1,4 @@
-//! Clients that ask for too much, too often, or for what they may not have.
+//! Clients whose requests are too large, too frequent or unauthorized.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -10,7 +10,7 @@ fn gateway(cluster: &Cluster, path: &str) -> String {
     format!("{gateway}{path}")
 }
 
-/// Runs a shell command again and again on the node of a member, until the value is dropped.
+/// Runs a shell command in a loop on a member's node, until the result is dropped.
 fn again(cluster: &Cluster, from: usize, command: &str) -> Lasting {
     let environment = [("ETCDCTL_API", "3"), ("ETCDCTL_ENDPOINTS", "http://127.0.0.1:2379")];
     let environment: Vec<_> = environment.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
@@ -19,7 +19,7 @@ fn again(cluster: &Cluster, from: usize, command: &str) -> Lasting {
     Box::new(Task::start(&Arc::clone(node), &["sh", "-c", &script], &environment, Box::new(|_, _, _| {}), Box::new(|_| {})))
 }
 
-/// Requests for curl, one after the other.
+/// Builds a curl config file that sends one request per body.
 fn requests(cluster: &Cluster, to: usize, path: &str, bodies: &[String]) -> String {
     let url = format!("{}{}", cluster.url(to), gateway(cluster, path));
     let mut out = String::new();
@@ -36,7 +36,7 @@ pub(crate) fn write_keys(cluster: &Cluster, from: usize, keys: usize, bytes: usi
     let value = "dmFs".repeat(bytes / 3);
     let node = &cluster.members[from].node;
     for first in (0..keys).step_by(500) {
-        // Four letters of base64 for three of the number's.
+        // The key is `key` in base64, followed by the number as four base-26 letters.
         let letter = |digit: usize| char::from(b'A' + u8::try_from(digit % 26).expect("a letter"));
         let key = |n: usize| format!("a2V5{}{}{}{}", letter(n / 17576), letter(n / 676), letter(n / 26), letter(n));
         let bodies: Vec<String> =
@@ -48,10 +48,10 @@ pub(crate) fn write_keys(cluster: &Cluster, from: usize, keys: usize, bytes: usi
     format!("{keys} keys of {bytes} bytes were written")
 }
 
-/// Writers that write side by side.
+/// The number of parallel writers.
 const WRITERS: usize = 4;
 
-/// Writes so many small values to one key, as fast as it goes: each is an entry of the log.
+/// Writes `entries` small values to one key as fast as possible. Each becomes a raft log entry.
 pub(crate) fn write_entries(cluster: &Cluster, from: usize, entries: usize) -> String {
     let bodies = vec!["{\"key\":\"bG9nL2VudHJ5\",\"value\":\"dmFs\"}".to_owned(); entries / WRITERS];
     let node = &cluster.members[from].node;
@@ -74,7 +74,7 @@ pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (Strin
     )
 }
 
-/// Clients that grant leases: one alone waits for each of its requests.
+/// The number of parallel clients that grant leases. A single client would wait for each response.
 const GRANTERS: usize = 4;
 
 /// Clients grant leases as fast as they can, and keep none alive.
@@ -86,7 +86,7 @@ pub(crate) fn grant_leases(cluster: &Cluster, from: usize, seconds: u64) -> (Str
     (told, (0..GRANTERS).map(|_| again(cluster, from, "curl -s -K /tmp/leases")).collect())
 }
 
-/// A client writes values that are larger than what etcd takes.
+/// Starts a client that writes values above etcd's request size limit.
 pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, Lasting) {
     let node = &cluster.members[from].node;
     node.write("/tmp/large", &vec![b'v'; 1_800_000]);
@@ -96,7 +96,7 @@ pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, Lasting
     (told, again(cluster, from, command))
 }
 
-/// Clients read and watch from the first revision on, which was compacted.
+/// Starts a client that reads and watches from a compacted revision.
 pub(crate) fn ask_for_the_past(cluster: &Cluster, from: usize) -> (String, Lasting) {
     let told = format!(
         "a client at {} asked for revision 2, and watched from it on, again and again",
@@ -105,7 +105,7 @@ pub(crate) fn ask_for_the_past(cluster: &Cluster, from: usize) -> (String, Lasti
     (told, again(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
 }
 
-/// Switches authentication on, and lets three clients fail: one without a name, one with a wrong password, one without a permission.
+/// Enables authentication and starts three failing clients: without a user, with a wrong password, and without permission.
 pub(crate) fn refuse(cluster: &Cluster, from: usize) -> (String, Lasting) {
     for arguments in [
         &["user", "add", "root:secret"][..],
@@ -113,7 +113,7 @@ pub(crate) fn refuse(cluster: &Cluster, from: usize) -> (String, Lasting) {
         &["user", "add", "app:apple"],
         &["auth", "enable"],
     ] {
-        // Some versions want the role first; others make it themselves.
+        // Some versions require the role to exist; others create it.
         if arguments.get(1) == Some(&"grant-role") {
             let _ = cluster.etcdctl(from, &["role", "add", "root"]);
         }
@@ -127,7 +127,7 @@ pub(crate) fn refuse(cluster: &Cluster, from: usize) -> (String, Lasting) {
     (told, again(cluster, from, command))
 }
 
-/// Something knocks at all ports each second, and says nothing: a health checker of TCP.
+/// Imitates a TCP health check: connects to every port once a second and sends nothing.
 pub(crate) fn knock(cluster: &Cluster) -> (String, Lasting) {
     let mut script = String::new();
     for member in &cluster.members {
@@ -135,7 +135,7 @@ pub(crate) fn knock(cluster: &Cluster) -> (String, Lasting) {
             write!(script, "(exec 3<>/dev/tcp/{}/{port}) 2>/dev/null; ", member.node.address()).expect("a string takes all");
         }
     }
-    // Of the members' nodes, for the clients' host has no member that would outlive it.
+    // Run it on a member's node, because the clients' host has no member that would outlive the task.
     let node = &cluster.members[0].node;
     let script = format!("while :; do {script} sleep 1; done");
     let task = Task::start(&Arc::clone(node), &["bash", "-c", &script], &[], Box::new(|_, _, _| {}), Box::new(|_| {}));

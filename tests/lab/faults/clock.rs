@@ -1,4 +1,4 @@
-//! Clocks that are off: of a running etcd, and of its journal.
+//! Clock skew for a running etcd and its journal.
 
 use std::{
     fs::{self, File},
@@ -11,7 +11,7 @@ fn number(bytes: &[u8], at: usize, length: usize) -> usize {
     bytes.iter().skip(at).take(length).rev().fold(0, |number, byte| number << 8 | usize::from(*byte))
 }
 
-/// Where a function of the kernel's library (vDSO) begins, in a copy of that library.
+/// Returns the offset of a function in a copy of the vDSO.
 fn find(library: &[u8], wanted: &str) -> Option<usize> {
     let (sections, size, count) = (number(library, 0x28, 8), number(library, 0x3a, 2), number(library, 0x3c, 2));
     let header = |index: usize| sections + index * size;
@@ -26,8 +26,7 @@ fn find(library: &[u8], wanted: &str) -> Option<usize> {
     (start..start + length).step_by(24).find(is_wanted).map(|at| number(library, at + 8, 8))
 }
 
-/// Sets a running member's clock off by some seconds, as `date -s` on its host would: etcd asks the kernel's library for the time,
-/// and in this one process that now adds them. x86-64 alone.
+/// Shifts a running member's clock by `seconds`, as `date -s` on its host would. Patches `clock_gettime` in the vDSO of that one process. Works only on x86-64.
 pub(crate) fn set_off(cluster: &Cluster, who: usize, seconds: i32) -> String {
     let member = &cluster.members[who];
     let process = member.unit.task().pid_outside().expect("etcd is running");
@@ -39,7 +38,7 @@ pub(crate) fn set_off(cluster: &Cluster, who: usize, seconds: i32) -> String {
     let mut library = vec![0; usize::try_from(to - from).expect("a small library")];
     memory.read_exact_at(&mut library, from).expect("the library can be read");
     let place = find(&library, "__vdso_clock_gettime").expect("the library can tell the time");
-    // mov eax, 228 (clock_gettime); syscall; test edi, edi (0 is the clock of the day); jnz to the end; add qword [rsi], seconds; ret
+    // mov eax, 228 (clock_gettime); syscall; test edi, edi (0 is CLOCK_REALTIME); jnz to the end; add qword [rsi], seconds; ret
     let mut code = vec![0xb8, 0xe4, 0, 0, 0, 0x0f, 0x05, 0x85, 0xff, 0x75, 0x07, 0x48, 0x81, 0x06];
     code.extend(seconds.to_le_bytes());
     code.push(0xc3);

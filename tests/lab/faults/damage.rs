@@ -1,4 +1,4 @@
-//! Files of a data directory that are damaged, deleted, or of another time, while their member is down.
+//! Damages, deletes or rolls back files in the data directory of a stopped member.
 
 use std::{
     fs,
@@ -11,7 +11,7 @@ fn folder(cluster: &Cluster, who: usize, below: &str) -> PathBuf {
     cluster.members[who].node.path(&format!("{DATA}/member/{below}"))
 }
 
-/// The files of a folder with this ending, in order.
+/// Returns the sorted files of a folder that have this extension.
 fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("a folder of the data directory can be listed").flatten();
     let mut files: Vec<PathBuf> =
@@ -36,12 +36,12 @@ fn write(path: &Path, content: &[u8]) {
     fs::write(path, content).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
 }
 
-/// How much of a log file is in use: the rest was reserved, and is zero.
+/// Returns the used length of a WAL file. The rest is preallocated and zero.
 fn used(content: &[u8]) -> usize {
     content.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1)
 }
 
-/// Flips 64 bytes in the middle of what the newest log file holds.
+/// Inverts 64 bytes in the middle of the used part of the newest WAL file.
 pub(crate) fn flip_log(cluster: &Cluster, who: usize) -> String {
     let path = newest(&folder(cluster, who, "wal"), "wal");
     let mut content = read(&path);
@@ -57,7 +57,7 @@ pub(crate) fn flip_log(cluster: &Cluster, who: usize) -> String {
     )
 }
 
-/// Cuts the newest log file off within its last record, as a host does that lost power.
+/// Truncates the newest WAL file inside its last record, as a power loss would.
 pub(crate) fn tear_log(cluster: &Cluster, who: usize) -> String {
     let path = newest(&folder(cluster, who, "wal"), "wal");
     let mut content = read(&path);
@@ -71,7 +71,7 @@ pub(crate) fn tear_log(cluster: &Cluster, who: usize) -> String {
     )
 }
 
-/// Deletes all files with this ending of `snap`.
+/// Deletes all `.snap` files.
 pub(crate) fn delete_snapshots(cluster: &Cluster, who: usize) -> String {
     let gone = files(&folder(cluster, who, "snap"), "snap");
     assert!(!gone.is_empty(), "the member has snapshots: write more than --snapshot-count");
@@ -128,7 +128,7 @@ pub(crate) fn zero_pages(cluster: &Cluster, who: usize, first: usize, count: usi
     )
 }
 
-/// Replaces a text of the database by another one of its length.
+/// Replaces a text in the database with another of the same length.
 pub(crate) fn change_value(cluster: &Cluster, who: usize, old: &str, new: &str) -> String {
     assert_eq!(old.len(), new.len());
     let path = folder(cluster, who, "snap/db");
@@ -157,7 +157,7 @@ pub(crate) fn keep_copy(cluster: &Cluster, who: usize) -> String {
     format!("while {} was down, its data directory was copied", node.name())
 }
 
-/// Puts that copy in place, while the member is down.
+/// Restores the copy made by `keep_copy`, while the member is down.
 pub(crate) fn restore_copy(cluster: &Cluster, who: usize) -> String {
     let node = &cluster.members[who].node;
     node.shell(&format!("rm -rf {DATA}/member; cp -a --sparse=always /tmp/older {DATA}/member; rm -rf /tmp/older"));

@@ -12,12 +12,12 @@ use crate::{
 /// Fills the file system of a member's data with one file.
 pub(crate) fn fill(cluster: &Cluster, who: usize) -> String {
     let node = &cluster.members[who].node;
-    // It ends when nothing is left, and that is an error to dd.
+    // dd fails when the disk is full, which is the goal.
     node.shell(&format!("dd if=/dev/zero of={DATA}/ballast bs=64k 2>&1 || true; sync"));
     format!("the file system of {}'s data was filled up by another file", node.name())
 }
 
-/// Changes the member's disk syncs with strace until the value is dropped: of all files, or of one.
+/// Uses strace to alter the member's fsyncs, of all files or of one, until the result is dropped.
 fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> Lasting {
     let member = &cluster.members[who];
     let pid = member.unit.task().pid().to_string();
@@ -26,7 +26,7 @@ fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> La
     let file: Vec<&str> = file.map(|file| ["-P", file]).into_iter().flatten().collect();
     let strace = [&strace[..], &file].concat();
     let task = Task::start(&Arc::clone(&member.node), &strace, &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
-    // It attaches thread by thread, and any of them may be the one that syncs.
+    // strace attaches thread by thread, and any thread may be the one that syncs.
     let threads = member.node.path(&format!("/proc/{pid}/task"));
     let is_traced =
         |thread: &Path| fs::read_to_string(thread.join("status")).is_ok_and(|status| !status.contains("TracerPid:\t0\n"));
@@ -42,7 +42,7 @@ pub(crate) fn slow_sync(cluster: &Cluster, who: usize, more_us: u64) -> (String,
     (format!("each fsync and fdatasync of {name} took {} ms longer from here on, by strace", more_us / 1000), lasting)
 }
 
-/// Makes the syncs of a member's database longer and leaves those of its log alone, until the value is dropped.
+/// Delays the fsyncs of a member's database but not of its WAL, until the result is dropped.
 pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (String, Lasting) {
     let lasting = inject(cluster, who, Some("/var/lib/etcd/member/snap/db"), &format!("delay_exit={more_us}"));
     let name = cluster.members[who].node.name();
@@ -58,11 +58,11 @@ pub(crate) fn fail_sync(cluster: &Cluster, who: usize) -> (String, Lasting) {
     (format!("each fsync and fdatasync of {} failed with EIO from here on, by strace", cluster.members[who].node.name()), lasting)
 }
 
-/// Lets a member's disk take only so many writes a second, until the value is dropped.
+/// Limits the write IOPS of a member's disk, until the result is dropped.
 pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) -> (String, Lasting) {
     let member = &cluster.members[who];
     let device = fs::metadata(member.node.path(DATA)).expect("the data directory is there").dev();
-    // As glibc's `makedev` packs them.
+    // Decodes the device number as packed by glibc's `makedev`.
     let numbers = format!("{}:{}", (device >> 8) & 0xfff, (device & 0xff) | ((device >> 12) & 0xfff00));
     let limit = [
         ("blkio.throttle.write_iops_device", format!("{numbers} {writes_per_second}")),
@@ -97,8 +97,7 @@ pub(crate) fn read_only(cluster: &Cluster, who: usize) -> String {
     )
 }
 
-/// Takes the memory under a member's frail disk: new blocks can no longer be written. What the kernel says of it goes to the
-/// node's journal when `tell_kernel` is called.
+/// Exhausts the memory that backs a member's frail disk, so that writes of new blocks fail. Call `copy_kernel_log` afterwards to put the kernel's messages in the node's journal.
 pub(crate) fn fail_writes(cluster: &Cluster, who: usize) -> (String, u64) {
     let node = &cluster.members[who].node;
     let mark = kernel::mark();

@@ -1,4 +1,4 @@
-//! Control groups, for what a member may take of the machine.
+//! Resource limits for a member, using control groups.
 
 use std::{
     fs,
@@ -13,7 +13,7 @@ use std::{
 
 use crate::{cluster::Cluster, faults::Lasting};
 
-/// How the names of control groups begin; this process's id follows.
+/// The prefix of control group names, followed by this process's id.
 const GROUP: &str = "etcd-triage-lab-";
 const TOP: &str = "/sys/fs/cgroup";
 
@@ -22,7 +22,7 @@ pub(crate) struct Group(PathBuf);
 
 impl Drop for Group {
     fn drop(&mut self) {
-        // Its process goes back to the top, for a group is removed only when it is empty.
+        // Move the process to the root group, because only an empty group can be removed.
         let top = self.0.parent().unwrap_or(Path::new("/")).join("cgroup.procs");
         for process in fs::read_to_string(self.0.join("cgroup.procs")).unwrap_or_default().lines() {
             let _ = fs::write(&top, process);
@@ -32,8 +32,7 @@ impl Drop for Group {
 }
 
 impl Group {
-    /// A group of a controller, named as the second version of control groups names it, with its limits: file of the first
-    /// version and its content, file of the second and its content.
+    /// Creates a group for `controller`, given by its cgroup v2 name. Each limit is a file and its content, first for cgroup v1 and then for v2.
     pub(crate) fn new(controller: &str, limits: &[[(&str, String); 2]]) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
         let name = format!("{GROUP}{}-{}", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
@@ -60,7 +59,7 @@ impl Group {
         fs::write(self.0.join(file), content).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.0.display()));
     }
 
-    /// Takes the etcd of a member in.
+    /// Moves a member's etcd into the group.
     pub(crate) fn take(self, cluster: &Cluster, who: usize) -> Self {
         let process = cluster.members[who].unit.task().pid_outside().expect("etcd is running");
         self.write("cgroup.procs", &process.to_string());
@@ -68,7 +67,7 @@ impl Group {
     }
 }
 
-/// Removes the groups of tests that were killed: the kernel ends all else of a lab, and keeps these.
+/// Removes groups left by killed tests. The kernel cleans up everything else of a lab.
 fn sweep(groups: &Path) {
     for entry in fs::read_dir(groups).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -79,7 +78,7 @@ fn sweep(groups: &Path) {
     }
 }
 
-/// Lets a member's etcd run so many milliseconds of each second on one processor, until the value is dropped.
+/// Limits a member's etcd to `ms_per_second` of CPU time, until the result is dropped.
 pub(crate) fn starve(cluster: &Cluster, who: usize, ms_per_second: u32) -> (String, Lasting) {
     let quota = ms_per_second * 1000;
     let period = [("cpu.cfs_period_us", "1000000".to_owned()), ("cpu.max", format!("{quota} 1000000"))];

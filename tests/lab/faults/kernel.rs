@@ -1,9 +1,8 @@
-//! Lines of this machine's kernel about a node, which its own kernel would have said: they go to the node's journal.
+//! Copies this machine's kernel messages about a node to that node's journal, as if it had its own kernel.
 
 use crate::{node::Node, program::must};
 
-/// When the kernel said its last line so far, in microseconds since this machine's start. Old lines leave its ring as new ones come, so
-/// they cannot be counted.
+/// Returns the time of the latest kernel message, in microseconds since boot. A line count would not work, because the ring buffer drops old lines.
 pub(crate) fn mark() -> u64 {
     said().iter().rev().find_map(|line| taken_apart(line)).map_or(0, |(at_us, ..)| at_us)
 }

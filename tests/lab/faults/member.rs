@@ -1,4 +1,4 @@
-//! Members that come, go, lead, or do not belong.
+//! Membership changes, leader transfer and maintenance commands.
 
 use crate::{cluster::Cluster, program::said};
 
@@ -17,8 +17,7 @@ pub(crate) fn id(cluster: &Cluster, who: usize) -> String {
     line.split(", ").next().unwrap_or_default().to_owned()
 }
 
-/// Changes the list of members. The cluster refuses that until its members have seen each other for some seconds (`strict-reconfig-check`,
-/// `HealthInterval`: 5 s).
+/// Changes the member list, with retries. etcd rejects changes until the members have been connected for a while (`strict-reconfig-check`, `HealthInterval`: 5 s).
 fn change(cluster: &Cluster, who: usize, arguments: &[&str]) {
     cluster.await_that("a cluster that lets its members be changed", || {
         let output = cluster.etcdctl(who, arguments);
@@ -28,14 +27,14 @@ fn change(cluster: &Cluster, who: usize, arguments: &[&str]) {
     });
 }
 
-/// Removes a member by way of another one, and leaves its process to itself.
+/// Removes member `who` through member `by`, without stopping its process.
 pub(crate) fn remove(cluster: &Cluster, who: usize, by: usize) -> String {
     let id = id(cluster, who);
     change(cluster, by, &["member", "remove", &id]);
     format!("{} ({id}) was removed with `etcdctl member remove`", cluster.members[who].node.name())
 }
 
-/// Tells the cluster of a member that was made with `Cluster::enlarge`.
+/// Runs `member add` for a member that was created with `Cluster::enlarge`.
 pub(crate) fn announce(cluster: &Cluster, who: usize, by: usize) -> String {
     let (name, peer) = (cluster.members[who].node.name(), format!("--peer-urls={}", cluster.peer_url(who)));
     change(cluster, by, &["member", "add", name, &peer]);
@@ -61,7 +60,7 @@ pub(crate) fn defragment(cluster: &Cluster) -> String {
     "all members were defragmented with `etcdctl defrag`, one after the other".to_owned()
 }
 
-/// Drops all revisions but the newest; gives its number.
+/// Compacts at the current revision, and returns a description and that revision.
 pub(crate) fn compact(cluster: &Cluster, who: usize) -> (String, u64) {
     let status = etcdctl(cluster, who, &["endpoint", "status", "-w", "json"]);
     let after = status.split_once("\"revision\":").expect("the status has a revision").1;

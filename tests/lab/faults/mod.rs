@@ -1,4 +1,4 @@
-//! Faults. Each function says in a sentence what it did, for the provenance.
+//! Fault injection. Each function returns a sentence that describes what it did, for the provenance file.
 
 pub(crate) mod client;
 pub(crate) mod clock;
@@ -13,5 +13,5 @@ pub(crate) mod quota;
 pub(crate) mod start;
 pub(crate) mod wal;
 
-/// What ends a fault when it is dropped.
+/// A guard that ends a fault when it is dropped.
 pub(crate) type Lasting = Box<dyn std::any::Any>;

@@ -1,10 +1,10 @@
-//! Traffic that is dropped.
+//! Network faults: dropped packets, flapping links and failing DNS.
 
 use std::{thread, time::Duration};
 
 use crate::cluster::Cluster;
 
-/// Whose traffic.
+/// The traffic to drop.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Traffic {
     /// Between members.
@@ -15,7 +15,7 @@ pub(crate) enum Traffic {
     All,
 }
 
-/// Which way the packets go, seen from the member.
+/// The direction of packets, seen from the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Way {
     In,
@@ -23,7 +23,7 @@ pub(crate) enum Way {
     Both,
 }
 
-/// Drops packets at a member's network device with nftables. Packets of both roles go: those to the port and those from it.
+/// Drops packets at a member's network device with nftables, matching the port as both source and destination.
 pub(crate) fn cut(cluster: &Cluster, who: usize, traffic: Traffic, way: Way) -> String {
     let (ports, whose) = match traffic {
         Traffic::Peers => ("2380", "between peers (port 2380)"),
@@ -58,7 +58,7 @@ pub(crate) fn heal(cluster: &Cluster, who: usize) -> String {
     format!("nftables at {} let all traffic through again", node.name())
 }
 
-/// Takes the link of a member away again and again: `down` without it, then `up` with it. It ends with the link there.
+/// Takes a member's link down for `down` and up for `up`, repeatedly. The link is up at the end.
 pub(crate) fn flap(cluster: &Cluster, who: usize, times: u32, down: Duration, up: Duration) -> String {
     let node = &cluster.members[who].node;
     for _ in 0..times {
@@ -76,7 +76,7 @@ pub(crate) fn flap(cluster: &Cluster, who: usize, times: u32, down: Duration, up
     )
 }
 
-/// Lets a member find no other by its name any more: its `/etc/hosts` loses them, and its name server does not answer.
+/// Breaks name resolution on a member: empties its `/etc/hosts` and sets an unreachable name server.
 pub(crate) fn forget_names(cluster: &Cluster, who: usize) -> String {
     let node = &cluster.members[who].node;
     // The clients' host is the gateway, and forwards nothing.

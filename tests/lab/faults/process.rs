@@ -4,7 +4,7 @@ use std::{thread, time::Duration};
 
 use crate::cluster::Cluster;
 
-/// How long etcd may take to end.
+/// The time that etcd may take to exit.
 const SOON: Duration = Duration::from_secs(20);
 
 fn name(cluster: &Cluster, who: usize) -> String {
@@ -59,7 +59,7 @@ pub(crate) fn pause(cluster: &Cluster, who: usize, time: Duration) -> String {
     format!("{} was stopped with SIGSTOP, and woken {time:.1?} later", name(cluster, who))
 }
 
-/// Stops a member with SIGSTOP while something is done, and wakes it.
+/// Stops a member with SIGSTOP while `act` runs, and then resumes it.
 pub(crate) fn pause_while(cluster: &Cluster, who: usize, act: impl FnOnce() -> String) -> String {
     let task = cluster.members[who].unit.task();
     task.signal("STOP");

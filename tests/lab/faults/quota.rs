@@ -10,7 +10,7 @@ pub(crate) fn fill(cluster: &Cluster, who: usize, kib: u64) -> String {
     format!("{} values of {kib} KiB were written, until the cluster refused the next: the quota was reached", put.taken)
 }
 
-/// Writes values of `kib` KiB until a member says that its database has this size. Later bbolts make the file larger than that.
+/// Writes values of `kib` KiB until a member reports a database size of `bytes`. Newer bbolt versions grow the file beyond that.
 pub(crate) fn fill_up_to(cluster: &Cluster, who: usize, kib: u64, bytes: u64) -> String {
     let size = || {
         let status = etcdctl(cluster, who, &["endpoint", "status", "-w", "json"]);

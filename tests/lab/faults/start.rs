@@ -1,4 +1,4 @@
-//! Members that do not start, or that nobody talks to once they did: each function ends one and starts it in its new state.
+//! Faults that keep a member from starting or from reaching its peers. Each function restarts a member with the fault.
 
 use std::{
     net::Ipv4Addr,
@@ -21,12 +21,12 @@ fn restarted(cluster: &mut Cluster, who: usize, change: impl FnOnce(&mut Vec<Str
     unit.start();
 }
 
-/// A start that fails by itself: waits for its end.
+/// Waits for a member to exit after a failed start.
 fn must_fail(cluster: &mut Cluster, who: usize) {
     assert!(cluster.members[who].unit.await_end(Duration::from_secs(30)), "etcd should have failed to start");
 }
 
-/// Another value of a setting, with which etcd does not start.
+/// Restarts a member with a setting that makes the start fail.
 pub(crate) fn wrong_value(cluster: &mut Cluster, who: usize, flag: &str, value: &str) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.stop();
@@ -36,7 +36,7 @@ pub(crate) fn wrong_value(cluster: &mut Cluster, who: usize, flag: &str, value: 
     format!("{} was restarted with --{flag}={value}", cluster.members[who].node.name())
 }
 
-/// Another value of a setting, with which etcd does start.
+/// Restarts a member with a changed setting that etcd accepts.
 pub(crate) fn other_value(cluster: &mut Cluster, who: usize, flag: &str, value: &str) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.stop();
@@ -45,14 +45,14 @@ pub(crate) fn other_value(cluster: &mut Cluster, who: usize, flag: &str, value: 
     format!("{} was restarted with --{flag}={value}", cluster.members[who].node.name())
 }
 
-/// A flag that etcd does not know.
+/// Restarts a member with an unknown flag.
 pub(crate) fn wrong_flag(cluster: &mut Cluster, who: usize, flag: &str) -> String {
     restarted(cluster, who, |argv| argv.push(flag.to_owned()));
     must_fail(cluster, who);
     format!("{} was restarted with the flag {flag}", cluster.members[who].node.name())
 }
 
-/// Another server has the clients' port, until the value is dropped.
+/// Restarts a member while another server holds the client port, until the result is dropped.
 pub(crate) fn taken_port(cluster: &mut Cluster, who: usize) -> (String, Lasting) {
     let member = &mut cluster.members[who];
     member.unit.stop();
@@ -73,7 +73,7 @@ pub(crate) fn taken_port(cluster: &mut Cluster, who: usize) -> (String, Lasting)
     (told, Box::new(task))
 }
 
-/// A limit of open files. Up to 150 of them etcd keeps for itself, and does not start.
+/// Restarts a member with a low limit of open files. etcd reserves 150 and does not start with that many or fewer.
 pub(crate) fn few_files(cluster: &mut Cluster, who: usize, limit: u32) -> String {
     restarted(cluster, who, |argv| {
         argv.splice(0..0, ["prlimit".to_owned(), format!("--nofile={limit}")]);
@@ -82,7 +82,7 @@ pub(crate) fn few_files(cluster: &mut Cluster, who: usize, limit: u32) -> String
     format!("{} was restarted with a limit of {limit} open files", cluster.members[who].node.name())
 }
 
-/// A user that may not enter the data directory.
+/// Restarts a member as a user without access to the data directory.
 pub(crate) fn other_user(cluster: &mut Cluster, who: usize) -> String {
     restarted(cluster, who, |argv| {
         argv.splice(0..0, ["setpriv", "--reuid=64055", "--regid=64055", "--clear-groups"].map(str::to_owned));
@@ -94,7 +94,7 @@ pub(crate) fn other_user(cluster: &mut Cluster, who: usize) -> String {
     )
 }
 
-/// An older version of etcd.
+/// Restarts a member with an older version of etcd.
 pub(crate) fn older_version(cluster: &mut Cluster, who: usize, version: &str) -> String {
     cluster.members[who].unit.stop();
     cluster.exchange(who, version);
@@ -102,8 +102,7 @@ pub(crate) fn older_version(cluster: &mut Cluster, who: usize, version: &str) ->
     format!("{} was restarted with etcd {version}", cluster.members[who].node.name())
 }
 
-/// A second etcd, started by hand on the data directory of the running member; it logs to the same journal until the value is
-/// dropped.
+/// Starts a second etcd on the data directory of a running member. It logs to the same journal until the result is dropped.
 pub(crate) fn second_process(cluster: &mut Cluster, who: usize) -> (String, Lasting) {
     let node = Arc::clone(&cluster.members[who].node);
     let by_hand = [
@@ -123,28 +122,28 @@ pub(crate) fn second_process(cluster: &mut Cluster, who: usize) -> (String, Last
     )
 }
 
-/// A certificate that is over.
+/// Restarts a member with an expired certificate.
 pub(crate) fn expired_certificate(cluster: &mut Cluster, who: usize) -> String {
     cluster.recertify(who, false, EXPIRED);
     restarted(cluster, who, |_| {});
     format!("{} was restarted with a certificate that had expired the day before", cluster.members[who].node.name())
 }
 
-/// A certificate of an authority that the others do not know.
+/// Restarts a member with a certificate from a CA that the others do not trust.
 pub(crate) fn foreign_certificate(cluster: &mut Cluster, who: usize) -> String {
     cluster.recertify(who, true, GOOD);
     restarted(cluster, who, |_| {});
     format!("{} was restarted with a certificate of another authority", cluster.members[who].node.name())
 }
 
-/// A certificate that begins tomorrow.
+/// Restarts a member with a certificate that becomes valid tomorrow.
 pub(crate) fn future_certificate(cluster: &mut Cluster, who: usize) -> String {
     cluster.recertify(who, false, FUTURE);
     restarted(cluster, who, |_| {});
     format!("{} was restarted with a certificate that is valid from the next day on", cluster.members[who].node.name())
 }
 
-/// A certificate for peers that names another host.
+/// Restarts a member with a peer certificate for another host.
 pub(crate) fn mistaken_certificate(cluster: &mut Cluster, who: usize) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.stop();
@@ -155,7 +154,7 @@ pub(crate) fn mistaken_certificate(cluster: &mut Cluster, who: usize) -> String 
     format!("{} was restarted with a peer certificate for 10.1.2.3 and etcd-old", cluster.members[who].node.name())
 }
 
-/// A private key that is not the certificate's.
+/// Restarts a member with a private key that does not match its certificate.
 pub(crate) fn foreign_key(cluster: &mut Cluster, who: usize) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.stop();
@@ -166,7 +165,7 @@ pub(crate) fn foreign_key(cluster: &mut Cluster, who: usize) -> String {
     format!("{} was restarted with the private key of another certificate for peers", cluster.members[who].node.name())
 }
 
-/// A port for peers without TLS, where the others speak it.
+/// Restarts a member with a plain-text peer port while the others use TLS.
 pub(crate) fn plain_peer(cluster: &mut Cluster, who: usize) -> String {
     let plain = cluster.peer_url(who).replace("https:", "http:");
     other_value(cluster, who, "listen-peer-urls", &plain)

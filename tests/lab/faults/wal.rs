@@ -2,15 +2,14 @@
 
 use crate::cluster::{Cluster, DATA};
 
-/// Which of the files.
+/// The WAL files to remove.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Gone {
-    /// Every log file. etcd 3.4 and later then start as if they were new; 3.3 does so only where no `0.tmp` is left, as it is
-    /// after SIGKILL.
+    /// All files. etcd 3.4 and later then start as a new member; 3.3 does so only if no `0.tmp` is left, and SIGKILL leaves one.
     All,
-    /// The oldest one of several. etcd ends with `wal: file not found`: all of 3.3 to 3.5 do.
+    /// The oldest of several files. etcd 3.3 to 3.5 exit with `wal: file not found`.
     Oldest,
-    /// The second of several: a hole in the sequence.
+    /// The second of several files, which leaves a gap in the sequence.
     Second,
 }
 
@@ -26,7 +25,7 @@ pub(crate) fn move_away(cluster: &Cluster, who: usize, gone: Gone) -> String {
     format!("while {} was down, {words}", node.name())
 }
 
-/// Puts them back.
+/// Restores the files that `move_away` moved.
 pub(crate) fn put_back(cluster: &Cluster, who: usize) -> String {
     let node = &cluster.members[who].node;
     node.shell(&format!("mkdir -p {DATA}/member/wal; mv /tmp/aside/*.wal {DATA}/member/wal/; rmdir /tmp/aside"));
