@@ -1,4 +1,4 @@
-//! The analysis opens no socket, and needs no network: seen from outside, by the system calls of the program.
+//! Checks from the program's system calls that the analysis opens no socket and needs no network.
 
 #![expect(clippy::disallowed_methods, reason = "this test runs the program under strace and unshare")]
 
@@ -33,12 +33,12 @@ fn printed(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// The lines of strace that tell of a call, and not of signals and ends.
+/// Returns the system calls in a trace, without the lines about signals and exits.
 fn calls(trace: &str) -> Vec<&str> {
     trace.lines().filter(|line| !line.contains("+++") && !line.contains("---")).collect()
 }
 
-/// What strace saw of a program's calls of some kinds.
+/// Runs a command under strace and returns the trace of the given kinds of calls.
 fn traced_for(kinds: &str, command: &[&str]) -> String {
     let at = TempDir::new().expect("a folder for the trace can be made");
     let file = at.path().join("trace");
@@ -48,7 +48,7 @@ fn traced_for(kinds: &str, command: &[&str]) -> String {
     fs::read_to_string(&*file).expect("strace wrote its trace")
 }
 
-/// What strace saw of a program's network calls.
+/// Returns the trace of a command's network calls.
 fn traced(command: &[&str]) -> String {
     traced_for("network", command)
 }
@@ -81,7 +81,7 @@ fn no_command_makes_a_call_that_concerns_the_network() {
     }
 }
 
-/// Places in a trace, line by line: of the last call that confines, and of the first that reads something of the evidence.
+/// Returns the line indexes of the last call that confines the process and the first call that opens the evidence.
 fn confined_and_read(trace: &str, evidence: &str) -> (Option<usize>, Option<usize>) {
     let is_confining = |line: &str| line.contains("landlock_restrict_self(") || line.contains("seccomp(SECCOMP_SET_MODE_FILTER");
     let is_reading = |line: &str| line.contains("openat(") && line.contains(evidence) && !line.contains("O_PATH");

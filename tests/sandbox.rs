@@ -1,4 +1,4 @@
-//! From inside the sandbox: what was given can be read, and nothing else can be done. Each test confines a thread of its own.
+//! Checks from inside the sandbox that the inputs can be read and nothing else is allowed. Each test confines its own thread.
 
 #![expect(clippy::disallowed_methods, reason = "these tests try what the program never does")]
 
@@ -31,7 +31,7 @@ fn site() -> Site {
     Site { home, given, other }
 }
 
-/// Does something in a thread that may read some paths alone.
+/// Runs `what` in a thread that may read only the `readable` paths.
 fn confined<T: Send>(readable: &[PathBuf], what: impl FnOnce(Confinement) -> T + Send) -> T {
     thread::scope(|scope| scope.spawn(|| what(confine(readable))).join().expect("the thread comes back"))
 }

@@ -1,5 +1,4 @@
-//! The static binary, where customers run it: without a library, a tool, a network or room, and on kernels that lack what is new.
-//! `cargo static` builds it first.
+//! Tests the static binary under customers' conditions: no libraries, tools, network or disk space, and old kernels. Build it first with `cargo static`.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program in namespaces of their own")]
 
@@ -11,8 +10,7 @@ use std::{
 
 use serde_json::Value;
 
-/// Has strace refuse, as unknown, every system call that Linux 3.10, the kernel of RHEL 7 and CentOS 7, does not have. Its last one on x86-64
-/// is 313. The question mark lets strace pass over numbers that it does not know itself.
+/// Returns a strace option that fails every system call missing from Linux 3.10 (RHEL 7 and CentOS 7), whose last one on x86-64 is 313. The question mark makes strace skip numbers that it does not know.
 fn as_on_linux_3_10() -> String {
     let young: Vec<String> = (314..=600).map(|number| format!("?{number}")).collect();
     format!("inject={}:error=ENOSYS", young.join(","))
@@ -42,8 +40,7 @@ fn bundle_in(folder: &std::path::Path) -> PathBuf {
     bundles.into_iter().next().expect("one bundle")
 }
 
-/// What of the network is in a list of symbols: the way from a name to an address, and Rust's own ways to reach out. Of the C library more is left in than is
-/// called where the program is linked without looking at it as a whole: `release/build` looks for `connect` in what customers get.
+/// Returns the networking symbols in a symbol list: name resolution and Rust's socket types. Without LTO, unused libc functions stay in the binary, so `release/build` checks for `connect` in the released one.
 fn reaching_out(symbols: &str) -> Vec<&str> {
     let names = symbols.lines().filter_map(|line| line.split_whitespace().next_back());
     let is_one = |name: &&str| {
@@ -88,7 +85,7 @@ fn on_a_host_without_any_tool_it_ends_with_a_bundle_that_says_so_and_another_suc
     assert!(String::from_utf8_lossy(&output.stdout).contains(here["id"].as_str().unwrap()), "{}", told(&output));
     let gaps = here["coverage"]["gaps"].to_string();
     assert!(gaps.contains("http/version.json and 3 more (not found: there is no curl"), "{gaps}");
-    // Every row is told, on the closing screen too.
+    // The final summary also reports every missing tool.
     for program in ["curl", "etcdctl", "journalctl", "ps"] {
         assert!(told(&output).contains(&format!("there is no {program} in PATH")), "{}", told(&output));
     }
@@ -118,7 +115,7 @@ fn its_version_names_the_commit_and_the_target() {
     assert_eq!(String::from_utf8_lossy(&version.stdout), expected);
 }
 
-/// The names and the bytes of the packages that `release/pack` makes of the program when a shell with these settings runs it.
+/// Runs `release/pack` after the given shell settings, and returns the names and contents of the packages.
 fn packed_after(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
     let top = env!("CARGO_MANIFEST_DIR");
     let out = tempfile::tempdir().expect("a folder");
@@ -141,7 +138,7 @@ fn its_packages_have_the_same_bytes_whenever_and_by_whomever_they_are_made() {
     }
 }
 
-/// What is left of the package in a root: its files, and the folders that have its name.
+/// Lists the files that remain under `root`, and the folders named after the package.
 fn left_in(root: &str) -> String {
     let found = run("find", &[&format!("{root}/usr"), "!", "-type", "d", "-o", "-name", "*etcd-triage*"]);
     String::from_utf8_lossy(&found.stdout).into_owned()

@@ -1,10 +1,10 @@
-//! Made-up logs of etcd: all generations, in the wrappers in which they are met, the same for the same seed.
+//! Generates synthetic etcd logs in every log format and wrapper. The same seed gives the same log.
 
 #![expect(clippy::disallowed_methods, reason = "a program of its own, which has arguments and writes to standard output")]
 
 use std::io::{self, Write};
 
-/// A source of numbers that a seed fixes (`SplitMix64`).
+/// A seeded random number generator (`SplitMix64`).
 struct Dice(u64);
 
 impl Dice {
@@ -67,7 +67,7 @@ const PEERS: [&str; 2] = ["2c2b493165507658", "fcadb635a762105e"];
 
 const KINDS: [&str; 8] = ["pods", "leases", "events", "services/endpoints", "configmaps", "secrets", "apps/deployments", "nodes"];
 
-/// One line: a letter for the level, the place in the source, capnslog's package and words, zap's message and fields.
+/// One log event: level letter, caller, capnslog's package and text, and zap's message and fields.
 struct Said {
     level: char,
     caller: &'static str,
@@ -81,7 +81,7 @@ fn duration(dice: &mut Dice, from_ms: u64, more_ms: u64) -> String {
     format!("{}.{:06}ms", from_ms + dice.below(more_ms), dice.below(1_000_000))
 }
 
-/// A line of a cluster that is loaded, now and then slow, and whole.
+/// Generates an event of a healthy cluster under load that is occasionally slow.
 fn say(dice: &mut Dice, revision: &mut u64) -> Said {
     *revision += dice.below(40);
     match dice.below(100) {
@@ -95,7 +95,7 @@ fn said(level: char, caller: &'static str, package: &'static str, text: String, 
     Said { level, caller, package, text, msg: msg.to_owned(), fields }
 }
 
-/// Requests that took long, and the traces of such.
+/// Generates a slow request or its trace.
 fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
     let kind = dice.one_of(&KINDS);
     match share {
@@ -135,7 +135,7 @@ fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
     }
 }
 
-/// What etcd does with its data.
+/// Generates a compaction, snapshot or purge event.
 fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
     match share {
         65..=72 => {
@@ -199,7 +199,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
     }
 }
 
-/// What concerns others.
+/// Generates an event about a peer or a client connection.
 fn peer(dice: &mut Dice, share: u64) -> Said {
     match share {
         80..=85 => {
@@ -253,10 +253,10 @@ fn peer(dice: &mut Dice, share: u64) -> Said {
     }
 }
 
-/// Writes a log of at least so many bytes.
+/// Writes a log of at least `bytes` bytes.
 fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result<()> {
     let (mut dice, mut written, mut revision) = (Dice::new(seed), 0, 1_000_000);
-    // Microseconds since the midnight with which November begins.
+    // Microseconds since midnight on November 1.
     let mut clock: u64 = 0;
     let mut line = String::new();
     while written < bytes {

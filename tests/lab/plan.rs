@@ -1,6 +1,6 @@
-//! What a cluster is made of, as data.
+//! The configuration of a lab cluster.
 
-/// How etcd is told its settings.
+/// How settings are passed to etcd.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Settings {
     /// On the command line.
@@ -9,27 +9,27 @@ pub(crate) enum Settings {
     Environment,
 }
 
-/// What a member's data lies on.
+/// The kind of disk that holds a member's data.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Disk {
-    /// An image on this machine's disk.
+    /// A healthy disk.
     Sound,
-    /// An image in memory that is limited: writes fail once something else has taken that memory.
+    /// An image in limited memory: writes fail once that memory is used up.
     Frail,
 }
 
-/// What a cluster is made of.
+/// The configuration of a lab cluster.
 #[derive(Clone, Copy)]
 pub(crate) struct Plan {
     /// A folder of `target/lab/etcd`.
     pub(crate) version: &'static str,
     pub(crate) members: usize,
     pub(crate) settings: Settings,
-    /// Clients and peers speak TLS, each side with a certificate.
+    /// Whether clients and peers use mutual TLS.
     pub(crate) tls: bool,
-    /// Peers know each other by host names instead of addresses.
+    /// Whether peer URLs use host names instead of addresses.
     pub(crate) by_name: bool,
-    /// Further settings of each member: name of the flag, value.
+    /// Extra settings for each member, as flag name and value.
     pub(crate) more: &'static [(&'static str, &'static str)],
     /// Size of each member's disk.
     pub(crate) disk_mib: u64,
@@ -37,7 +37,7 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// Three members of this version, by flags, without TLS.
+    /// Creates a plan for three members of this version, configured by flags, without TLS.
     pub(crate) const fn of(version: &'static str) -> Self {
         Self {
             version,
@@ -51,7 +51,7 @@ impl Plan {
         }
     }
 
-    /// Where etcd's gateway takes requests in JSON. 2.3 has none.
+    /// Returns the path prefix of etcd's JSON gateway. 2.3 has none.
     pub(crate) fn gateway(self) -> Option<&'static str> {
         let minor = self.version.strip_prefix("3.").and_then(|rest| rest.split('.').next())?;
         Some(match minor {
@@ -61,22 +61,22 @@ impl Plan {
         })
     }
 
-    /// By environment variables.
+    /// Passes the settings as environment variables.
     pub(crate) const fn by_environment(self) -> Self {
         Self { settings: Settings::Environment, ..self }
     }
 
-    /// With TLS.
+    /// Enables TLS.
     pub(crate) const fn tls(self) -> Self {
         Self { tls: true, ..self }
     }
 
-    /// With further settings of each member.
+    /// Sets extra settings for each member.
     pub(crate) const fn with(self, more: &'static [(&'static str, &'static str)]) -> Self {
         Self { more, ..self }
     }
 
-    /// With disks of this size.
+    /// Sets the disk size.
     pub(crate) const fn disk_mib(self, disk_mib: u64) -> Self {
         Self { disk_mib, ..self }
     }

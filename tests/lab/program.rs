@@ -10,10 +10,10 @@ use std::{
 /// Where programs are looked for, here and in the nodes.
 pub(crate) const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// What `timeout` ends with when the limit was reached.
+/// The exit code of `timeout` when the limit is reached.
 const TIMED_OUT: i32 = 124;
 
-/// A command with an environment of its own: this process's says where and by whom the tests are run.
+/// Builds a command with a clean environment, because this process's environment reveals where and by whom the tests are run.
 pub(crate) fn command(argv: &[&str]) -> Command {
     let (program, arguments) = argv.split_first().expect("a command has a program");
     let mut command = Command::new(program);
@@ -38,7 +38,7 @@ pub(crate) fn run(argv: &[&str], environment: &[(&str, &str)], input: Vec<u8>, l
     output
 }
 
-/// Both outputs of a program, for a message of failure.
+/// Formats a command's status and output for a failure message.
 pub(crate) fn said(argv: &[&str], output: &Output) -> String {
     let ended = match output.status.code() {
         Some(TIMED_OUT) => "did not end in time".to_owned(),

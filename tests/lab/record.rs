@@ -1,4 +1,4 @@
-//! Recordings: a scenario is played, the evidence is gathered on each node, and both become a fixture.
+//! Records fixtures: runs a scenario, collects the evidence on each node, and stores it with its provenance.
 
 use std::{
     env, fs,
@@ -21,14 +21,14 @@ use crate::{
     stage::Stage,
 };
 
-/// Where the program lies in a node, and where it leaves its bundle.
+/// The path of the program in a node, and its output folder.
 pub(crate) const PROGRAM: &str = "/tmp/etcd-triage";
 const OUTPUT: &str = "/tmp/evidence";
 
 /// Gathers the evidence of a node, and gives the bundle: a `.tar.gz` with one top folder.
 pub(crate) type Gather = fn(&Node) -> Vec<u8>;
 
-/// The built program: the one that is named, else the static one, as it goes to sites.
+/// Returns the program under test: `ETCD_TRIAGE_BIN`, or else the static binary that customers get.
 pub(crate) fn program() -> PathBuf {
     env::var_os("ETCD_TRIAGE_BIN").map_or_else(
         || {
@@ -48,7 +48,7 @@ pub(crate) fn bring_program(node: &Node) {
     node.shell(&format!("chmod 0755 {PROGRAM}"));
 }
 
-/// Runs `etcd-triage collect` in the node; what it said, and the bundle that it left.
+/// Runs `etcd-triage collect` in the node, and returns its output and the bundle.
 pub(crate) fn run_collect(node: &Node, flags: &[&str]) -> (Output, Vec<u8>) {
     bring_program(node);
     node.shell(&format!("rm -rf {OUTPUT}; mkdir -p {OUTPUT}"));
@@ -63,7 +63,7 @@ pub(crate) fn run_collect(node: &Node, flags: &[&str]) -> (Output, Vec<u8>) {
     (output, bundle)
 }
 
-/// Gathers for a recording. Rows may be missing, for faults make some of them fail.
+/// Collects evidence for a recording. Rows may be missing, because faults make some of them fail.
 pub(crate) fn collect(node: &Node) -> Vec<u8> {
     run_collect(node, &["--interval", "2s"]).1
 }
@@ -85,10 +85,10 @@ pub(crate) fn together(bundles: &[Vec<u8>]) -> Vec<u8> {
     out.into_inner().and_then(GzEncoder::finish).expect("the archive can be ended")
 }
 
-/// Plays a scenario, and writes `input.tar.gz` and `provenance.md` below `fixtures/NAME`. An expectation that is there stays.
+/// Runs a scenario, and writes `input.tar.gz` and `provenance.md` to `fixtures/NAME`. An existing expectation is kept.
 pub(crate) fn record(recording: &Recording, seed: u64, gather: Gather, fixtures: &Path) -> PathBuf {
     let name = recording.name();
-    // Of the name too: else all scenarios would choose the same victim.
+    // Mix in the name, or all scenarios would choose the same victim.
     let dice = Dice::new(seed ^ u64::from(crc32fast::hash(name.as_bytes())));
     let mut stage = Stage::set(recording.plan, dice);
     (recording.scenario.steps)(&mut stage);
@@ -112,8 +112,7 @@ pub(crate) fn record(recording: &Recording, seed: u64, gather: Gather, fixtures:
     folder
 }
 
-/// Lets a script of somebody's own look at the cluster before the evidence is gathered, where `ETCD_TRIAGE_LOOK_ON` names one: its
-/// arguments are the recording's name, then name, address and first process of each node.
+/// Runs the script named by `ETCD_TRIAGE_LOOK_ON`, if set, before the evidence is collected. Its arguments are the recording's name, and then each node's name, address and first process id.
 fn look_on(name: &str, stage: &Stage) {
     let Some(script) = env::var_os("ETCD_TRIAGE_LOOK_ON") else { return };
     let script = script.to_string_lossy().into_owned();
@@ -126,7 +125,7 @@ fn look_on(name: &str, stage: &Stage) {
     assert!(output.status.success(), "{}", said(&argv, &output));
 }
 
-/// A scenario on a version that it does not name, as on one that came out since: with the settings of the newest that it names.
+/// Builds a recording for a version that the scenario does not list, such as a new release. Uses the settings of the newest listed version.
 fn on_other_version(name: &str) -> Option<Recording> {
     let version = |recording: &Recording| {
         let version = name.strip_prefix(&format!("lab-{}-", recording.scenario.fault))?;
@@ -136,7 +135,7 @@ fn on_other_version(name: &str) -> Option<Recording> {
     Some(Recording { plan: Plan { version: version.leak(), ..recording.plan }, ..recording })
 }
 
-/// The recordings that a list of names, separated by commas, asks for; `all` are all.
+/// Returns the recordings for a comma-separated list of names, or for `all`.
 pub(crate) fn named(names: &str) -> Vec<Recording> {
     if names == "all" {
         return all();
@@ -150,20 +149,20 @@ pub(crate) fn named(names: &str) -> Vec<Recording> {
     names.split(',').map(|name| find(name.trim())).collect()
 }
 
-/// What a recording is asked for by the environment.
+/// The recordings requested through environment variables.
 pub(crate) struct Wish {
     pub(crate) recordings: Vec<Recording>,
     pub(crate) seed: u64,
-    /// The folder that gets them.
+    /// The output folder.
     pub(crate) into: PathBuf,
 }
 
-/// Whether the clusters are played to be recorded, not to be tested.
+/// Whether this run is a recording or a trial rather than an ordinary test.
 pub(crate) fn is_for_keeps() -> bool {
     ["ETCD_TRIAGE_RECORD", "ETCD_TRIAGE_TRY"].iter().any(|name| env::var_os(name).is_some())
 }
 
-/// `ETCD_TRIAGE_RECORD` has names or `all`, `ETCD_TRIAGE_SEED` a number, `ETCD_TRIAGE_INTO` another folder than `fixtures`.
+/// Reads `ETCD_TRIAGE_RECORD` (names or `all`), `ETCD_TRIAGE_SEED` (a number) and `ETCD_TRIAGE_INTO` (a folder instead of `fixtures`).
 pub(crate) fn wish() -> Option<Wish> {
     let names = env::var("ETCD_TRIAGE_RECORD").ok()?;
     let seed = env::var("ETCD_TRIAGE_SEED").map_or(1, |seed| seed.parse().expect("ETCD_TRIAGE_SEED is a number"));

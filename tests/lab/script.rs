@@ -1,4 +1,4 @@
-//! The printed script beside the program on one node of a real cluster: the same rows, states and diagnosis.
+//! Checks on a real cluster that the printed script gives the same rows, states and diagnosis as the program.
 
 use std::{fs, time::Duration};
 
@@ -15,7 +15,7 @@ use crate::{
     record::{PROGRAM, bring_program, run_collect},
 };
 
-/// Gathers on a node by the script: its bundle. The program has to be there, for it prints the script.
+/// Collects on a node with the script, and returns the bundle. Installs the program first, because it prints the script.
 pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
     bring_program(node);
     let folder = node.shell("mktemp -d").trim().to_owned();
@@ -28,12 +28,12 @@ pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
     fs::read(node.path(&bundle)).expect("the bundle can be read")
 }
 
-/// Of each row what does not depend on the moment.
+/// Returns the parts of each row that do not depend on the time of collection.
 fn rows(bundle: &[u8]) -> Vec<String> {
     let manifest = manifest(bundle);
     let words = |row: &Value| -> String {
         let words = row["argv"].as_array().into_iter().chain(row["reads"].as_array()).flatten().filter_map(Value::as_str);
-        // The last day is the one before the run.
+        // Drop the start of the default window, which depends on the time of the run.
         words.map(|word| word.split("=@").next().unwrap_or(word)).collect::<Vec<_>>().join(" ")
     };
     let rows = manifest["rows"].as_array().expect("rows").iter();

@@ -1,5 +1,4 @@
-//! `collect --ssh` from a host without etcd to real sshd, each in its node: two answer, one is dead, one accepts and says nothing, one hangs after the
-//! login, and one is not who it was.
+//! Runs `collect --ssh` from a host without etcd against real sshd servers: two respond, one is dead, one accepts but stays silent, one hangs after login, and one has a changed host key.
 
 use std::{
     fs,
@@ -21,11 +20,11 @@ use crate::{
     task::Task,
 };
 
-/// The user under whom sshd parses what comes from outside, and the folder that it wants.
+/// Creates sshd's privilege separation user and the folders that it needs.
 const SSHD_NEEDS: &str =
     "echo 'sshd:x:100:65534::/run/sshd:/usr/sbin/nologin' >>/etc/passwd; mkdir -p /run/sshd /etc/ssh /root/.ssh";
 
-/// What a host's sshd does with a login, beside taking the one key.
+/// Extra sshd settings for a normal host, and for one that hangs after login.
 const USUAL: &str = "Banner /etc/issue.net";
 const HANGS: &str = "Banner /etc/issue.net\nForceCommand sleep 7631";
 
@@ -33,7 +32,7 @@ fn generate(node: &Node, path: &str) {
     node.must(&["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path]);
 }
 
-/// An sshd with a key of its own on the node's address, that lets one user key in: the server, and its public key.
+/// Starts an sshd with a new host key that accepts one user key. Returns the server and its public key.
 fn serve(node: &Arc<Node>, user_key: &str, more: &str) -> (Task, String) {
     node.shell(SSHD_NEEDS);
     generate(node, "/etc/ssh/host_key");
@@ -57,7 +56,7 @@ fn await_port(from: &Node, node: &Node) {
     from.shell(&look);
 }
 
-/// The programs of a node by number and name, without those that look.
+/// Returns a node's processes by id and command line, without `ps` itself.
 fn programs(node: &Node) -> Vec<String> {
     let listing = node.shell("ps -e -o pid=,args=");
     let mut programs: Vec<String> =
@@ -66,7 +65,7 @@ fn programs(node: &Node) -> Vec<String> {
     programs
 }
 
-/// Waits until a node runs what it ran before, and nothing more.
+/// Waits until a node runs no process other than those in `before`.
 fn await_nothing_left(node: &Node, before: &[String]) {
     let until = Instant::now() + Duration::from_secs(15);
     loop {
@@ -111,7 +110,7 @@ impl Site {
             known.push_str(&format!("{name} {key}\n"));
             names.push_str(&format!("Host {name}\n  HostName {address}\n  HostKeyAlias {name}\n"));
         }
-        // The first host under another name: its key is known there, and it is another one.
+        // An alias for the first host, for which `known_hosts` has a different key.
         let other = known.lines().nth(1).and_then(|line| line.split_once(' ')).expect("a second host").1.to_owned();
         known.push_str(&format!("swapped {other}\n"));
         names.push_str(&format!("Host swapped\n  HostName {}\n  HostKeyAlias swapped\n", cluster.members[0].node.address()));
@@ -177,7 +176,7 @@ fn of_several_real_sshd_those_that_live_are_in_the_bundle_and_the_dead_and_the_s
     interrupted_while_hosts_are_asked(cluster, &before);
 }
 
-/// Ctrl-C while a script runs elsewhere: a bundle here, and the script ends there, too.
+/// Checks that Ctrl-C during a remote collection leaves a local bundle and ends the remote script.
 fn interrupted_while_hosts_are_asked(cluster: &Cluster, before: &[Vec<String>]) {
     let client = cluster.client();
     client.shell("mkdir /tmp/second");

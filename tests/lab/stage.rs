@@ -1,4 +1,4 @@
-//! A cluster in the hands of a scenario, and what many scenarios do.
+//! The cluster that a scenario acts on, and the steps that many scenarios share.
 
 use std::{thread, time::Duration};
 
@@ -11,9 +11,9 @@ use crate::{
     story::Story,
 };
 
-/// A cluster in the hands of a scenario.
+/// The cluster that a scenario acts on.
 pub(crate) struct Stage {
-    /// First, so that it ends first: it acts in the cluster's nodes.
+    /// Active faults and loads. Declared first so that they are dropped before the nodes in which they run.
     pub(crate) lasting: Vec<Lasting>,
     pub(crate) cluster: Cluster,
     pub(crate) dice: Dice,
@@ -21,7 +21,7 @@ pub(crate) struct Stage {
 }
 
 impl Stage {
-    /// The cluster of a scenario, once it is healthy.
+    /// Starts a cluster and waits until it is healthy.
     pub(crate) fn set(plan: Plan, mut dice: Dice) -> Self {
         let mut story = Story::begin();
         let cluster = Cluster::start(plan, &mut dice);
@@ -31,7 +31,7 @@ impl Stage {
         Self { lasting: Vec::new(), cluster, dice, story }
     }
 
-    /// One of the members.
+    /// Picks a random member.
     pub(crate) fn anyone(&mut self) -> usize {
         self.dice.index(self.cluster.members.len())
     }
@@ -41,12 +41,12 @@ impl Stage {
         (0..self.cluster.members.len()).filter(|who| *who != than).collect()
     }
 
-    /// What happened needs some time to leave its traces.
+    /// Sleeps for a random time, so that the last step leaves traces in the logs.
     pub(crate) fn go_on(&mut self, least_ms: u64, most_ms: u64) {
         thread::sleep(Duration::from_millis(self.dice.between(least_ms, most_ms)));
     }
 
-    /// Small writes from one member to some, until the scenario ends.
+    /// Sends small writes from member `from` to `targets` until the scenario ends.
     pub(crate) fn load(&mut self, from: usize, targets: &[usize]) {
         let load = Load {
             batch: self.dice.between(10, 30),
@@ -78,7 +78,7 @@ impl Stage {
         self.story.note(process::revive(&mut self.cluster, who));
     }
 
-    /// A number that the dice decide.
+    /// Returns a random number from `low` to `high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.dice.between(low, high)
     }
@@ -88,20 +88,20 @@ impl Stage {
         self.story.note(line);
     }
 
-    /// Notes what was done, and keeps what lasts.
+    /// Notes a fault and keeps it active until the scenario ends.
     pub(crate) fn keep(&mut self, (told, lasting): (String, Lasting)) {
         self.story.note(told);
         self.lasting.push(lasting);
     }
 
-    /// Values of `kib` KiB by way of a member; all are taken.
+    /// Writes `count` values of `kib` KiB through a member. All must succeed.
     pub(crate) fn values(&mut self, who: usize, kib: u64, count: u32, why: &str) {
         let put = put_values(&self.cluster, who, kib, count);
         assert_eq!(put.refusal, None, "a healthy cluster takes values");
         self.story.note(format!("{} values of {kib} KiB were written{why}", put.taken));
     }
 
-    /// Waits until a member that was started has ended, as far as it does.
+    /// Waits up to 25 s for a member to exit, and notes whether it did.
     pub(crate) fn await_end(&mut self, who: usize) {
         let ended = self.cluster.members[who].unit.await_end(Duration::from_secs(25));
         self.story.note(if ended { "it ended" } else { "it did not end within 25 s" });

@@ -1,4 +1,4 @@
-//! What was done in a lab and when: the provenance of what is recorded there.
+//! A timeline of the actions in a lab, for the provenance of a recording.
 
 use std::{
     fmt::Write as _,
@@ -7,13 +7,13 @@ use std::{
 
 use crate::{cluster::Cluster, plan::Settings};
 
-/// True of all that the lab records.
+/// Describes the emulation, which is the same for all recordings.
 const EMULATED: &str = "namespaces stand for hosts; each has a root, a disk (a loop device) and a network of its own, and all share one kernel, \
     processor and clock. systemd does not run: its lines about the unit are written by the lab, in its wording, at the moments when they were due. \
     The journals were written by `systemd-journal-remote` from etcd's output with the times of its arrival. What etcd 3.3 and 3.4 would \
     hand to journald in parts (priority, package, message) was taken apart by the lab";
 
-/// The record of one lab.
+/// The timeline of one lab.
 pub(crate) struct Story {
     began: Instant,
     lines: Vec<(Duration, String)>,
@@ -25,12 +25,12 @@ impl Story {
         Self { began: Instant::now(), lines: Vec::new() }
     }
 
-    /// Notes what has just been done, or has just ended.
+    /// Notes an action that has just happened or ended.
     pub(crate) fn note(&mut self, line: impl Into<String>) {
         self.lines.push((self.began.elapsed(), line.into()));
     }
 
-    /// Whether anything was done to a node, by its name.
+    /// Whether any action involved the node with this name.
     pub(crate) fn tells_of(&self, node: &str) -> bool {
         self.lines.iter().any(|(_, line)| line.contains(node) || line.contains("all members were re"))
     }

@@ -1,4 +1,4 @@
-//! A program that goes on in a node while the test does something else.
+//! A background program in a node.
 
 use std::{
     fs,
@@ -25,13 +25,13 @@ const SOON: Duration = Duration::from_secs(20);
 /// Takes each line that the program prints, with the time of its arrival in µs since 1970.
 pub(crate) type OnLine = Box<dyn FnMut(u64, u32, &str) + Send>;
 
-/// Is told how the program ended, after its last line.
+/// Receives the exit status, after the program's last line.
 pub(crate) type OnEnd = Box<dyn FnOnce(ExitStatus) + Send>;
 
-/// The program; it ends with this value.
+/// A running program, which is killed when this value is dropped.
 pub(crate) struct Task {
     node: Arc<Node>,
-    /// `nsenter`, which waits for the program: by this machine's count.
+    /// The process id on this machine of the `nsenter` that waits for the program.
     keeper: u32,
     pid: u32,
     ended: Receiver<()>,
@@ -49,11 +49,11 @@ impl Task {
     ) -> Self {
         let (reader, writer) = pipe().expect("a pipe can be made");
         let both = writer.try_clone().expect("a pipe can be shared");
-        // The shell tells the process id as the node counts it, then becomes the program.
+        // The shell prints its process id inside the node, and then execs the program.
         let told = [&["sh", "-c", "echo $$; exec \"$@\"", "sh"], argv].concat();
         let mut starting = command(&node.inside(&told));
         starting.envs(environment.iter().map(|(key, value)| (key, value)));
-        // A group of its own: where this process is killed, the kernel wakes what was stopped in it, so that it can end.
+        // Use a separate process group: if this process is killed, the kernel resumes the group's stopped processes so that they can exit.
         starting.stdin(Stdio::null()).stdout(writer).stderr(both).process_group(0);
         let mut child = starting.spawn().expect("nsenter, of util-linux, can be started");
         drop(starting);
@@ -72,22 +72,22 @@ impl Task {
                 }
                 line.clear();
             }
-            // Before the end is told: it may hold the node, which must end with its owner and not with this thread.
+            // Drop this before reporting the end. It may hold the node, which must be dropped by its owner rather than by this thread.
             drop(on_line);
             on_end(child.wait().expect("a child can be awaited"));
-            // Nobody may be listening any more.
+            // The receiver may be gone.
             let _ = tell_end.send(());
         });
         let pid = pid.recv_timeout(SOON).expect("a program in a node tells its process id");
         Self { node: Arc::clone(node), keeper, pid, ended, over: false }
     }
 
-    /// The process id as the node counts.
+    /// Returns the process id inside the node.
     pub(crate) fn pid(&self) -> u32 {
         self.pid
     }
 
-    /// The process id as this machine counts; none if it ended.
+    /// Returns the process id on this machine, or `None` if the program has exited.
     pub(crate) fn pid_outside(&self) -> Option<u32> {
         let children = fs::read_to_string(format!("/proc/{0}/task/{0}/children", self.keeper)).ok()?;
         children.trim().parse().ok()

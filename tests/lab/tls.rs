@@ -1,4 +1,4 @@
-//! Certificates, made by openssl: good ones, expired ones, and those of an authority that nobody knows.
+//! Generates certificates with openssl: valid ones, expired ones, and ones from an untrusted CA.
 
 use std::{fs, net::Ipv4Addr, path::Path};
 
@@ -19,10 +19,10 @@ pub(crate) struct Validity(pub(crate) i64, pub(crate) i64);
 
 /// Valid now and for the duration of any test.
 pub(crate) const GOOD: Validity = Validity(-1, 30);
-/// Over since yesterday.
+/// Expired yesterday.
 pub(crate) const EXPIRED: Validity = Validity(-366, -1);
 
-/// From tomorrow on.
+/// Valid from tomorrow.
 pub(crate) const FUTURE: Validity = Validity(1, 366);
 
 /// A certificate and its key, PEM.
@@ -76,7 +76,7 @@ impl Authority {
         self.sign(name, &format!("IP:{address},IP:127.0.0.1,DNS:{name},DNS:localhost"), validity)
     }
 
-    /// A certificate that is good for one host alone, and not for its loopback.
+    /// Issues a certificate for one host, without the loopback address.
     pub(crate) fn issue_without_loopback(&self, name: &str, address: Ipv4Addr) -> Pair {
         self.sign(name, &format!("IP:{address},DNS:{name}"), GOOD)
     }

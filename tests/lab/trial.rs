@@ -1,4 +1,4 @@
-//! Trials: a fault is played, `collect` is asked on every node as a user would ask it, and what is said there and at the desk is held against what was done.
+//! End-to-end trials: injects a fault, runs `collect` on every node as a user would, and compares the diagnoses with the fault.
 
 use std::{env, fs, path::Path, thread};
 
@@ -12,7 +12,7 @@ use crate::{
     stage::Stage,
 };
 
-/// What is right to say of a fault, by the scenario's name; the first code is the one that says most.
+/// The acceptable codes for each scenario, most specific first.
 const RIGHT: &[(&str, &[&str])] = &[
     ("bootstrapped", &["member.mismatch", "data.lost"]),
     ("busy-host", HEALTHY),
@@ -77,12 +77,12 @@ const RIGHT: &[(&str, &[&str])] = &[
     ("wrong-url", &["config.invalid"]),
 ];
 
-/// Faults of the data that all members share: nothing is done to any of them.
+/// Faults in the shared data, for which no single member is touched.
 const OF_ALL: &[&str] = &["fragmented", "quota"];
 
 const HEALTHY: &[&str] = &["healthy", "healthy.transient"];
 
-/// Plays a scenario and asks on every node at once; what is wrong with the answers, if anything.
+/// Runs a scenario and collects on all nodes in parallel. Returns a description of the error if a diagnosis is wrong.
 fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String> {
     let mut stage = Stage::set(recording.plan, Dice::new(seed));
     (recording.scenario.steps)(&mut stage);
@@ -115,7 +115,7 @@ fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String>
     (!innocent.is_empty()).then(|| format!("{primary} names {names}, to whom nothing was done: {}", keep(recording, &bundles)))
 }
 
-/// Keeps the evidence of a fault that was told wrongly, and says where: the next time the members elect another leader.
+/// Saves the evidence of a misdiagnosed fault and returns its path, because a rerun may elect another leader.
 fn keep(recording: &Recording, bundles: &[u8]) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.tar.gz", recording.name()));
     fs::write(&path, bundles).expect("the evidence can be kept");
@@ -150,7 +150,7 @@ fn a_cut_member_is_told_by_who_is_asked_on_every_node() {
 fn faults_are_told_where_the_environment_asks_for_a_trial() {
     let Ok(names) = env::var("ETCD_TRIAGE_TRY") else { return };
     let known: Vec<_> = named(&names).into_iter().filter_map(|recording| Some((recording, right(&recording)?))).collect();
-    // One that does not come about in the lab ends itself, and not the others.
+    // A scenario that the lab cannot reproduce fails without stopping the others.
     let told = |(recording, right): &(Recording, &'static [&'static str])| {
         let played = thread::scope(|scope| scope.spawn(|| complaint(recording, right, 41)).join());
         let complaint = played.unwrap_or_else(|_| Some("the lab could not play it".to_owned()))?;

@@ -15,8 +15,7 @@ use crate::{node::Node, task::Task};
 /// The unit's id and description, as systemd 252 names it in its lines.
 const NAMED: &str = "etcd.service - etcd - highly-available key value store";
 
-/// What etcd prints once it takes part, about when it tells systemd (Debian's unit has `Type=notify`): the first is missing in
-/// 3.4's JSON.
+/// The messages that etcd prints at about the time it notifies systemd (Debian's unit has `Type=notify`). 3.4's JSON log lacks the first.
 const READY: [&str; 2] = ["ready to serve client requests", "serving client traffic"];
 
 const NOTICE: u8 = 5;
@@ -24,7 +23,7 @@ const WARNING: u8 = 4;
 const ERROR: u8 = 3;
 const INFO: u8 = 6;
 
-/// What is known of a running unit while it ends.
+/// The state of a running unit that is needed when it exits.
 #[derive(Default)]
 struct State {
     ready: AtomicBool,
@@ -75,7 +74,7 @@ impl Unit {
         self.start();
     }
 
-    /// Changes a setting for the next start, where the others are told.
+    /// Changes a setting for the next start, as a flag or a variable like the other settings.
     pub(crate) fn set(&mut self, flag: &str, value: &str) {
         let variable = format!("ETCD_{}", flag.replace('-', "_").to_uppercase());
         let prefix = format!("--{flag}=");
@@ -113,7 +112,7 @@ impl Unit {
     }
 }
 
-/// What systemd says of a main process's end, in the words of systemd 252.
+/// Journals the exit of the main process in the wording of systemd 252.
 fn ended(node: &Node, state: &State, status: ExitStatus) {
     let journal = node.journal();
     let stopping = state.stopping.load(Ordering::Relaxed);

@@ -1,15 +1,14 @@
-//! What becomes of evidence on its way: cut anywhere, a byte flipped, a part lost, doubled or moved to the border of a block. By a seed, so that
-//! what was found can be had again.
+//! Damages evidence by truncating it, flipping bytes, or dropping, duplicating or moving a part to a block boundary. The damage is seeded, so failures are reproducible.
 
-/// How the lines of an entry are read: in blocks of so many bytes (`src/bundle/lines.rs`).
+/// The size of the blocks in which lines are read (`src/bundle/lines.rs`).
 const BLOCK: usize = 128 * 1024;
 
-/// Numbers by chance, the same for the same seed (SplitMix64).
+/// A seeded random number generator (SplitMix64).
 #[derive(Clone)]
 pub(crate) struct Chance(pub(crate) u64);
 
 impl Chance {
-    /// Any number.
+    /// Returns the next random number.
     pub(crate) fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;
@@ -18,7 +17,7 @@ impl Chance {
         z ^ (z >> 31)
     }
 
-    /// Less than a number, which is not 0.
+    /// Returns a random number below `end`, which must not be 0.
     pub(crate) fn below(&mut self, end: usize) -> usize {
         usize::try_from(self.next() % end as u64).expect("it is less than an usize")
     }
@@ -27,7 +26,7 @@ impl Chance {
 /// The kinds of damage.
 pub(crate) const KINDS: [&str; 6] = ["cut", "flipped", "lost", "doubled", "moved to a border", "many flipped"];
 
-/// Damages bytes; says how.
+/// Damages `bytes` and returns a description of the damage.
 pub(crate) fn damage(bytes: &mut Vec<u8>, kind: usize, chance: &mut Chance) -> String {
     if bytes.is_empty() {
         return "empty".to_owned();
@@ -53,7 +52,7 @@ pub(crate) fn damage(bytes: &mut Vec<u8>, kind: usize, chance: &mut Chance) -> S
     format!("{} at {at} to {end}", KINDS[kind])
 }
 
-/// Puts lines in front, so that the byte at a place becomes the first of a block.
+/// Prepends filler lines so that the byte at `at` becomes the first of a block.
 fn to_border(bytes: &mut Vec<u8>, at: usize) -> String {
     let mut filler = vec![b'#'; BLOCK - at % BLOCK];
     filler.iter_mut().skip(9_999).step_by(10_000).for_each(|b| *b = b'\n');

@@ -1,4 +1,4 @@
-//! Every fixture in turn, cut so many times and flipped so many times: as it lies there, and what it unpacks to.
+//! Truncates and flips every fixture a given number of times, both as stored and decompressed.
 
 use std::{
     collections::BTreeMap,
@@ -31,29 +31,29 @@ pub(crate) struct Plan {
     pub(crate) until: Option<Instant>,
 }
 
-/// What was done.
+/// The statistics of a run.
 #[derive(Debug, Default)]
 pub(crate) struct Done {
     /// Executions: cut, flipped.
     pub(crate) kinds: [u64; 2],
-    /// How many fixtures were met, and how often the one that was met least was cut and flipped.
+    /// The number of fixtures tested, and the fewest executions for any fixture.
     pub(crate) fixtures: usize,
     pub(crate) least: u64,
     pub(crate) longest: Duration,
-    /// The most memory that the process had.
+    /// The peak memory of the process.
     pub(crate) peak_kib: u64,
-    /// What went wrong, each with the file that shows it.
+    /// The failures, each with the file that reproduces it.
     pub(crate) findings: Vec<String>,
 }
 
-/// One damaged file: which fixture, which of its forms, and the state of chance that the damage is made from.
+/// One damaged file: the fixture, the kind of damage, and a number that selects the form and seeds the damage.
 struct Run {
     fixture: usize,
     kind: usize,
     number: u64,
 }
 
-/// All runs, in rounds: each round takes every fixture once, so that time that is short is short for all of them.
+/// Returns all runs in rounds that each cover every fixture, so that a time limit affects all fixtures equally.
 fn runs(plan: Plan, fixtures: usize) -> Vec<Run> {
     let rounds = plan.cuts.max(1);
     let share = |of: u64, round: u64| of * round / rounds;
@@ -70,7 +70,7 @@ fn runs(plan: Plan, fixtures: usize) -> Vec<Run> {
     out
 }
 
-/// A fixture by its number: as it lies there, or what it unpacks to, for an altered byte of a packed stream mostly ends the stream.
+/// Returns the fixture as stored for even numbers, and decompressed for odd ones, because a changed byte usually ends a compressed stream.
 fn form(bytes: &[u8], number: u64) -> Vec<u8> {
     let mut plain = Vec::new();
     let is_packed = number % 2 == 1 && MultiGzDecoder::new(bytes).take(64 << 20).read_to_end(&mut plain).is_ok();
@@ -83,7 +83,7 @@ pub(crate) fn every(plan: Plan, fixtures: &[(PathBuf, Vec<u8>)], keep: &Path) ->
     let next = AtomicUsize::new(0);
     let counts: Vec<AtomicU64> = fixtures.iter().map(|_| AtomicU64::new(0)).collect();
     let done = Mutex::new(Done::default());
-    // What each worker does: memory is that of all of them.
+    // Track each worker's current input, because memory is measured for all workers together.
     let under_way = Mutex::new(BTreeMap::new());
     let home = tempfile::tempdir().expect("a folder can be made");
     let work = |worker: usize| {

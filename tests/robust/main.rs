@@ -1,4 +1,4 @@
-//! Whatever is cut off or altered, the answer is a diagnosis: no panic, no hang, no line that was not read.
+//! Checks that truncated or altered input still gives a diagnosis: no panic, no hang, and no quote that is not in the input.
 
 #![expect(clippy::disallowed_methods, reason = "fixtures are read and damaged here, and the time is taken")]
 #![expect(
@@ -29,7 +29,7 @@ use etcd_triage::{
 };
 use proptest::{prelude::*, test_runner::RngSeed};
 
-/// All evidence of the pages' cases, and the first customer's paste: every parser's food.
+/// Sample input for every parser: the evidence of the pages' cases, and the first customer's paste.
 static FOOD: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
     let cases = RULES.iter().flat_map(Rule::cases).flat_map(|case| case.files);
     let paste = include_bytes!("../../fixtures/cloudos-wal-not-found/input.txt").to_vec();
@@ -49,7 +49,7 @@ fn survives(files: Vec<(String, Vec<u8>)>) {
         let place = evidence.quote.citation();
         let lines = texts.iter().filter_map(|text| text.lines().nth(usize::try_from(place.line() - 1).unwrap_or(usize::MAX)));
         let excerpt = evidence.quote.excerpt().raw().trim_end_matches('…').to_owned();
-        // A byte that is not UTF-8 may be a sign of a code page.
+        // A byte that is not UTF-8 may be a character of a legacy code page.
         let printed = |text: &str| text.chars().filter(char::is_ascii_graphic).collect::<String>();
         let is_altered = |line: &str| line.contains(char::REPLACEMENT_CHARACTER) && printed(line).contains(&printed(&excerpt));
         assert!(
@@ -94,16 +94,16 @@ proptest! {
     }
 }
 
-/// How long the damaged fixtures are read, unless `ETCD_TRIAGE_FUZZ_SECONDS` says otherwise.
+/// How long damaged fixtures are tested, unless `ETCD_TRIAGE_FUZZ_SECONDS` is set.
 const SECONDS: u64 = 20;
 
-/// How long all fixtures are cut and flipped in turn, unless `ETCD_TRIAGE_FUZZ_CUTS` or `ETCD_TRIAGE_FUZZ_FLIPS` says how often.
+/// How long all fixtures are cut and flipped in turn, unless `ETCD_TRIAGE_FUZZ_CUTS` or `ETCD_TRIAGE_FUZZ_FLIPS` sets a count.
 const EVERY_SECONDS: u64 = 10;
 
-/// Nothing may take longer: the largest fixture takes some seconds where tests are not optimised and the machine is busy.
+/// The time limit for one analysis. The largest fixture takes several seconds in an unoptimized build on a busy machine.
 const LONGEST: Duration = Duration::from_secs(60);
 
-/// Most memory that this process may have had, with all fixtures in it.
+/// The limit on this process's peak memory, including all loaded fixtures.
 const MOST_MEMORY_KIB: u64 = 600 << 10;
 
 /// Bytes of an entry that are damaged and read in one go.
@@ -134,7 +134,7 @@ fn containers() -> Vec<(PathBuf, Vec<u8>)> {
     out
 }
 
-/// The entries of an archive by path; of what is no archive, the whole.
+/// Returns an archive's entries by path, or the whole content if it is not an archive.
 fn entries(path: &Path, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
     let mut plain = Vec::new();
     if flate2::read::MultiGzDecoder::new(bytes).take(64 << 20).read_to_end(&mut plain).is_err() {
@@ -155,14 +155,14 @@ fn entries(path: &Path, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
     out
 }
 
-/// A few lines of an entry, from its beginning or from somewhere.
+/// Returns a few lines of an entry, from its start or from a random position.
 fn part_of(content: &[u8], chance: &mut Chance) -> Vec<u8> {
     let start = if content.is_empty() || chance.below(2) == 0 { 0 } else { chance.below(content.len()) };
     content[start..(start + PART).min(content.len())].to_vec()
 }
 
 fn answers(inputs: &[Input]) {
-    // A refusal is an answer.
+    // Rejecting the input is a valid result.
     let Ok(diagnosis) = analyze::analyze(inputs, &Limits::default(), &EN) else { return };
     render::json::write(&diagnosis, &mut Vec::new()).expect("memory takes all");
     render::text::write_all(&diagnosis, &EN, 80, &mut Vec::new()).expect("memory takes all");
@@ -281,7 +281,7 @@ fn damage_random_fixtures(seed: u64) {
     assert!(peak < MOST_MEMORY_KIB, "{peak} KiB of memory, with ETCD_TRIAGE_FUZZ_SEED={seed}");
 }
 
-/// Tells what was done, in the log of the tests too, which catches what is printed otherwise.
+/// Writes a summary directly to standard error, bypassing the test harness's output capture.
 fn writeln_told(words: &str) {
     use std::io::Write as _;
     // Nothing can be done about a closed stderr.

@@ -1,8 +1,8 @@
-//! The most memory that this process had, told for a stretch of time, so that what took it can be named.
+//! Measures this process's peak memory per interval, so that a peak can be traced to its input.
 
 use std::fs;
 
-/// The most KiB since the last call, or since the process began.
+/// Returns the peak memory in KiB since the last call, or since the process started.
 pub(crate) fn since_last() -> u64 {
     let peak = kib();
     // `5` resets the peak (proc_pid_clear_refs(5), Linux 4.0). Where that is not allowed, the peak is that of the whole process.
@@ -10,7 +10,7 @@ pub(crate) fn since_last() -> u64 {
     peak
 }
 
-/// The most KiB since it was reset.
+/// Returns the peak memory in KiB since the last reset.
 pub(crate) fn kib() -> u64 {
     let status = fs::read_to_string("/proc/self/status").expect("/proc is there");
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("it tells the peak");

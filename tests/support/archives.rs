@@ -1,4 +1,4 @@
-//! Archives of files, as tests make them.
+//! Builds archives for tests.
 
 #![expect(clippy::disallowed_methods, reason = "tests write their inputs to files")]
 
@@ -24,7 +24,7 @@ pub(crate) fn folder(at: &Path, files: &Files) -> PathBuf {
     at.to_owned()
 }
 
-/// A tar archive, in which each entry has a time of its own.
+/// Builds a tar archive in which each entry has a different modification time.
 pub(crate) fn tar(files: &Files) -> Vec<u8> {
     let mut archive = tar::Builder::new(Vec::new());
     for ((path, content), time) in files.iter().zip(1_000_000_000..) {
@@ -37,7 +37,7 @@ pub(crate) fn tar(files: &Files) -> Vec<u8> {
     archive.into_inner().expect("the archive can be ended")
 }
 
-/// Compressed as well as gzip can.
+/// Compresses with gzip at the highest level.
 pub(crate) fn gzip(bytes: &[u8]) -> Vec<u8> {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(bytes).expect("bytes can be compressed");

@@ -1,10 +1,10 @@
-//! What a recorded fixture holds.
+//! Reads recorded fixtures.
 
 use std::{fs::File, io::Read, path::Path};
 
 use flate2::read::MultiGzDecoder;
 
-/// The files of all its nodes with their paths, in the order of its archive.
+/// Returns the paths and contents of a fixture's files, in archive order.
 #[expect(clippy::disallowed_methods, reason = "tests read what was recorded")]
 pub(crate) fn files_of(fixture: impl AsRef<Path>) -> Vec<(String, Vec<u8>)> {
     let archive = File::open(fixture.as_ref().join("input.tar.gz")).expect("the fixture is there");

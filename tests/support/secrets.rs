@@ -1,4 +1,4 @@
-//! What must not leave a site, each planted where it is met in the field: in etcd's log, in others' logs, in what tools and processes say.
+//! Secrets that must not leave a site, planted where they occur in practice: etcd's log, other logs, tool output and process lists.
 
 /// A secret, and lines of a journal that hold it. All are made up.
 pub(crate) const SECRETS: &[(&str, &str)] = &[

@@ -1,4 +1,4 @@
-//! A site that is made up: a folder of tools on `PATH` that print what they are told, and a folder for bundles.
+//! A fake site: a folder of scripted tools on `PATH`, and a folder for bundles.
 
 #![expect(
     clippy::unwrap_used,
@@ -19,7 +19,7 @@ use std::{
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// A URL at which nobody is asked: the tools are made up.
+/// A URL that is never contacted, because the tools are fakes.
 pub(crate) const URL: &str = "http://10.0.0.1:2379";
 
 /// How a run of the program ended.
@@ -35,7 +35,7 @@ impl Run {
         Self { code: output.status.code().unwrap_or(-1), stdout: text(&output.stdout), stderr: text(&output.stderr) }
     }
 
-    /// All that was said, for messages of tests.
+    /// Formats the exit code and output for test failure messages.
     pub(crate) fn told(&self) -> String {
         format!("exit {}\n{}\n{}", self.code, self.stdout, self.stderr)
     }
@@ -46,7 +46,7 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    /// One member that is well: curl, etcdctl and journalctl say so.
+    /// Creates a site whose curl, etcdctl and journalctl report one healthy member.
     pub(crate) fn healthy() -> Self {
         let site = Self { home: tempfile::tempdir().unwrap() };
         for folder in ["bin", "out", "answers", "data/member/wal"] {
@@ -80,14 +80,14 @@ impl Site {
         site
     }
 
-    /// Puts a tool on `PATH`. What the file `each` beside the folders holds is done at each run of any.
+    /// Puts a fake tool on `PATH`. Every tool first runs the site's `each` file, if there is one.
     pub(crate) fn tool(&self, name: &str, script: &str) {
         let home = self.home.path().display();
         let text = format!(
             "#!/bin/sh\nRAN='{home}/ran'; ANSWERS='{home}/answers'\n[ ! -e '{home}/each' ] || . '{home}/each'\n{script}\n"
         );
         let path = self.home.path().join("bin").join(name);
-        // Written beside and moved: a script that is open for writing cannot be run.
+        // Write to another name and rename, because a script that is open for writing cannot be run.
         let next = path.with_extension("next");
         fs::write(&next, text).unwrap();
         fs::set_permissions(&next, fs::Permissions::from_mode(0o755)).unwrap();
@@ -129,7 +129,7 @@ impl Site {
         command
     }
 
-    /// What `collect --print-script` prints, in a file.
+    /// Writes the output of `collect --print-script` to a file and returns its path.
     pub(crate) fn script(&self, flags: &[&str]) -> PathBuf {
         let output = self.command(URL, &[&["-o", "unused", "--print-script"], flags].concat()).output().unwrap();
         let run = Run { stdout: String::new(), ..Run::of(&output) };
@@ -139,7 +139,7 @@ impl Site {
         path
     }
 
-    /// A shell with a script, among the made-up tools.
+    /// Builds a command that runs `script` in `shell` with the fake tools.
     pub(crate) fn shell(&self, shell: &[&str], script: &Path, flags: &[&str]) -> Command {
         let mut command = Command::new(shell[0]);
         command.args(&shell[1..]).arg(script).arg("-o").arg(self.out()).args(flags);
@@ -169,7 +169,7 @@ impl Site {
         self.collect_at(URL, flags)
     }
 
-    /// Runs `collect -o -`, with a folder for temporary files of its own: the archive, and how it ended.
+    /// Runs `collect -o -` with its own temporary folder, and returns the archive and the result.
     pub(crate) fn collect_to_stdout(&self) -> (Vec<u8>, Run) {
         fs::create_dir_all(self.tmp()).unwrap();
         let output = self.command(URL, &["-o", "-", "--interval", "0s"]).env("TMPDIR", self.tmp()).output().unwrap();
@@ -198,7 +198,7 @@ impl Site {
         for pause in pauses_ms {
             std::thread::sleep(Duration::from_millis(*pause));
             assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
-            // Two pending signals of one kind would be one.
+            // Two pending signals of the same kind would be merged.
             await_condition("the signal to be taken", || !has_pending_sigint(&pid));
         }
         Run::of(&child.wait_with_output().unwrap())
@@ -216,7 +216,7 @@ impl Site {
         fs::read_dir(self.out()).unwrap().count()
     }
 
-    /// Folders that are no bundle.
+    /// Returns the names of unfinished or partial outputs.
     pub(crate) fn leftovers(&self) -> Vec<String> {
         let entries = fs::read_dir(self.out()).unwrap().map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned());
         entries.filter(|name| name.contains(".unfinished") || name.contains(".partial")).collect()
@@ -260,7 +260,7 @@ impl Site {
     }
 }
 
-/// Waits until something is so, and fails if it does not become so.
+/// Waits until a condition holds, and fails on timeout.
 pub(crate) fn await_condition(what: &str, mut is_so: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !is_so() {
@@ -285,7 +285,7 @@ pub(crate) fn state_of(manifest: &Value, path: &str) -> Value {
     rows(manifest).into_iter().find(is_it).unwrap_or_else(|| panic!("no row {path}")).clone()
 }
 
-/// The file whose path ends so, at any depth.
+/// Finds the file whose path ends with `end`, at any depth.
 pub(crate) fn find(folder: &Path, end: &str) -> PathBuf {
     let mut folders = vec![folder.to_owned()];
     while let Some(folder) = folders.pop() {
@@ -342,7 +342,7 @@ pub(crate) fn processes_with(words: &[&str]) -> Vec<String> {
     command_lines().into_iter().map(|(_, line)| line).filter(has).collect()
 }
 
-/// Ends what a killed collector left behind: `sleep` with this argument, which takes no SIGTERM where who started it ignores that.
+/// Kills the `sleep` processes with this argument that a killed collector left behind. They may have inherited an ignored SIGTERM.
 pub(crate) fn end_processes_with(word: &str) {
     await_condition("the end of what was left behind", || {
         let sleeps = command_lines().into_iter().filter(|(_, line)| *line == format!("sleep\0{word}\0"));

@@ -1,4 +1,4 @@
-//! A client that writes, and keeps a copy of the data by a watch: of etcd itself, or of the API server.
+//! A client that writes data and keeps a copy through a watch, on etcd itself or on the API server.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use super::{hosts::Hosts, kubeadm::API};
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
-/// Where a client keeps its data.
+/// The store that a client uses.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Store {
     /// Keys below `/lab/`.
@@ -17,10 +17,10 @@ pub(super) enum Store {
     Api,
 }
 
-/// A client, as a controller is one.
+/// A client that behaves like a Kubernetes controller.
 pub(super) struct Client {
     pub(super) store: Store,
-    /// The names that it believes to exist.
+    /// The names in the client's copy.
     seen: BTreeSet<String>,
     /// The last revision that it has seen.
     revision: u64,
@@ -36,13 +36,13 @@ fn json(text: &str) -> Value {
 }
 
 impl Client {
-    /// A client of each store that the hosts have.
+    /// Creates a client for each store that the hosts provide.
     pub(super) fn all(hosts: &Hosts) -> Vec<Self> {
         let stores = [Store::Etcd].into_iter().chain(hosts.control_plane().first().map(|_| Store::Api));
         stores.map(|store| Self { store, seen: BTreeSet::new(), revision: 0 }).collect()
     }
 
-    /// Writes by way of a member, or of the API server.
+    /// Writes a name through member `who`, or through the API server.
     pub(super) fn write(&self, hosts: &Hosts, who: usize, name: &str) {
         let value = value_of(name);
         match self.store {
@@ -53,7 +53,7 @@ impl Client {
         };
     }
 
-    /// The names that exist with their right values, and the revision before they were read.
+    /// Returns the names that exist with the correct value, and the revision from before the read.
     pub(super) fn list(&self, hosts: &Hosts, who: usize) -> (BTreeSet<String>, u64) {
         let (pairs, revision): (Vec<(String, String)>, _) = match self.store {
             Store::Etcd => {
@@ -74,12 +74,12 @@ impl Client {
         (names.collect(), revision.expect("an answer has a revision"))
     }
 
-    /// Forgets its copy and reads all anew, as after its restart.
+    /// Discards the copy and lists everything again, as after a restart.
     pub(super) fn reload(&mut self, hosts: &Hosts, who: usize) {
         (self.seen, self.revision) = self.list(hosts, who);
     }
 
-    /// Resumes the watch until `last` arrives. Its copy must then equal the data, unless it is told "compacted".
+    /// Resumes the watch until `last` arrives. The copy must then equal the data, unless the watch fails as compacted.
     pub(super) fn assert_nothing_missed(mut self, hosts: &Hosts, last: &str) -> &'static str {
         let watch = match self.store {
             Store::Etcd => format!("{} watch /lab/ --prefix --rev={}", hosts.etcdctl(0), self.revision + 1),

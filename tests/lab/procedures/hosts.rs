@@ -21,7 +21,7 @@ use crate::{
 
 const STAND_INS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/procedures/stand-ins");
 
-/// How long a cluster may take until it is as a test wants it. An API server on a busy machine takes the longest.
+/// The maximum time to wait for a cluster condition. An API server on a busy machine is the slowest.
 const LIMIT: Duration = Duration::from_secs(150);
 
 /// How etcd is installed.
@@ -31,11 +31,11 @@ pub(super) enum Layout {
     Systemd,
     /// Static pods with TLS, and an API server on the first host.
     Kubeadm,
-    /// As `Kubeadm`, but the data lies elsewhere on the host than `--data-dir` says.
+    /// Like `Kubeadm`, but the host path of the data differs from `--data-dir`.
     KubeadmVolume,
 }
 
-/// What the hosts are set up with.
+/// The configuration of the hosts.
 #[derive(Clone, Copy)]
 pub(super) struct Setup<'a> {
     pub(super) layout: Layout,
@@ -45,10 +45,10 @@ pub(super) struct Setup<'a> {
     pub(super) flags: &'a [&'a str],
 }
 
-/// The hosts, a member on each.
+/// The hosts of a cluster, with one member each.
 pub(super) struct Hosts {
     pub(super) layout: Layout,
-    /// Before the nodes, in which they run.
+    /// Declared before `nodes` so that they are dropped before the nodes in which they run.
     supervisors: Vec<Task>,
     pub(super) nodes: Vec<Arc<Node>>,
     _network: Network,
@@ -101,7 +101,7 @@ impl Hosts {
         format!("{}://{}:{port}", if self.layout == Layout::Systemd { "http" } else { "https" }, self.nodes[who].address())
     }
 
-    /// `--initial-cluster` of the first so many members.
+    /// Returns `--initial-cluster` for the first `members` members.
     pub(super) fn initial_cluster(&self, members: usize) -> String {
         (0..members).map(|who| format!("{}={}", self.nodes[who].name(), self.url(who, 2380))).collect::<Vec<_>>().join(",")
     }
@@ -121,7 +121,7 @@ impl Hosts {
         self.nodes[who].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(who))], &[])
     }
 
-    /// As `ask`, for what must succeed; gives the standard output.
+    /// Like `run_etcdctl`, but must succeed. Returns the standard output.
     pub(super) fn must(&self, who: usize, arguments: &str) -> String {
         let output = self.ask(who, arguments);
         assert!(output.status.success(), "{}\n{}", said(&["etcdctl", arguments], &output), self.logs());
@@ -154,7 +154,7 @@ impl Hosts {
         self.nodes[who].shell(if self.layout == Layout::Systemd { "cat /run/systemd/etcd/pid" } else { "cat /run/pods/etcd/pid" })
     }
 
-    /// Whether a member says that it is healthy.
+    /// Whether a member's `/health` reports healthy.
     pub(super) fn is_healthy(&self, who: usize) -> bool {
         let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(who, 2379));
         self.nodes[who].run(&["sh", "-c", &command], &[]).status.success()
@@ -166,7 +166,7 @@ impl Hosts {
         self.await_that("a ready API server", || self.control_plane().iter().all(|who| kubeadm::is_ready(&self.nodes[*who])));
     }
 
-    /// Waits for a condition; fails with the ends of all logs if it does not come.
+    /// Waits for a condition. On timeout, fails with the last lines of every log.
     pub(super) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
         let until = Instant::now() + LIMIT;
         while !holds() {

@@ -27,7 +27,7 @@ contexts: [{name: lab, context: {cluster: lab, user: admin}}]
 current-context: lab
 ";
 
-/// Founds the cluster on the first host, and lets the others join.
+/// Creates the cluster on the first host, and joins the others.
 pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
     let (authority, kubernetes) = (Authority::new("etcd-ca"), Authority::new("kubernetes"));
     let kubeconfig = KUBECONFIG.replace("SERVER", &hosts.url(0, 6443));
@@ -58,7 +58,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
     }
 }
 
-/// Whether the API server of a host says that it is ready.
+/// Whether a host's API server reports ready.
 pub(super) fn is_ready(node: &Node) -> bool {
     node.run(&["sh", "-c", &format!("{API}/readyz")], &[]).status.success()
 }

@@ -1,4 +1,4 @@
-//! Procedures on real clusters: a fault, `collect`, its report, the printed commands, and then the old data.
+//! Tests procedures on real clusters: injects a fault, runs `collect`, follows the printed commands, and checks that the old data is back.
 //!
 //! A cell is a scenario on a layout and a version, as `restore-three/kubeadm/3.5.30`. Its bundles and its transcript stay in
 //! `target/tmp/procedures/`.
@@ -24,7 +24,7 @@ const LAYOUTS: [(&str, Layout); 3] =
 /// The first has no `--bump-revision` and no etcdutl; the last has no restore in etcdctl, and is built on demand.
 const VERSIONS: [&str; 3] = ["3.4.23", "3.5.30", "3.6.17"];
 
-/// Cells wait most of the time, so more of them run than a small machine has processors.
+/// The number of cells that run in parallel. Cells mostly wait, so this exceeds a small machine's processor count.
 const SIDE_BY_SIDE: usize = 4;
 
 /// The whole matrix. The path of the volume does not depend on the version, so it is tried with one.
@@ -45,7 +45,7 @@ fn play(cell: &str) -> String {
     scenario.play(*layout, version, &folder)
 }
 
-/// Plays cells side by side, and prints a line for each. One that fails does not end the others.
+/// Runs cells in parallel and prints a line for each. A failing cell does not stop the others.
 fn assert_cured(cells: &[impl AsRef<str> + Sync]) {
     let (waiting, failed) = (Mutex::new(cells.iter().map(AsRef::as_ref)), Mutex::new(Vec::new()));
     let next = || waiting.lock().expect("no cell is played under the lock").next();

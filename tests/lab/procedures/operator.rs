@@ -1,4 +1,4 @@
-//! A person who collects the evidence, reads the report, and follows its steps to the letter.
+//! A simulated operator who collects the evidence, reads the report, and follows its steps exactly.
 
 use std::{
     collections::BTreeMap,
@@ -13,22 +13,22 @@ use serde_json::Value;
 use super::{hosts::Hosts, shell::Shell, steps::Step};
 use crate::record::{PROGRAM, run_collect};
 
-/// Where the bundles of all hosts lie on the first one.
+/// The folder on the first host that holds the bundles of all hosts.
 const BUNDLES: &str = "/root/bundles";
 
-/// Where the backup lies on each host.
+/// The path of the backup on each host.
 pub(super) const BACKUP: &str = "/root/nightly.db";
 
-/// How long a step is repeated whose sentence says so.
+/// How long to retry a step that asks to be repeated.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// The person, with a terminal on each host.
+/// The operator, with a terminal on each host.
 pub(super) struct Operator<'a> {
     hosts: &'a Hosts,
     shells: BTreeMap<usize, Shell>,
     /// The host for steps that name none.
     usual: usize,
-    /// Whether a step said to restart etcd's clients.
+    /// Whether a step asked for a restart of etcd's clients.
     pub(super) restarted_clients: bool,
     /// All that was read, pasted and printed.
     transcript: String,
@@ -71,13 +71,13 @@ impl<'a> Operator<'a> {
         (code, steps)
     }
 
-    /// Runs the command of the report that prints a procedure, and gives the steps of that. The way may lead over another one.
+    /// Runs the report's command that prints `procedure`, and returns its steps. The report may link to it through another page.
     pub(super) fn look_up(&mut self, procedure: &str) -> Vec<Step> {
         let find = |text: &str, name: &str| {
             let wanted = format!("etcd-triage explain {name}");
             text.lines().map(str::trim).find(|line| line.starts_with(&wanted) && line.contains(BUNDLES)).map(str::to_owned)
         };
-        // Only the text names the bundles in such commands. The exit code of analyze is its verdict.
+        // Only the text report includes the bundle paths in these commands. The exit code of analyze reflects its verdict.
         let report = self.read(&format!("etcd-triage analyze -v {BUNDLES}/* || true"));
         let command = find(&report, procedure).or_else(|| find(&self.read(&find(&report, "")?), procedure));
         let command = command.unwrap_or_else(|| panic!("the report does not lead to {procedure}:\n{report}"));

@@ -1,4 +1,4 @@
-//! Faults that a procedure cures, each played from a healthy cluster to one that serves its old data.
+//! Faults that a procedure repairs. Each scenario runs from a healthy cluster to one that serves its old data again.
 
 use std::{fs, path::Path};
 
@@ -13,7 +13,7 @@ use super::{
 const QUOTA: &str = "--quota-backend-bytes=16777216";
 const QUOTA_BYTES: u64 = 16_777_216;
 
-/// A fault and its cure.
+/// A fault and the procedure that repairs it.
 #[derive(Clone, Copy)]
 pub(super) struct Scenario {
     pub(super) name: &'static str,
@@ -40,7 +40,7 @@ pub(super) const ALL: [Scenario; 7] = [
 ];
 
 impl Scenario {
-    /// Plays the scenario, and says how it went. Bundles and transcript go to `folder`.
+    /// Runs the scenario and returns a summary. The bundles and transcript go to `folder`.
     pub(super) fn play(self, layout: Layout, version: &str, folder: &Path) -> String {
         let hosts = &Hosts::start(Setup { layout, version, members: self.members, flags: self.flags });
         let mut clients = Client::all(hosts);
@@ -76,7 +76,7 @@ impl Scenario {
                 let (names, _) = client.list(hosts, who);
                 assert!(old.iter().all(|name| names.contains(name)), "{:?} on member {who} has only {names:?}", client.store);
             }
-            // More writes than were lost, so that a revision that went back passes the watcher's again.
+            // Write more than was lost, so that a revision that went back overtakes the watcher's revision.
             (0..8).for_each(|number| client.write(hosts, number % self.members, &format!("new-{number}")));
             outcome += &format!("; the watcher of {:?} ", client.store);
             outcome += client.assert_nothing_missed(hosts, "new-7");
@@ -130,25 +130,25 @@ fn resume_and_fail(hosts: &Hosts, members: &[usize]) {
     hosts.await_that("members that fail to start", || before.iter().all(|(who, count)| ends(*who) != *count));
 }
 
-/// The first member is down while the others take writes. Then they lose their data, and it is back.
+/// Stops the first member while the others accept writes. Then wipes the others and restarts the first.
 fn lose_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
-    // A linearizable read makes sure that it has the earlier writes.
+    // A linearizable read ensures that the member has the earlier writes.
     hosts.must(0, "get /lab/");
     hosts.stop(0);
     hosts.await_that("a quorum of two", || hosts.is_healthy(1));
-    // The API server speaks to the first member alone, so only etcd's own client goes on.
+    // The API server uses only the first member, so only the etcd client keeps writing.
     write(hosts, &mut clients[..1], 1, "lost");
     for who in [1, 2] {
         hosts.stop(who);
         lose_for_good(hosts, who);
     }
     hosts.resume(0);
-    // Without it, the two empty members would found a cluster of their own.
+    // Without the survivor, the two empty members would form a new cluster.
     hosts.await_that("a survivor that listens", || hosts.nodes[0].shell("ss -Hltn").contains(":2380"));
     resume_and_fail(hosts, &[1, 2]);
 }
 
-/// A backup is taken and lies on all hosts. After more writes, the head of every database is overwritten.
+/// Takes a backup and copies it to all hosts. After more writes, overwrites the start of every database.
 fn damage_all_after_backup(hosts: &Hosts, clients: &mut [Client]) {
     hosts.must(0, &format!("snapshot save {BACKUP}"));
     let backup = fs::read(hosts.nodes[0].path(BACKUP)).expect("the backup was saved");

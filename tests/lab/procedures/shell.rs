@@ -14,7 +14,7 @@ use std::{
 
 use crate::{node::Node, program::command};
 
-/// Longer than systemd waits for a start (90 s), so that its own failure is seen.
+/// Longer than systemd's start timeout (90 s), so that the test sees systemd's own error.
 const LIMIT: Duration = Duration::from_secs(200);
 
 /// Root's bash on a node. It ends with its input, and a command that hangs ends with the node.
@@ -39,7 +39,7 @@ impl Shell {
         Self { node: Arc::clone(node), input, statuses }
     }
 
-    /// Runs a command as it is. Gives what it printed, as an error unless it ended with 0.
+    /// Runs a command verbatim and returns its output, as `Err` unless it exits with 0.
     pub(super) fn paste(&mut self, command: &str) -> Result<String, String> {
         self.node.write("/run/pasted", format!("{command}\n").as_bytes());
         self.input.write_all(b". /run/pasted </dev/null >/run/printed 2>&1; echo $?\n").expect("bash reads its input");

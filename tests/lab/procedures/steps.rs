@@ -1,4 +1,4 @@
-//! Steps as the program prints them, and what their sentences tell a reader.
+//! Parses printed steps and the instructions in their sentences.
 
 use serde_json::Value;
 
@@ -33,7 +33,7 @@ impl Step {
         steps.as_array().into_iter().flatten().map(step).collect()
     }
 
-    /// The hosts of "On A, B and C, …", if the sentence begins so.
+    /// Returns the hosts of a sentence that starts with "On A, B and C, …".
     pub(super) fn hosts(&self) -> Option<Vec<&str>> {
         let rest = self.sentence.strip_prefix("On ")?;
         let mut hosts = Vec::new();
@@ -57,7 +57,7 @@ impl Step {
         self.sentence.starts_with("If ") || self.says("skip this if")
     }
 
-    /// Whether the sentence quotes this error, and says to go on.
+    /// Whether the sentence quotes this error and instructs the reader to go on.
     pub(super) fn tolerates(&self, printed: &str) -> bool {
         let mut quoted = self.sentence.split('"').skip(1).step_by(2);
         self.says("go on") && quoted.any(|words| printed.to_lowercase().contains(&words.to_lowercase()))
@@ -69,7 +69,7 @@ impl Step {
         Some(before.rsplit_once('"')?.1)
     }
 
-    /// The changes that the sentence asks for in an editor, in the form of the stand-in for `vi`.
+    /// Returns the edits that the sentence asks for, in the input format of the `vi` stand-in.
     pub(super) fn edits(&self) -> String {
         let mut removes = false;
         let mut edits = String::new();

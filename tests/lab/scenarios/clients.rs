@@ -1,4 +1,4 @@
-//! Clients that ask for too much, too often, or for what they may not have.
+//! Scenarios with clients whose requests are too large, too frequent or unauthorized.
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{

@@ -1,9 +1,9 @@
-//! Snapshots, databases and whole data directories that are lost, damaged, or of another time.
+//! Scenarios with lost, damaged or outdated snapshots, databases and data directories.
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{faults::damage, plan::Plan, stage::Stage};
 
-/// Snapshots often, and few old files.
+/// Settings for frequent snapshots and few retained files.
 const OFTEN: &[(&str, &str)] = &[("snapshot-count", "50"), ("max-wals", "1"), ("max-snapshots", "2")];
 /// Members compare their data every few seconds.
 const CHECKED: &[(&str, &str)] = &[("experimental-corrupt-check-time", "5s")];
@@ -70,7 +70,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
 ];
 
-/// Writes so much that the log's first files are purged: after a snapshot, every 30 s, down to `--max-wals`.
+/// Writes until the first WAL files are purged. etcd purges every 30 s after a snapshot, down to `--max-wals`.
 fn purge_first_logs(stage: &mut Stage, who: usize) {
     stage.values(who, 1300, 110, ", so that the write-ahead log has several files");
     let log = stage.cluster.members[who].node.path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
@@ -143,7 +143,7 @@ fn older(stage: &mut Stage) {
     damaged(stage, who, |stage| stage.note(damage::restore_copy(&stage.cluster, who)));
 }
 
-/// A value that is written to all members, and then changed on one.
+/// Writes a value to the cluster, and then changes it in one member's database file.
 fn change_one(stage: &mut Stage) -> usize {
     let who = stage.anyone();
     let output = stage.cluster.etcdctl(who, &["put", "price", "one-hundred-and-eleven"]);

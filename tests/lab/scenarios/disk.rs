@@ -75,13 +75,13 @@ fn slow_database(stage: &mut Stage) {
 }
 
 fn under_load_of_others(stage: &mut Stage, who: usize) {
-    // Not by way of the slow one, for which the load would wait.
+    // Avoid the slow member, which would hold up the load.
     let others = stage.others(who);
     stage.load(others[0], &others);
     stage.go_on(20_000, 25_000);
 }
 
-/// Values by way of a member until one is refused.
+/// Writes values through a member until one is rejected.
 fn write_by(stage: &mut Stage, who: usize, kib: u64, most: u32) {
     let put = put_values(&stage.cluster, who, kib, most);
     let end = if put.refusal.is_some() { ", and the next one failed" } else { "" };

@@ -1,4 +1,4 @@
-//! Clusters with which nothing is wrong, and which must be called so.
+//! Scenarios with healthy clusters, which must be diagnosed as healthy.
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{

@@ -1,4 +1,4 @@
-//! Machines that give too little processor time or memory, or have the wrong time.
+//! Scenarios with too little CPU time or memory, or a wrong clock.
 
 use std::time::Duration;
 
@@ -58,7 +58,7 @@ fn paused(stage: &mut Stage) {
 
 fn long_paused(stage: &mut Stage) {
     let who = stage.anyone();
-    // Nothing is written: a sync that the stop falls into would look like a slow disk. A probe each half minute tells how fast the way is.
+    // No writes, because an fsync interrupted by the pause would look like a slow disk. The prober measures peer latency every 30 s.
     stage.go_on(3000, 5000);
     stage.note(pause(&stage.cluster, who, Duration::from_secs(60)));
     stage.all_healthy();

@@ -170,7 +170,7 @@ fn removed(stage: &mut Stage) {
     stage.go_on(2000, 4000);
 }
 
-/// A leader keeps 5000 entries for followers that are behind (`DefaultSnapshotCatchUpEntries`); some thousands more are on their way to them.
+/// A leader keeps 5000 entries for slow followers (`DefaultSnapshotCatchUpEntries`), and a few thousand more are in flight.
 const MORE_THAN_KEPT: usize = 10_000;
 
 fn lagging(stage: &mut Stage) {

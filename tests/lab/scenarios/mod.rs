@@ -1,4 +1,4 @@
-//! The scenarios that are recorded: a cluster, what happens to it, and the versions on which it does.
+//! The recorded scenarios: a cluster, a sequence of events, and the etcd versions to run them on.
 
 mod clients;
 mod data;
@@ -14,15 +14,14 @@ mod wal;
 
 use crate::{plan::Plan, stage::Stage};
 
-/// What is recorded of one fault, or of none.
+/// A scenario with one fault, or with none.
 pub(crate) struct Scenario {
     pub(crate) fault: &'static str,
-    /// A sentence about it.
+    /// A one-sentence description.
     pub(crate) about: &'static str,
-    /// The clusters that it happens to: one of a generation that prints text, one of a generation that prints JSON, and old
-    /// ones where they say less.
+    /// The clusters to run on: one version that logs text, one that logs JSON, and old versions if they log less.
     pub(crate) on: &'static [Plan],
-    /// What happens once all members are healthy. When it returns, the evidence is gathered.
+    /// The steps to run once all members are healthy. The evidence is collected afterwards.
     pub(crate) steps: fn(&mut Stage),
 }
 
@@ -40,18 +39,18 @@ impl Recording {
     }
 }
 
-/// Text, the second version of the API, and a prober that gives no reasons.
+/// Text logs, the v2 API, and a prober that logs no reasons.
 const T23: Plan = Plan::of("2.3.8");
-/// Text, and a prober that gives no reasons.
+/// Text logs, and a prober that logs no reasons.
 const T30: Plan = Plan::of("3.0.17");
-/// Text, and settings by flags.
+/// Text logs, configured by flags.
 const T33: Plan = Plan::of("3.3.25");
-/// Text by 3.4's default logger, and settings by environment variables.
+/// Text logs from 3.4's default logger, configured by environment variables.
 const T34: Plan = Plan::of("3.4.23").by_environment();
-/// JSON of the first 3.5 that can be had.
+/// JSON logs, from the earliest available 3.5.
 const J351: Plan = Plan::of("3.5.1");
 const J3516: Plan = Plan::of("3.5.16");
-/// JSON, and settings by environment variables.
+/// JSON logs, configured by environment variables.
 const J3530: Plan = Plan::of("3.5.30").by_environment();
 
 const FAMILIES: &[&[Scenario]] = &[
@@ -68,7 +67,7 @@ const FAMILIES: &[&[Scenario]] = &[
     clients::SCENARIOS,
 ];
 
-/// All of them.
+/// Returns every scenario on each of its clusters.
 pub(crate) fn all() -> Vec<Recording> {
     let scenarios = FAMILIES.iter().flat_map(|family| family.iter());
     scenarios.flat_map(|scenario| scenario.on.iter().map(move |plan| Recording { scenario, plan: *plan })).collect()

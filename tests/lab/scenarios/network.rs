@@ -1,4 +1,4 @@
-//! Networks that lose packets, links and names.
+//! Scenarios with dropped packets, flapping links and failing DNS.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Databases that are at their quota, close to it, or larger than what is in them.
+//! Scenarios with databases that are at their quota, close to it, or fragmented.
 
 use super::{J3516, J3530, Scenario, T33, T34};
 use crate::{
@@ -16,7 +16,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "quota-near",
         about: "the database is close to its quota.",
-        // The file grows in steps of 16 MiB: two of them, and something.
+        // The file grows in steps of 16 MiB, so the quota is a little over two steps.
         on: &[T34.with(&[("quota-backend-bytes", "36700160")]), J3530.with(&[("quota-backend-bytes", "36700160")])],
         steps: near,
     },

@@ -1,4 +1,4 @@
-//! Members that do not start, or start in a way that does not fit.
+//! Scenarios with members that fail to start, or that start with unsuitable settings.
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{
@@ -113,7 +113,7 @@ fn wrong_url(stage: &mut Stage) {
 fn wrong_initial_cluster(stage: &mut Stage) {
     let who = stage.anyone();
     stage.stop(who);
-    // With data, etcd does not look at it.
+    // etcd ignores the setting if it already has data.
     stage.note(wipe(&stage.cluster, who));
     let unit = &mut stage.cluster.members[who].unit;
     unit.set("initial-advertise-peer-urls", "http://127.0.0.1:2380");
@@ -122,7 +122,7 @@ fn wrong_initial_cluster(stage: &mut Stage) {
     stage.go_on(5000, 8000);
 }
 
-/// Has all members form a first cluster, on hosts that never had one, one of them with another value of a setting.
+/// Bootstraps a new cluster on wiped hosts, with a different value of one setting on member `who`.
 fn found_anew(stage: &mut Stage, who: usize, flag: &str, value: &str) {
     let all = 0..stage.cluster.members.len();
     all.clone().for_each(|member| stage.stop(member));

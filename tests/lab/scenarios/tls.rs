@@ -1,4 +1,4 @@
-//! Certificates that are refused, and members of which some speak TLS.
+//! Scenarios with rejected certificates, and with TLS on only some members.
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{

@@ -44,7 +44,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn several_files(stage: &mut Stage, who: usize, count: u32) {
-    // A file of the log is cut at 64 MB.
+    // etcd starts a new WAL file at 64 MB.
     stage.values(who, 1300, count, ", so that the write-ahead log has several files");
 }
 
