@@ -155,7 +155,7 @@ impl Drop for Node {
     }
 }
 
-/// As `/proc/sys/kernel/random/boot_id` writes an id.
+/// Formats an id as `/proc/sys/kernel/random/boot_id` does.
 fn dashed(id: &str) -> String {
     let parts = [0..8, 8..12, 12..16, 16..20, 20..32];
     parts.map(|part| id.get(part).unwrap_or_default()).join("-")
