@@ -19,6 +19,7 @@ fn each(arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn each_input_gets_the_diagnosis_that_it_gets_alone_and_a_broken_one_stops_no_other() {
     let folder = tempfile::tempdir().unwrap();
     let cut = folder.path().join("cut.zip");
@@ -51,6 +52,7 @@ fn each_input_gets_the_diagnosis_that_it_gets_alone_and_a_broken_one_stops_no_ot
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn how_it_ends_is_told_by_the_worst_line() {
     assert_eq!(each(&["fixtures/lab-idle-3.5.1"]).0, Some(0));
     assert_eq!(each(&["fixtures/lab-idle-3.5.1", "fixtures/nowhere"]).0, Some(2));

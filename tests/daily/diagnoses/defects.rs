@@ -255,6 +255,7 @@ fn noted(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn by_its_release_alone_a_defect_is_a_note_only_where_the_cluster_uses_what_it_needs() {
     let known = Knowledge::built_in();
     let two = "$ etcdctl member list\n8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\

@@ -205,6 +205,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slow: tests/run runs it"]
     fn nothing_that_is_pasted_stops_it(
         columns in 1usize..200,
         marks in prop::collection::vec(prop::sample::select(vec!["> ", "", "- ", "1. ", "张三 14:03\n", "```\n", "&quot;", "{\"", "“", "\u{200b}", "\\\n", "：", "<br>"]), 1..12),

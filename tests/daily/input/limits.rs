@@ -77,6 +77,7 @@ fn doors(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn an_entry_that_is_too_long_is_read_up_to_the_limit_and_named() {
     let at = TempDir::new().expect("a folder");
     for (door, input, before) in doors(&at) {
@@ -92,6 +93,7 @@ fn an_entry_that_is_too_long_is_read_up_to_the_limit_and_named() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn beyond_what_comes_out_of_an_input_the_entry_that_was_cut_off_is_named_and_the_rest_is_not_read() {
     let at = TempDir::new().expect("a folder");
     for (door, input, before) in doors(&at) {
@@ -153,6 +155,7 @@ fn of_stdin(bytes: &[u8], limit: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn what_comes_on_standard_input_is_cut_off_in_the_same_way() {
     let archive = gzip(&tar(&logs()));
     let said = of_stdin(&archive, "entry");

@@ -58,6 +58,7 @@ fn a_fault_that_no_rule_reads_is_heard_at_the_end_of_a_long_log() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn what_ends_a_fault_is_heard_though_its_like_stood_at_the_beginning() {
     const SERVES: &str = "ready to serve client requests";
     const FAULT: &str = "db file is flocked by another process, or taking too long";

@@ -184,6 +184,7 @@ fn archives_within_say_the_same_in_any_form_and_order_of_what_is_around_them() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn however_many_threads_read_archives_within_it_says_the_same() {
     let at = TempDir::new().unwrap();
     let recorded = recorded();
@@ -228,6 +229,7 @@ fn diagnosed(input: &Path, limits: &Limits) -> String {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn however_many_threads_read_it_says_the_same() {
     let at = TempDir::new().unwrap();
     let files = recorded();
@@ -279,6 +281,7 @@ fn reports_for_people_are_the_same_from_a_folder_and_from_archives() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn zone_locale_width_and_colours_change_nothing_but_the_language_of_what_people_read() {
     let chinese = &[("LANG", "zh_CN.UTF-8")];
     assert_eq!(analysed(&evidence(), "json", chinese), analysed(&evidence(), "json", &[]));

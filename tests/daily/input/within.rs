@@ -112,6 +112,7 @@ fn inspected(input: &Path) -> String {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_ticket_says_what_its_archives_say_side_by_side() {
     for fixture in ["lab-partition-3.5.30", "lab-disk-full-3.3.25", "lab-client-refused-3.5.30", "lab-data-older-3.3.25"] {
         let archives = packed(&nodes(fixture));
@@ -144,6 +145,7 @@ fn a_ticket_says_what_its_archives_say_side_by_side() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_ticket_in_a_ticket_says_the_same_and_one_in_that_is_named_as_not_read() {
     let archives = packed(&nodes("lab-disk-full-3.3.25"));
     let (beside, at) = (TempDir::new().unwrap(), TempDir::new().unwrap());
@@ -234,6 +236,7 @@ fn a_pasted_text_beside_an_archive_counts_as_it_does_beside_it() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_zip_too_large_to_be_held_says_the_same_and_where_only_its_directory_knows_the_report_says_so() {
     let mut archives = packed(&nodes("lab-partition-3.5.30"));
     let at = TempDir::new().unwrap();
@@ -265,6 +268,7 @@ fn a_zip_too_large_to_be_held_says_the_same_and_where_only_its_directory_knows_t
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn archives_of_two_clusters_are_refused_by_their_names() {
     let (one, other) = (packed(&nodes("lab-idle-3.5.1")[..2]), packed(&nodes("lab-load-3.4.23")[1..]));
     let archives =

@@ -254,11 +254,13 @@ fn says_the_same_in_every_form(fixture: &str) {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_log_of_text_says_the_same_in_every_form_and_encoding() {
     says_the_same_in_every_form("lab-member-killed-3.4.23");
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_log_of_json_says_the_same_in_every_form_and_encoding() {
     says_the_same_in_every_form("lab-member-killed-3.5.1");
 }

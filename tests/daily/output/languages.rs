@@ -187,6 +187,7 @@ fn held(diagnosis: &Diagnosis) -> String {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn in_another_language_a_report_comes_to_the_same_and_no_english_is_left() {
     for words in others() {
         for name in FIXTURES {

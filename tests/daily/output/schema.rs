@@ -96,6 +96,7 @@ fn the_schema_is_a_schema() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn every_case_of_every_page_follows_the_schema() {
     let validator = validator();
     let all = of_all_cases();
@@ -114,6 +115,7 @@ fn the_diagnosis_of_nothing_follows_the_schema() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
     let validator = validator();
     let mut kinds = 0;
@@ -128,6 +130,7 @@ fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_value_out_of_its_scale_and_a_finding_without_evidence_are_seen() {
     let validator = validator();
     let all = of_all_cases();

@@ -69,6 +69,7 @@ fn hole(report: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn numbers_agree_with_their_nouns_and_every_placeholder_is_filled() {
     let mut complaints = Vec::new();
     for PageCase { rule, case, diagnosis, .. } in page_cases::all() {

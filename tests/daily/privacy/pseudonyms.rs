@@ -178,6 +178,7 @@ fn recordings_of_all_kinds_have_the_same_report_with_pseudonyms() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn some_recordings_have_the_same_report_with_pseudonyms() {
     // These cover names in certificates and DNS, members known only by address, old and new log formats, and a lone member.
     let some = [

@@ -86,6 +86,7 @@ fn bundles_that_a_release_wrote_are_read_whole_and_mean_the_same() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_bundle_of_a_release_is_packed_again() {
     for (name, _, cause) in BUNDLES {
         let site = Site::healthy();
@@ -154,12 +155,14 @@ fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn command_lines_of_the_desk_end_as_they_did() {
     let files = [("BUNDLE", "9a234a5/healthy.tar.gz"), ("FULL", "9a234a5/nospace.tar.gz"), ("MAP", "9a234a5/healthy.map.json")];
     assert_exit_codes(command_lines::OF_THE_DESK, &files);
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn command_lines_of_the_second_release_end_as_they_did() {
     let files = [
         ("BUNDLE", "3a19ae31/redacted.tar.gz"),
@@ -183,6 +186,7 @@ fn command_lines_of_the_second_release_end_as_they_did() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn command_lines_of_the_site_are_taken_as_they_were() {
     let site = Site::healthy();
     let password = site.home().join("password");
@@ -277,6 +281,7 @@ fn the_schema_changed_by_addition_only() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_reader_of_each_release_understands_every_diagnosis() {
     let readers = RELEASES.map(|commit| jsonschema::validator_for(&schema::for_a_reader(commit)).unwrap());
     let complaints = |of: &str, told: &Value| {

@@ -203,6 +203,7 @@ fn the_table_is_learned_where_reports_are_given() {
 
 /// The cases on the rule pages serve as a test set: they are short reports that were not used for training.
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn one_of_the_first_three_causes_is_right_for_most_cases_of_the_rules_pages() {
     let knowledge = Knowledge::built_in();
     let (mut right, mut all) = (0, 0);

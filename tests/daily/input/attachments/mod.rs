@@ -93,6 +93,7 @@ fn complaints(case: &Case) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn each_attachment_comes_out_as_it_must() {
     let complaints: Vec<String> = all().flat_map(complaints).collect();
     assert!(complaints.is_empty(), "\n- {}\n", complaints.join("\n- "));

@@ -83,6 +83,7 @@ fn hold(name: &str, said: &str, complaints: &mut Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn each_hostile_input_gets_what_is_written_beside_it() {
     let mut complaints = Vec::new();
     for (name, file, bytes) in inputs::small() {
@@ -98,6 +99,7 @@ fn each_hostile_input_gets_what_is_written_beside_it() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn each_input_too_large_to_be_kept_is_made_and_gets_what_is_written_for_it() {
     let mut complaints = Vec::new();
     for (name, make) in bombs::ALL {

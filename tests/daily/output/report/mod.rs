@@ -68,6 +68,7 @@ fn a_report_fits_on_one_screen() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn no_line_is_wider_than_it_was_asked_for_and_prose_stays_readable_on_a_wide_screen() {
     for name in READ {
         let diagnosis = fixture(name);
@@ -162,11 +163,13 @@ fn hostile_words_in_every_field_are_harmless_in_the_text() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn hostile_words_in_every_field_are_harmless_in_the_whole_text() {
     assert_harmless(render::text::write_all, 140);
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn hostile_words_in_every_field_are_harmless_in_the_json() {
     let mut json = Vec::new();
     let diagnosis = hostile_diagnosis::everywhere(fixture("lab-snap-corrupt-3.5.1"));
@@ -177,6 +180,7 @@ fn hostile_words_in_every_field_are_harmless_in_the_json() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_hostile_bundle_is_harmless_in_the_text_and_in_the_json() {
     let evil = "\u{1b}[2J\u{1b}]0;title\u{7}\u{9b}31m\u{202e}\u{200b}|<b>`**[x](http://x)";
     let log = format!(

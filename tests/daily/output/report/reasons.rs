@@ -48,6 +48,7 @@ fn of_a_healthy_cluster_it_says_what_was_looked_for_and_where() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn reasons_fit_on_one_screen_in_every_language() {
     for name in super::READ {
         for (language, words) in LANGUAGES {
@@ -80,6 +81,7 @@ fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn hostile_words_among_the_reasons_are_harmless() {
     let diagnosis = hostile_diagnosis::everywhere(explained("lab-snap-corrupt-3.5.1", &EN));
     let evil = "\u{1b}[2J\u{202e}<script>`**";

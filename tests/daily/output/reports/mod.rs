@@ -154,6 +154,7 @@ fn a_page_is_whole_and_asks_for_nothing() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn every_case_of_every_rule_gives_a_whole_page_with_coordinates_that_are_numbers() {
     for PageCase { rule, case, diagnosis, .. } in page_cases::all() {
         let file = rule.code;
