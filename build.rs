@@ -26,8 +26,8 @@ mod wordings;
 mod words;
 
 fn main() {
-    origin::tell();
-    let rows = rows::find();
+    origin::emit();
+    let rows = rows::load();
     let message_files = messages::files(&rows);
     let messages = messages::compile(&message_files);
     let signs = texts::compile(&rows, wordings::sign_texts(&message_files));

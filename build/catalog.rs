@@ -7,4 +7,4 @@ pub(crate) mod signs;
 #[path = "../src/catalog/table.rs"]
 pub(crate) mod table;
 
-pub(crate) use signs::SignAt;
+pub(crate) use signs::SignId;

@@ -11,7 +11,7 @@ pub(super) fn compile<'c>(messages: &BTreeSet<String>, signs: &[String], codes: 
 
     // A sign with a dot belongs to one row's `texts`. Only that row refers to it, and its constant could clash with another.
     let signs = signs.iter().enumerate().filter(|(_, name)| !name.contains('.'));
-    let signs = signs.map(|(index, name)| definition(name, "SignAt", &index.to_string()));
+    let signs = signs.map(|(index, name)| definition(name, "SignId", &index.to_string()));
     write("sign_ids.rs", &signs.collect::<String>());
 
     let codes: String = codes.map(|code| definition(code, "Code", &format!("Code({code:?})"))).collect();

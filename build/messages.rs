@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    files::{names, read, refuse, write},
+    files::{fail_build, names, read, write},
     rows::Rows,
     wordings::constants,
 };
@@ -19,7 +19,7 @@ pub(super) fn files(rows: &Rows) -> Vec<(String, String)> {
 /// Writes the catalog and returns the message ids.
 pub(super) fn compile(files: &[(String, String)]) -> BTreeSet<String> {
     let (code, mistakes) = constants(files);
-    mistakes.iter().for_each(|mistake| refuse(mistake));
+    mistakes.iter().for_each(|mistake| fail_build(mistake));
     write("messages.rs", &code);
     let ids = files.iter().flat_map(|(_, text)| text.lines()).filter_map(|line| line.strip_prefix('[')?.split_once(']'));
     ids.map(|(id, _)| id.to_owned()).collect()

@@ -1,7 +1,7 @@
 //! Generates the `Metric` enum and each metric's names from `src/parse/metrics.txt`, which documents its format.
 
 use super::{
-    files::{read, refuse, write},
+    files::{fail_build, read, write},
     parts::{Entry, parts},
 };
 
@@ -25,7 +25,7 @@ pub(super) fn compile() {
 
 fn name(Entry { name, text, .. }: &Entry<'_>) -> String {
     let Some((kind, releases)) = text.split_once(' ') else {
-        refuse(&format!("{FILE}: `{name}` needs a type and releases"));
+        fail_build(&format!("{FILE}: `{name}` needs a type and releases"));
         return String::new();
     };
     let (since, until) = releases.split_once('-').map_or((releases, None), |(since, until)| (since, Some(until)));

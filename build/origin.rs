@@ -14,7 +14,7 @@ use std::{
 /// The number of commit hash digits to show.
 const DIGITS: usize = 12;
 
-pub(super) fn tell() {
+pub(super) fn emit() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-changed=build");
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());

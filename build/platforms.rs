@@ -1,7 +1,7 @@
 //! Generates the platform constants from `src/platform/*.txt`. `kubernetes.txt` documents the format.
 
 use super::{
-    files::{read, refuse, write},
+    files::{fail_build, read, write},
     parts::{Entry, Part, parts, unquoted},
 };
 
@@ -29,7 +29,7 @@ fn platform(Part { name: id, of_type, about: name, entries }: &Part<'_>) -> Stri
         ("pods", _) => "Pods".to_owned(),
         ("talos", _) => "Talos".to_owned(),
         (other, _) => {
-            refuse(&format!("{FOLDER}: `{other}` of `{id}` is no kind"));
+            fail_build(&format!("{FOLDER}: `{other}` of `{id}` is no kind"));
             String::new()
         }
     };

@@ -5,7 +5,7 @@
 #[path = "../src/heuristics/classifier/model.rs"]
 mod model;
 
-use model::{Feature, Likeness};
+use model::{Classifier, Feature};
 
 use super::{
     catalog::{
@@ -16,7 +16,7 @@ use super::{
         },
         table,
     },
-    files::{read, refuse, write},
+    files::{fail_build, read, write},
     rows::Rows,
     wordings::SignText,
 };
@@ -29,34 +29,34 @@ pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> 
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());
     let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|mistake| {
-        refuse(&format!("{FOLDER}/{mistake}"));
+        fail_build(&format!("{FOLDER}/{mistake}"));
         Vec::new()
     });
     match constants(&kinds, &read("texts.tsv"), generated, rows) {
         Ok(code) => write("texts.rs", &code),
-        Err(mistake) => refuse(&mistake),
+        Err(mistake) => fail_build(&mistake),
     }
-    match Likeness::read(CLASSIFIER, &super::files::read(CLASSIFIER)) {
-        Ok(table) => write("likeness.rs", &likeness_of(&table)),
-        Err(mistake) => refuse(&mistake.to_string()),
+    match Classifier::read(CLASSIFIER, &super::files::read(CLASSIFIER)) {
+        Ok(table) => write("likeness.rs", &classifier_constant(&table)),
+        Err(mistake) => fail_build(&mistake.to_string()),
     }
     kinds.into_iter().map(|kind| kind.name.into()).collect()
 }
 
-fn likeness_of(Likeness { names, features, weights, causes }: &Likeness) -> String {
+fn classifier_constant(Classifier { names, features, weights, causes }: &Classifier) -> String {
     let feature = |Feature { name_end, weights_end, rarity }: &Feature| {
         format!("Feature {{ name_end: {name_end}, weights_end: {weights_end}, rarity: {rarity} }},\n")
     };
     let features: String = features.iter().map(feature).collect();
     let causes: String = causes.iter().map(|(code, common)| format!("(Cow::Borrowed({code:?}), {common}), ")).collect();
     format!(
-        "Likeness {{ names: Cow::Borrowed({names:?}), features: Cow::Borrowed(&[\n{features}]), weights: Cow::Borrowed(&{weights:?}), \
+        "Classifier {{ names: Cow::Borrowed({names:?}), features: Cow::Borrowed(&[\n{features}]), weights: Cow::Borrowed(&{weights:?}), \
          causes: Cow::Borrowed(&[{causes}]) }}\n"
     )
 }
 
 /// The rows of `texts.tsv`, with the rows generated from messages merged in.
-fn merged<'t>(path: &'t str, text: &str, mut generated: Vec<SignText<'t>>) -> Result<Vec<SignText<'t>>, table::Mistake> {
+fn merged<'t>(path: &'t str, text: &str, mut generated: Vec<SignText<'t>>) -> Result<Vec<SignText<'t>>, table::TableError> {
     let columns = table::columns(text);
     let mut all = Vec::new();
     for row in table::rows(path, text, &columns) {
@@ -101,7 +101,7 @@ fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &R
     index::choose_words(&mut texts);
     let own = rows.texts().map(|(file, line, sign, words)| {
         let place = table::Place { file, line };
-        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), pattern::Degree::Proves, words, place)?;
+        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), pattern::Strength::Proves, words, place)?;
         match texts.iter().find(|known| known.pieces().eq(own.pieces())).and_then(|known| kinds.get(usize::from(known.sign))) {
             Some(Kind { name, .. }) => Err(place.mistake(format!(
                 "{FOLDER}/texts.tsv or a message has `{words}` as a text of `{name}`: name that sign, or take it out there"
@@ -121,7 +121,7 @@ fn constant(text: &Text) -> String {
         pieces.iter().map(|Piece { text, limit }| format!("Piece {{ text: Cow::Borrowed({text:?}), limit: {limit:?} }}, "));
     let pieces: String = pieces.collect();
     format!(
-        "Text {{ sign: {sign}, degree: Degree::{degree:?}, pieces: Cow::Borrowed(&[{pieces}]), longest: {longest}, size: {size}, \
+        "Text {{ sign: {sign}, degree: Strength::{degree:?}, pieces: Cow::Borrowed(&[{pieces}]), longest: {longest}, size: {size}, \
          is_fixed: {is_fixed}, has_limit: {has_limit}, found_by: {found_by:?} }},\n"
     )
 }

@@ -30,10 +30,10 @@ const CLASSES: &[(&str, &str)] = &[
 const PROGRAMS: &[&str] = &["chrony", "k3s", "kernel", "kubelet", "ntpd", "systemd"];
 
 /// Minimum length in bytes of a wording's longest literal piece. A shorter one would match almost any text.
-const FEWEST_WORDS: usize = 6;
+const MIN_LITERAL_LEN: usize = 6;
 
 /// A line number and an error message.
-type Mistake = (usize, String);
+type LineError = (usize, String);
 
 /// A line and its number.
 type Line<'t> = (usize, &'t str);
@@ -88,7 +88,7 @@ pub(crate) fn sign_texts(files: &[(String, String)]) -> Vec<SignText<'_>> {
 
 /// Generates Rust constants from `files`, given as path and text. Also returns the errors, each with path and line.
 pub(crate) fn constants(files: &[(String, String)]) -> (String, Vec<String>) {
-    let (mut code, mut mistakes) = (String::from("&[\n"), Vec::new());
+    let (mut code, mut errors) = (String::from("&[\n"), Vec::new());
     let (mut ids, mut wordings) = (BTreeMap::new(), BTreeMap::new());
     for (path, text) in files {
         for block in blocks(text) {
@@ -96,23 +96,23 @@ pub(crate) fn constants(files: &[(String, String)]) -> (String, Vec<String>) {
             let message = match message(&block) {
                 Ok(message) => message,
                 Err((line, what)) => {
-                    mistakes.push(format!("{path}:{line}: {what}"));
+                    errors.push(format!("{path}:{line}: {what}"));
                     continue;
                 }
             };
             if let Some(other) = ids.insert(message.id, format!("{path}:{first}")) {
-                mistakes.push(format!("{path}:{first}: `{}` is the name of {other} too", message.id));
+                errors.push(format!("{path}:{first}: `{}` is the name of {other} too", message.id));
             }
             for Wording { line, form, words, needs, .. } in &message.wordings {
                 if let Some(other) = wordings.insert((*form, *words, needs.clone()), format!("{path}:{line}")) {
-                    mistakes.push(format!("{path}:{line}: {other} has the same words"));
+                    errors.push(format!("{path}:{line}: {other} has the same words"));
                 }
             }
             code.push_str(&constant(&message));
         }
     }
     code.push_str("]\n");
-    (code, mistakes)
+    (code, errors)
 }
 
 fn constant(message: &Message<'_>) -> String {
@@ -144,7 +144,7 @@ fn blocks(text: &str) -> Vec<Vec<Line<'_>>> {
     blocks
 }
 
-fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, Mistake> {
+fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, LineError> {
     let mut lines = block.iter().copied();
     let (first, head) = lines.next().unwrap_or_default();
     let wrong = |what: String| (first, what);
@@ -212,7 +212,7 @@ fn signs(list: &str) -> Result<Vec<(&str, &str)>, String> {
 fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
     let parts = text.split_once(' ').and_then(|(form, rest)| Some((form, rest.trim_start().split_once(' ')?)));
     let (form, (versions, words)) = parts.ok_or("a wording is `text` or `zap`, its versions, and its words")?;
-    let (since, until) = between(versions)?;
+    let (since, until) = version_range(versions)?;
     // Only zap has fields. In a text wording, ` | ` is literal.
     let (form, mut parts) = match form {
         "text" => ("Text", vec![words.trim()].into_iter()),
@@ -230,7 +230,7 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
             (None, None) => return Err(format!("`{part}` is neither `field={{name}}` nor `field has \"text\"`")),
         }
     }
-    let mut names = holes(words)?;
+    let mut names = placeholders(words)?;
     names.extend(fields.iter().map(|(name, _)| *name));
     for (place, name) in names.iter().enumerate() {
         if !is_name(name) {
@@ -244,7 +244,7 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
 }
 
 /// Parses the first and last version from `3.4+`, `2.1-3.4`, `3.4` alone, or a program name.
-fn between(versions: &str) -> Result<(&str, &str), String> {
+fn version_range(versions: &str) -> Result<(&str, &str), String> {
     let number = |version: &str| {
         let (major, minor) = version.split_once('.')?;
         Some((major.parse::<u32>().ok()?, minor.parse::<u32>().ok()?))
@@ -266,7 +266,7 @@ fn between(versions: &str) -> Result<(&str, &str), String> {
 }
 
 /// Returns the names of a wording's placeholders.
-fn holes(words: &str) -> Result<Vec<&str>, String> {
+fn placeholders(words: &str) -> Result<Vec<&str>, String> {
     let mut pieces = words.split('{');
     let before = pieces.next().unwrap_or_default();
     let (mut names, mut longest) = (Vec::new(), before.len());
@@ -280,7 +280,7 @@ fn holes(words: &str) -> Result<Vec<&str>, String> {
     if words.contains("}{") {
         return Err("nothing stands between two holes".into());
     }
-    if longest < FEWEST_WORDS {
+    if longest < MIN_LITERAL_LEN {
         return Err(format!("`{words}` has too few words to be known by them"));
     }
     Ok(names)

@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn loopback_is_told_from_addresses_that_look_like_it() {
+    fn loopback_is_distinguished_from_similar_addresses() {
         for address in
             ["127.0.0.1:2379", "127.0.1.1", "LocalHost:2379", "::1", "[::1]:2379", "0:0:0:0:0:0:0:1", "::ffff:127.0.0.1"]
         {

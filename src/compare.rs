@@ -108,8 +108,8 @@ fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Diff
     names.sort();
     names.dedup();
     for name in names {
-        let of = |list: &[Value]| -> Vec<Value> { list.iter().filter(|row| name_of(row) == name).cloned().collect() };
-        let (a, b) = (of(expected), of(got));
+        let with_name = |list: &[Value]| -> Vec<Value> { list.iter().filter(|row| name_of(row) == name).cloned().collect() };
+        let (a, b) = (with_name(expected), with_name(got));
         for n in 0..a.len().max(b.len()) {
             walk(&format!("{at}[{name}]"), a.get(n), b.get(n), out);
         }
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_changed_state_is_told_with_its_place_and_both_values() {
+    fn a_changed_state_is_reported_with_its_location_and_both_values() {
         let expected = json!({"id": "1", "primary": "wal.missing", "findings": [{"code": "wal.missing", "members": ["a"], "state": "active"}]});
         let got = json!({"id": "2", "primary": "wal.missing", "findings": [{"code": "wal.missing", "members": ["a"], "state": "recovered"}]});
         let found = differences(&expected, &got);
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_that_is_gone_and_one_that_is_new_are_both_told() {
+    fn removed_and_new_findings_are_both_reported() {
         let with =
             |codes: &[&str]| json!({"findings": codes.iter().map(|c| json!({"code": c, "members": []})).collect::<Vec<_>>()});
         let found = differences(&with(&["a.b"]), &with(&["c.d"]));

@@ -72,7 +72,7 @@ pub fn escape(words: &str) -> Escaped<'_> {
 }
 
 /// Returns a path escaped for use in messages.
-pub fn shown(path: &Path) -> String {
+pub fn escape_path(path: &Path) -> String {
     escape(&path.to_string_lossy()).to_string()
 }
 
@@ -127,10 +127,10 @@ pub fn is_masked(word: &str) -> bool {
     let host = word.rsplit("//").next().unwrap_or(word).split(['/', ':']).next().unwrap_or_default();
     let parts: Vec<&str> = host.split('.').collect();
     let is_address = parts.len() == 4 && parts.iter().all(|part| is_hidden(part) || is_number(part));
-    let small = word.to_ascii_lowercase();
+    let lower = word.to_ascii_lowercase();
     is_address && parts.iter().any(|part| is_hidden(part))
         || word.contains("***")
-        || ["redacted", "masked", "<hidden", "xxxx"].iter().any(|mark| small.contains(mark))
+        || ["redacted", "masked", "<hidden", "xxxx"].iter().any(|mark| lower.contains(mark))
 }
 
 /// Whether a text contains no hostile character. Has a fast path for ASCII.
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn what_steers_a_terminal_or_the_eye_becomes_visible() {
+    fn control_and_invisible_characters_are_escaped() {
         for (raw, shown) in [
             ("\u{1b}[31mred", "\\u{1b}[31mred"),
             ("\u{9b}2J", "\\u{9b}2J"),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_masked_is_told_from_names() {
+    fn masked_values_are_distinguished_from_real_names() {
         for masked in ["x.x.x.x", "https://10.x.45.251:2379", "<redacted>", "10.xxx.45.222:2379", "https://***:2379", "XXXX"] {
             assert!(is_masked(masked), "{masked}");
         }

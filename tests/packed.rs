@@ -11,9 +11,9 @@ use std::{
 
 const TOP: &str = env!("CARGO_MANIFEST_DIR");
 /// Maximum size of the packed crate, in bytes.
-const MOST: u64 = 2 << 20;
+const MAX_CRATE_BYTES: u64 = 2 << 20;
 
-fn told(program: &str, arguments: &[&str]) -> BTreeSet<String> {
+fn output_lines(program: &str, arguments: &[&str]) -> BTreeSet<String> {
     let output = Command::new(program).args(arguments).current_dir(TOP).output().expect("cargo and git are installed");
     assert!(output.status.success(), "{program} {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned).collect()
@@ -42,7 +42,8 @@ fn plain(path: &Path) -> String {
 
 #[test]
 fn the_repository_has_one_package_with_a_program() {
-    let manifests: Vec<String> = told("git", &["ls-files"]).into_iter().filter(|path| path.ends_with("Cargo.toml")).collect();
+    let manifests: Vec<String> =
+        output_lines("git", &["ls-files"]).into_iter().filter(|path| path.ends_with("Cargo.toml")).collect();
     assert_eq!(
         manifests,
         ["Cargo.toml"],
@@ -52,8 +53,8 @@ fn the_repository_has_one_package_with_a_program() {
 
 #[test]
 fn the_crate_has_every_file_it_needs_and_is_small() {
-    let packed = told("cargo", &["package", "--list", "--offline", "--allow-dirty"]);
-    let needed = told("git", &["ls-files", "src", "build", "build.rs", "Cargo.lock", "LICENSE"]);
+    let packed = output_lines("cargo", &["package", "--list", "--offline", "--allow-dirty"]);
+    let needed = output_lines("git", &["ls-files", "src", "build", "build.rs", "Cargo.lock", "LICENSE"]);
     let missing: Vec<&String> = needed.difference(&packed).collect();
     assert!(missing.is_empty(), "not in the crate: {missing:?}; see `include` in Cargo.toml");
     let sources: Vec<&String> = packed.iter().filter(|path| path.ends_with(".rs")).collect();
@@ -68,10 +69,10 @@ fn the_crate_has_every_file_it_needs_and_is_small() {
     assert!(unneeded.is_empty(), "{unneeded:?}");
 
     let folder = env!("CARGO_TARGET_TMPDIR");
-    told("cargo", &["package", "--no-verify", "--offline", "--allow-dirty", "--target-dir", folder]);
+    output_lines("cargo", &["package", "--no-verify", "--offline", "--allow-dirty", "--target-dir", folder]);
     let name = format!("package/etcd-triage-{}.crate", env!("CARGO_PKG_VERSION"));
     let length = fs::metadata(Path::new(folder).join(name)).unwrap().len();
-    assert!((100_000..MOST).contains(&length), "the crate has {length} bytes");
+    assert!((100_000..MAX_CRATE_BYTES).contains(&length), "the crate has {length} bytes");
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn refused<T>(what: &str, result: io::Result<T>) {
 
 #[test]
 fn this_kernel_confines_in_full() {
-    let lacks = confined(&[], |confinement| confinement.lacks);
+    let lacks = confined(&[], |confinement| confinement.unavailable);
     assert_eq!(lacks, Vec::<String>::new(), "the tests of the sandbox need a kernel with Landlock (5.13) and seccomp");
 }
 
@@ -129,7 +129,7 @@ fn threads_start_read_and_end_as_before() {
 }
 
 #[test]
-fn no_core_is_left_and_memory_has_an_end() {
+fn core_dumps_are_disabled_and_memory_is_limited() {
     use rustix::process::{Resource, getrlimit};
     confined(&[], |_| ());
     assert_eq!(getrlimit(Resource::Core).current, Some(0));
@@ -137,7 +137,7 @@ fn no_core_is_left_and_memory_has_an_end() {
 }
 
 #[test]
-fn the_program_says_what_holds_and_answers_the_same_where_it_must_hold() {
+fn the_program_reports_its_confinement_and_a_required_sandbox_changes_no_output() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/cloudos-wal-not-found");
     let run = |arguments: &[&str]| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-triage"));
@@ -155,7 +155,7 @@ fn the_program_says_what_holds_and_answers_the_same_where_it_must_hold() {
 }
 
 #[test]
-fn an_output_that_is_there_stays_as_it_is_where_an_input_is_missing_and_none_is_made() {
+fn a_missing_input_neither_overwrites_nor_creates_the_output() {
     let home = TempDir::new().expect("a folder can be made");
     let (old, new) = (home.path().join("old.txt"), home.path().join("new.txt"));
     fs::write(&old, "an older report").expect("a file can be written");

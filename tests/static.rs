@@ -27,7 +27,7 @@ fn run(program: &str, arguments: &[&str]) -> Output {
     Command::new(program).args(arguments).output().expect(&missing)
 }
 
-fn told(output: &Output) -> String {
+fn describe_output(output: &Output) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     format!("{}\n{}\n{}", output.status, text(&output.stdout), text(&output.stderr))
 }
@@ -41,7 +41,7 @@ fn bundle_in(folder: &std::path::Path) -> PathBuf {
 }
 
 /// Returns the networking symbols in a symbol list: name resolution and Rust's socket types. Without LTO, unused libc functions stay in the binary, so `release/build` checks for `connect` in the released one.
-fn reaching_out(symbols: &str) -> Vec<&str> {
+fn network_symbols(symbols: &str) -> Vec<&str> {
     let names = symbols.lines().filter_map(|line| line.split_whitespace().next_back());
     let is_one = |name: &&str| {
         let plain = name.split('@').next().unwrap_or(name).trim_start_matches('_');
@@ -59,10 +59,10 @@ fn it_has_no_way_to_look_up_a_name_or_to_connect() {
     let symbols = run("nm", &[&*binary().to_string_lossy()]);
     let symbols = String::from_utf8_lossy(&symbols.stdout).into_owned();
     assert!(symbols.lines().count() > 1000, "the release build keeps its symbols: {} were found", symbols.lines().count());
-    assert_eq!(reaching_out(&symbols), Vec::<&str>::new(), "the program could reach out");
+    assert_eq!(network_symbols(&symbols), Vec::<&str>::new(), "the program could reach out");
     let connect = "_RNvMs0_NtNtCsjrHSEGnQ3l9_3std3net3tcpNtB5_9TcpStream7connect";
     let made_up = format!("0000 T main\n0001 T getaddrinfo@@GLIBC_2.2.5\n0002 t {connect}\n0003 t disconnect\n0004 W connect\n");
-    assert_eq!(reaching_out(&made_up), ["getaddrinfo@@GLIBC_2.2.5", connect]);
+    assert_eq!(network_symbols(&made_up), ["getaddrinfo@@GLIBC_2.2.5", connect]);
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn on_a_host_without_any_tool_it_ends_with_a_bundle_that_says_so_and_another_suc
     let path = root.path().to_string_lossy().into_owned();
     let inside = |arguments: &[&str]| run("unshare", &[&["-rn", "chroot", &path, "/etcd-triage"], arguments].concat());
     let output = inside(&["collect", "--interval", "0s"]);
-    assert_eq!(output.status.code(), Some(3), "{}", told(&output));
+    assert_eq!(output.status.code(), Some(3), "{}", describe_output(&output));
     let bundle = bundle_in(root.path());
     let here: Value = serde_json::from_slice(
         &run(&binary().to_string_lossy(), &["analyze", "--format", "json", &bundle.to_string_lossy()]).stdout,
@@ -82,12 +82,12 @@ fn on_a_host_without_any_tool_it_ends_with_a_bundle_that_says_so_and_another_suc
     let name = format!("/{}", bundle.file_name().unwrap().to_string_lossy());
     let there: Value = serde_json::from_slice(&inside(&["analyze", "--format", "json", &name]).stdout).unwrap();
     assert_eq!(here, there);
-    assert!(String::from_utf8_lossy(&output.stdout).contains(here["id"].as_str().unwrap()), "{}", told(&output));
+    assert!(String::from_utf8_lossy(&output.stdout).contains(here["id"].as_str().unwrap()), "{}", describe_output(&output));
     let gaps = here["coverage"]["gaps"].to_string();
     assert!(gaps.contains("http/version.json and 3 more (not found: there is no curl"), "{gaps}");
     // The final summary also reports every missing tool.
     for program in ["curl", "etcdctl", "journalctl", "ps"] {
-        assert!(told(&output).contains(&format!("there is no {program} in PATH")), "{}", told(&output));
+        assert!(describe_output(&output).contains(&format!("there is no {program} in PATH")), "{}", describe_output(&output));
     }
 }
 
@@ -121,7 +121,7 @@ fn packed_after(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
     let out = tempfile::tempdir().expect("a folder");
     let pack = format!("{settings}; exec '{top}/release/pack' x86_64 \"$0\" '{top}/LICENSE' \"$1\"");
     let packed = run("bash", &["-c", &pack, &binary().to_string_lossy(), &out.path().to_string_lossy()]);
-    assert!(packed.status.success(), "{}", told(&packed));
+    assert!(packed.status.success(), "{}", describe_output(&packed));
     let mut files: Vec<_> =
         fs::read_dir(out.path()).expect("the folder can be listed").map(|entry| entry.expect("an entry")).collect();
     files.sort_by_key(fs::DirEntry::file_name);
@@ -152,13 +152,13 @@ fn its_packages_install_work_and_remove_themselves_whole() {
     let packages = tempfile::tempdir().unwrap();
     let folder = packages.path().to_string_lossy().into_owned();
     let packed = run(&format!("{top}/release/pack"), &["x86_64", &binary, &format!("{top}/LICENSE"), &folder]);
-    assert!(packed.status.success(), "{}", told(&packed));
+    assert!(packed.status.success(), "{}", describe_output(&packed));
 
     let version = env!("CARGO_PKG_VERSION");
     let (deb, rpm) =
         (format!("{folder}/etcd-triage_{version}_amd64.deb"), format!("{folder}/etcd-triage-{version}-1.x86_64.rpm"));
     let checked = run("rpm", &["-K", &rpm]);
-    assert!(checked.status.success(), "{}", told(&checked));
+    assert!(checked.status.success(), "{}", describe_output(&checked));
     let fixture = format!("{top}/fixtures/cloudos-wal-not-found");
     for (manager, install, remove) in
         [("dpkg", ["-i", &deb], ["-r", "etcd-triage"]), ("rpm", ["-i", &rpm], ["-e", "etcd-triage"])]
@@ -170,15 +170,15 @@ fn its_packages_install_work_and_remove_themselves_whole() {
         let root = root.path().to_string_lossy().into_owned();
         let manage = |what: &[&str]| {
             let output = run(manager, &[&[format!("--root={root}").as_str()], what].concat());
-            assert!(output.status.success(), "{manager} {what:?}: {}", told(&output));
+            assert!(output.status.success(), "{manager} {what:?}: {}", describe_output(&output));
         };
         manage(&install);
         let installed = run(&format!("{root}/usr/bin/etcd-triage"), &["analyze", &fixture]);
-        assert_eq!(told(&installed), told(&run(&binary, &["analyze", &fixture])), "{manager}");
+        assert_eq!(describe_output(&installed), describe_output(&run(&binary, &["analyze", &fixture])), "{manager}");
         let plugin = run(&format!("{root}/usr/bin/kubectl-etcd_triage"), &["--help"]);
-        assert!(told(&plugin).contains("kubectl etcd-triage"), "{manager}: {}", told(&plugin));
+        assert!(describe_output(&plugin).contains("kubectl etcd-triage"), "{manager}: {}", describe_output(&plugin));
         let page = run("gzip", &["-dc", &format!("{root}/usr/share/man/man1/etcd-triage-analyze.1.gz")]);
-        assert!(told(&page).contains(".TH"), "{manager}: {}", told(&page));
+        assert!(describe_output(&page).contains(".TH"), "{manager}: {}", describe_output(&page));
         let completes = format!(
             ". {root}/usr/share/bash-completion/completions/etcd-triage
              COMP_WORDS=(etcd-triage analyze --form) COMP_CWORD=2
@@ -186,7 +186,7 @@ fn its_packages_install_work_and_remove_themselves_whole() {
              echo \"${{COMPREPLY[@]}}\""
         );
         let completes = run("bash", &["-c", &completes]);
-        assert_eq!(String::from_utf8_lossy(&completes.stdout), "--format\n", "{manager}: {}", told(&completes));
+        assert_eq!(String::from_utf8_lossy(&completes.stdout), "--format\n", "{manager}: {}", describe_output(&completes));
         manage(&remove);
         assert_eq!(left_in(&root), "", "{manager}");
     }
@@ -202,9 +202,9 @@ fn on_a_kernel_of_2014_the_diagnosis_is_the_same() {
     let inject = as_on_linux_3_10();
     let old = run("strace", &[&["-f", "-qq", "-o", &trace.path().to_string_lossy(), "-e", &inject], &analyze[..]].concat());
     let refused = fs::read_to_string(trace.path()).unwrap().lines().filter(|line| line.contains("INJECTED")).count();
-    assert!(refused > 0, "no call was refused: {}", told(&old));
+    assert!(refused > 0, "no call was refused: {}", describe_output(&old));
     let new = run(&binary, &analyze[1..]);
-    assert_eq!(told(&old), told(&new));
+    assert_eq!(describe_output(&old), describe_output(&new));
 }
 
 #[test]
@@ -236,13 +236,13 @@ fn on_a_kernel_of_2014_it_ends_with_a_bundle() {
             &folder.to_string_lossy(),
         ],
     );
-    assert_eq!(output.status.code(), Some(3), "{}", told(&output));
+    assert_eq!(output.status.code(), Some(3), "{}", describe_output(&output));
     let traced = fs::read_to_string(&trace).unwrap();
     let refused = traced.lines().filter(|line| line.contains("ENOSYS") && line.contains("INJECTED")).count();
     assert!(refused > 3, "the calls were refused: {refused}");
     let bundle = bundle_in(&folder);
     let output = run(&binary.to_string_lossy(), &["inspect", &bundle.to_string_lossy()]);
-    assert!(told(&output).contains("host/mounts.txt"), "{}", told(&output));
+    assert!(describe_output(&output).contains("host/mounts.txt"), "{}", describe_output(&output));
 }
 
 #[test]
@@ -263,7 +263,7 @@ fn on_a_full_disk_it_names_the_path_and_leaves_nothing() {
         );
         let listing = out.path().join("listing");
         let output = run("unshare", &["-rm", "sh", "-c", &format!("exec 3>{}\n{script}", listing.display())]);
-        assert_eq!(output.status.code(), Some(4), "{options}: {}", told(&output));
+        assert_eq!(output.status.code(), Some(4), "{options}: {}", describe_output(&output));
         let stderr = String::from_utf8_lossy(&output.stderr);
         let last = stderr.lines().last().unwrap_or_default();
         assert!(last.contains(words) && last.contains(&*folder.to_string_lossy()), "{options}: {last}");

@@ -68,7 +68,7 @@ const PEERS: [&str; 2] = ["2c2b493165507658", "fcadb635a762105e"];
 const KINDS: [&str; 8] = ["pods", "leases", "events", "services/endpoints", "configmaps", "secrets", "apps/deployments", "nodes"];
 
 /// One log event: level letter, caller, capnslog's package and text, and zap's message and fields.
-struct Said {
+struct LogEvent {
     level: char,
     caller: &'static str,
     package: &'static str,
@@ -82,7 +82,7 @@ fn duration(dice: &mut Dice, from_ms: u64, more_ms: u64) -> String {
 }
 
 /// Generates an event of a healthy cluster under load that is occasionally slow.
-fn say(dice: &mut Dice, revision: &mut u64) -> Said {
+fn random_event(dice: &mut Dice, revision: &mut u64) -> LogEvent {
     *revision += dice.below(40);
     match dice.below(100) {
         share @ 0..=64 => request(dice, share, *revision),
@@ -91,12 +91,12 @@ fn say(dice: &mut Dice, revision: &mut u64) -> Said {
     }
 }
 
-fn said(level: char, caller: &'static str, package: &'static str, text: String, msg: &str, fields: String) -> Said {
-    Said { level, caller, package, text, msg: msg.to_owned(), fields }
+fn log_event(level: char, caller: &'static str, package: &'static str, text: String, msg: &str, fields: String) -> LogEvent {
+    LogEvent { level, caller, package, text, msg: msg.to_owned(), fields }
 }
 
 /// Generates a slow request or its trace.
-fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
+fn request(dice: &mut Dice, share: u64, at: u64) -> LogEvent {
     let kind = dice.one_of(&KINDS);
     match share {
         0..=44 => {
@@ -105,7 +105,7 @@ fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
             let (count, size) = (dice.below(3), dice.below(9000));
             let request = format!("key:\"{key}\" ");
             let json = format!("key:\\\"{key}\\\" ");
-            said(
+            log_event(
                 'W',
                 "etcdserver/util.go:170",
                 "etcdserver",
@@ -121,7 +121,7 @@ fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
         _ => {
             let took = duration(dice, 100, 400);
             let number = dice.below(2_000_000_000);
-            said(
+            log_event(
                 'I',
                 "traceutil/trace.go:171",
                 "etcdserver",
@@ -136,11 +136,11 @@ fn request(dice: &mut Dice, share: u64, at: u64) -> Said {
 }
 
 /// Generates a compaction, snapshot or purge event.
-fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
+fn upkeep(dice: &mut Dice, share: u64, at: u64) -> LogEvent {
     match share {
         65..=72 => {
             let took = duration(dice, 1, 9);
-            said(
+            log_event(
                 'I',
                 "mvcc/kvstore_compaction.go:57",
                 "mvcc",
@@ -149,7 +149,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
                 format!(r#","compact-revision":{at},"took":"{took}""#),
             )
         }
-        73..=79 => said(
+        73..=79 => log_event(
             'I',
             "mvcc/index.go:214",
             "mvcc",
@@ -157,7 +157,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
             "compact tree index",
             format!(r#","revision":{at}"#),
         ),
-        90..=92 => said(
+        90..=92 => log_event(
             'I',
             "etcdserver/server.go:2047",
             "etcdserver",
@@ -169,7 +169,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
                 at - 10_000.min(at)
             ),
         ),
-        93..=94 => said(
+        93..=94 => log_event(
             'I',
             "etcdserver/server.go:2088",
             "etcdserver",
@@ -177,7 +177,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
             "saved snapshot",
             format!(r#","snapshot-index":{at}"#),
         ),
-        95..=96 => said(
+        95..=96 => log_event(
             'I',
             "etcdserver/server.go:2118",
             "etcdserver",
@@ -187,7 +187,7 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
         ),
         _ => {
             let file = format!("/var/lib/etcd/member/snap/0000000000000002-{at:016x}.snap");
-            said(
+            log_event(
                 'I',
                 "fileutil/purge.go:77",
                 "pkg/fileutil",
@@ -200,11 +200,11 @@ fn upkeep(dice: &mut Dice, share: u64, at: u64) -> Said {
 }
 
 /// Generates an event about a peer or a client connection.
-fn peer(dice: &mut Dice, share: u64) -> Said {
+fn peer(dice: &mut Dice, share: u64) -> LogEvent {
     match share {
         80..=85 => {
             let port = 30_000 + dice.below(30_000);
-            said(
+            log_event(
                 'I',
                 "embed/config_logging.go:169",
                 "embed",
@@ -216,7 +216,7 @@ fn peer(dice: &mut Dice, share: u64) -> Said {
         86..=89 => {
             let over = duration(dice, 1, 300);
             let to = dice.one_of(&PEERS);
-            said(
+            log_event(
                 'W',
                 "etcdserver/raft.go:390",
                 "etcdserver",
@@ -227,7 +227,7 @@ fn peer(dice: &mut Dice, share: u64) -> Said {
         }
         98 => {
             let peer = dice.one_of(&PEERS);
-            said(
+            log_event(
                 'W',
                 "rafthttp/stream.go:421",
                 "rafthttp",
@@ -241,7 +241,7 @@ fn peer(dice: &mut Dice, share: u64) -> Said {
         }
         _ => {
             let peer = dice.one_of(&PEERS);
-            said(
+            log_event(
                 'I',
                 "rafthttp/stream.go:412",
                 "rafthttp",
@@ -261,7 +261,7 @@ fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result
     let mut line = String::new();
     while written < bytes {
         clock += dice.below(2_000_000);
-        let said = say(&mut dice, &mut revision);
+        let said = random_event(&mut dice, &mut revision);
         line.clear();
         record(&mut line, style, clock, &said);
         line.push('\n');
@@ -271,7 +271,7 @@ fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result
     Ok(())
 }
 
-fn record(line: &mut String, style: Style, clock: u64, said: &Said) {
+fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
     let (seconds, micros) = (clock / 1_000_000, clock % 1_000_000);
     let (day, hour, minute, second) = (1 + seconds / 86_400 % 28, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
     let iso = format!("2026-11-{day:02}T{hour:02}:{minute:02}:{second:02}");

@@ -16,7 +16,7 @@ pub(super) struct Known<'k> {
 const COLUMNS: [&str; 4] = ["wal_fsync", "backend_commit", "db", "index"];
 
 /// Returns all errors, each with its location.
-pub(super) fn mistakes(rows: &Rows, known: &Known<'_>) -> Vec<String> {
+pub(super) fn errors(rows: &Rows, known: &Known<'_>) -> Vec<String> {
     let of_row = |row: &Row| {
         let all = names(row, rows, known).into_iter().chain(keys(row, known)).chain(sentences(row, rows));
         all.map(|what| format!("{FILE}:{}: {}: {what}", row.line, row.code)).collect::<Vec<_>>()
@@ -33,7 +33,7 @@ pub(super) fn mistakes(rows: &Rows, known: &Known<'_>) -> Vec<String> {
 fn names(row: &Row, rows: &Rows, known: &Known<'_>) -> Vec<String> {
     let mut out = Vec::new();
     let mut look = |lists: &[&[String]], kind: &str, is_known: &dyn Fn(&str) -> bool| {
-        let unknown = lists.iter().flat_map(|list| rows.spelt(list)).filter(|name| !is_known(name));
+        let unknown = lists.iter().flat_map(|list| rows.expand(list)).filter(|name| !is_known(name));
         out.extend(unknown.map(|name| format!("no {kind} is called `{name}`")));
     };
     let is_code = |name: &str| rows.row(name).is_some();
@@ -48,8 +48,8 @@ fn names(row: &Row, rows: &Rows, known: &Known<'_>) -> Vec<String> {
         look(&[&line.messages, &line.until, &line.without], "message", &is_message);
         look(&[&line.says, &line.but], "list", &|words| !words.starts_with('@'));
     }
-    let is_its = |name: &str| row.proving_signs().iter().chain(&row.suggested_by).any(|sign| sign == name);
-    row.sentences.iter().for_each(|sentence| look(&[sentence.sign.as_slice()], "sign of this row", &is_its));
+    let is_row_sign = |name: &str| row.proving_signs().iter().chain(&row.suggested_by).any(|sign| sign == name);
+    row.sentences.iter().for_each(|sentence| look(&[sentence.sign.as_slice()], "sign of this row", &is_row_sign));
     out
 }
 
@@ -57,13 +57,13 @@ fn keys(row: &Row, known: &Known<'_>) -> impl Iterator<Item = String> {
     let has_file = known.measures.contains(&format!("{}.rs", row.module()));
     let is_shown = row.has_lines() || row.has_signs() || row.refusal.is_some() || row.measures.is_some();
     let is_any_line = row.lines.iter().any(|line| line.messages.is_empty() && line.says.is_empty());
-    let has_hole = row.lines.iter().flat_map(|line| line.says.iter().chain(&line.but)).any(|words| words.contains("{}"));
+    let has_placeholder = row.lines.iter().flat_map(|line| line.says.iter().chain(&line.but)).any(|words| words.contains("{}"));
     let runs_on = row.course == Course::RunsOn;
     let wrong = [
         (row.severity.is_none(), "it has no `severity`"),
         (!is_shown, "nothing shows it: it needs `prints`, `messages`, `lines`, `texts`, signs, `refusal` or `measures`"),
         (is_any_line, "one of its `lines` fits any line: it needs `messages` or `says`"),
-        (has_hole, "`says` and `but` have plain words, without `{}`"),
+        (has_placeholder, "`says` and `but` have plain words, without `{}`"),
         (runs_on && row.harm.is_none(), "`runs-on` needs a `harm`"),
         (!runs_on && (row.fewest.is_some() || row.minutes.is_some()), "`fewest` and `minutes` go with `course = \"runs-on\"`"),
         (runs_on && row.beside, "`beside` does not go with `runs-on`"),

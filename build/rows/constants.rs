@@ -21,7 +21,7 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
     let severity = row.severity.map_or("Info".to_owned(), |severity| format!("{severity:?}"));
     let reads = row.reads.clone().unwrap_or_else(|| vec!["etcd log".to_owned()]);
     let messages = message_paths(&[row.proofs(), row.measures_in.clone()].concat());
-    let codes = |codes: &[String]| rows.spelt(codes).map(|code| format!("Code::{}, ", constant_name(code))).collect::<String>();
+    let codes = |codes: &[String]| rows.expand(codes).map(|code| format!("Code::{}, ", constant_name(code))).collect::<String>();
     let (explains, rivals) = (codes(&row.explains), codes(&row.rivals));
     let traits: String = row.is.iter().map(|is| format!("Trait::{is:?}, ")).collect();
     let harm = harm(row, "Untold");
@@ -30,7 +30,7 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
         None if row.measures.is_some() => format!("Code(checks::{}::decide)", row.module()),
         None if row.has_lines() => format!("Lines(lines::{})", row.module().to_uppercase()),
         // The diagnosis is detected only by signs.
-        None => "Code(|_| Ruling::Unknown(None))".to_owned(),
+        None => "Code(|_| RuleResult::Unknown(None))".to_owned(),
     };
     let page = |name: &String| {
         let language = name.strip_prefix(code.as_str())?.strip_suffix(".md")?;
@@ -78,9 +78,9 @@ fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
         format!("&{:?}", Vec::from_iter(places))
     };
     let [proved_by, suggested_by, against, given] =
-        [&row.proving_signs(), &row.suggested_by, &row.against, &row.given].map(|names| places(&mut rows.spelt(names)));
+        [&row.proving_signs(), &row.suggested_by, &row.against, &row.given].map(|names| places(&mut rows.expand(names)));
     let mut all = BTreeSet::new();
-    follow(row, rows, &mut BTreeSet::new(), &mut all);
+    collect_consequences(row, rows, &mut BTreeSet::new(), &mut all);
     let accounts_for = places(&mut all.iter().map(String::as_str));
     let directly = places(&mut row.consequences().iter().map(String::as_str).filter(|name| rows.row(name).is_none()));
     let slows = row.consequences().iter().any(|name| name == SLOWNESS);
@@ -91,12 +91,12 @@ fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
 }
 
 /// Collects the signs that follow from a diagnosis, including its own and those of the diagnoses that it causes.
-fn follow<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &mut BTreeSet<String>) {
+fn collect_consequences<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &mut BTreeSet<String>) {
     if seen.insert(&row.code) {
-        out.extend(rows.spelt(&row.proving_signs()).chain(rows.spelt(&row.suggested_by)).map(str::to_owned));
-        for name in rows.spelt(row.consequences()) {
+        out.extend(rows.expand(&row.proving_signs()).chain(rows.expand(&row.suggested_by)).map(str::to_owned));
+        for name in rows.expand(row.consequences()) {
             match rows.row(name) {
-                Some(other) => follow(other, rows, seen, out),
+                Some(other) => collect_consequences(other, rows, seen, out),
                 None => _ = out.insert(name.to_owned()),
             }
         }
@@ -105,7 +105,7 @@ fn follow<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &
 
 /// Generates a `Lines` constant for each row that has lines, named after the row's module.
 pub(super) fn lines(rows: &Rows) -> String {
-    let of = |row: &Row| {
+    let constant = |row: &Row| {
         let worded: String = row.lines.iter().map(|one| line(one, rows)).collect();
         let is_of_etcd = row.prints.is_some() && !row.anybodys;
         let of_etcd = if is_of_etcd { format!("Some({})", message_path(&row.message())) } else { "None".to_owned() };
@@ -123,12 +123,12 @@ pub(super) fn lines(rows: &Rows) -> String {
             row.beside,
         )
     };
-    rows.all.iter().filter(|row| row.has_lines()).map(of).collect()
+    rows.all.iter().filter(|row| row.has_lines()).map(constant).collect()
 }
 
 fn line(line: &Line, rows: &Rows) -> String {
     let [messages, says, but, until, without] =
-        [&line.messages, &line.says, &line.but, &line.until, &line.without].map(|names| Vec::from_iter(rows.spelt(names)));
+        [&line.messages, &line.says, &line.but, &line.until, &line.without].map(|names| Vec::from_iter(rows.expand(names)));
     let [messages, until, without] = [messages, until, without].map(|ids| message_paths(&ids));
     let (Line { or_nothing, listed, .. }, only) = (line, function("conditions", line.only.as_deref()));
     format!(

@@ -156,20 +156,20 @@ impl Rows {
     /// Returns a message with the line number for invalid TOML or an unknown key.
     pub(crate) fn read(text: &str, pages: BTreeMap<String, String>) -> Result<Self, String> {
         let line_of = |at: usize| text.get(..at).unwrap_or_default().matches('\n').count() + 1;
-        let told =
+        let format_error =
             |error: toml::de::Error| format!("{FILE}:{}: {}", line_of(error.span().unwrap_or_default().start), error.message());
         let mut rows = Self { pages, ..Self::default() };
-        for (code, table) in toml::de::DeTable::parse(text).map_err(told)?.into_inner() {
+        for (code, table) in toml::de::DeTable::parse(text).map_err(format_error)?.into_inner() {
             let table = toml::de::ValueDeserializer::from(table);
             if code.get_ref() == "lists" {
-                rows.lists = Lists::deserialize(table).map_err(told)?;
+                rows.lists = Lists::deserialize(table).map_err(format_error)?;
                 continue;
             }
             if !code.get_ref().contains('.') {
                 let line = line_of(code.span().start);
                 return Err(format!("{FILE}:{line}: a row begins with its code in quotation marks: `[\"family.name\"]`"));
             }
-            let row = Row::deserialize(table).map_err(told)?;
+            let row = Row::deserialize(table).map_err(format_error)?;
             let prints_line = row.prints.as_ref().map_or(0, |prints| line_of(prints.span().start));
             rows.all.push(Row { line: line_of(code.span().start), code: code.into_inner().into_owned(), prints_line, ..row });
         }
@@ -183,7 +183,7 @@ impl Rows {
     }
 
     /// Returns `names` with each `@name` replaced by the items of that list.
-    pub(super) fn spelt<'r>(&'r self, names: &'r [String]) -> impl Iterator<Item = &'r str> {
+    pub(super) fn expand<'r>(&'r self, names: &'r [String]) -> impl Iterator<Item = &'r str> {
         let items = |name: &'r String| {
             let list = name.strip_prefix('@').and_then(|name| self.lists.get(name));
             list.map_or(std::slice::from_ref(name), Vec::as_slice)

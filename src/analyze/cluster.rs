@@ -3,15 +3,15 @@
 use crate::{
     catalog::messages::Reason,
     diagnosis::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow},
-    facts::{Facts, LostLink, MemberAt, Progress, ToldBy},
+    facts::{Facts, LostLink, MemberIndex, Progress, ProgressSource},
     parse::logbook::Mark,
     text::{Untrusted, escape},
 };
 
 /// Returns the cluster summary, if the membership is known or the logs report elections, lost links or clock drift.
 pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
-    let is_learner = |at: MemberAt| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
-    let voters: Vec<MemberAt> = facts.expected().filter(|at| !is_learner(*at)).collect();
+    let is_learner = |at: MemberIndex| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+    let voters: Vec<MemberIndex> = facts.expected().filter(|at| !is_learner(*at)).collect();
     let (elections, links, clocks) = (elections(facts), links(facts), clocks(facts));
     if voters.is_empty() && elections.is_empty() && links.is_empty() && clocks.is_empty() {
         return None;
@@ -21,8 +21,9 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     let quorum = if voters.is_empty() { 0 } else { voters.len() / 2 + 1 };
     let margin = i64::try_from(healthy).ok().zip(i64::try_from(quorum).ok()).map(|(healthy, quorum)| healthy - quorum);
     // A member at its open-file limit accepts no new clients but still talks to its peers.
-    let votes =
-        |at: MemberAt| facts.member(at).is_some_and(|m| m.runs.is_some()) && facts.halted(at).is_none() && facts.takes_part(at);
+    let votes = |at: MemberIndex| {
+        facts.member(at).is_some_and(|m| m.runs.is_some()) && facts.halted(at).is_none() && facts.takes_part(at)
+    };
     let voting = voters.iter().filter(|at| !facts.serves(**at) && votes(**at)).count();
     Some(ClusterRow {
         voters: voters.len() as u64,
@@ -45,7 +46,7 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     })
 }
 
-fn place(mark: &Mark) -> (String, u64) {
+fn path_and_line(mark: &Mark) -> (String, u64) {
     let citation = mark.quote.citation();
     (escape(citation.path()).to_string(), citation.line())
 }
@@ -57,7 +58,7 @@ fn time(mark: &Mark) -> Option<Untrusted> {
 
 fn elections(facts: &Facts) -> Vec<ElectionRow> {
     let row = |term: crate::facts::Term| {
-        let (path, line) = place(&term.mark);
+        let (path, line) = path_and_line(&term.mark);
         ElectionRow {
             term: term.term,
             leader: term.member.map_or(term.leader, |at| facts.key(at)),
@@ -73,7 +74,7 @@ fn links(facts: &Facts) -> Vec<LinkRow> {
     let lost = facts.lost_links();
     let row = |link: &LostLink| {
         let is_reverse = |other: &LostLink| other.from == link.to && other.to == link.from;
-        let (path, line) = place(&link.last);
+        let (path, line) = path_and_line(&link.last);
         LinkRow {
             from: facts.key(link.from),
             to: facts.key(link.to),
@@ -92,8 +93,8 @@ fn links(facts: &Facts) -> Vec<LinkRow> {
 
 fn clocks(facts: &Facts) -> Vec<ClockRow> {
     let row = |clock: crate::facts::ClockBehind| {
-        let (path, line) = place(&clock.mark);
-        ClockRow { by: facts.key(clock.by), behind: facts.key(clock.of), most_us: clock.most_us, path, line }
+        let (path, line) = path_and_line(&clock.mark);
+        ClockRow { by: facts.key(clock.observer), behind: facts.key(clock.peer), most_us: clock.max_us, path, line }
     };
     facts.clocks_behind().into_iter().map(row).collect()
 }
@@ -105,11 +106,11 @@ fn reach(facts: &Facts, progress: &Progress) -> ReachRow {
         index: progress.index,
         last_term: progress.last_term,
         revision: progress.revision,
-        told_by: match progress.told_by {
-            ToldBy::WalName => "wal name",
-            ToldBy::SnapName => "snapshot name",
-            ToldBy::Start => "start",
-            ToldBy::Status => "status",
+        told_by: match progress.source {
+            ProgressSource::WalName => "wal name",
+            ProgressSource::SnapName => "snapshot name",
+            ProgressSource::Start => "start",
+            ProgressSource::Status => "status",
         },
         is_end: progress.is_end,
         path: escape(citation.path()).to_string(),

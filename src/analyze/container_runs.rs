@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     facts::MemberLog,
-    heuristics::Heard,
+    heuristics::ObservedSigns,
     layout::{container_of, is_previous},
     parse::extract::Extract,
 };
 
 /// The name or host of the member, by container.
-pub(super) struct Runs(BTreeMap<String, String>);
+pub(super) struct ContainerMembers(BTreeMap<String, String>);
 
-impl Runs {
+impl ContainerMembers {
     /// Finds the member of each container that has a previous log.
-    pub(super) fn of<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)> + Clone) -> Self {
+    pub(super) fn from_texts<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)> + Clone) -> Self {
         let containers: BTreeSet<String> =
             texts.clone().filter(|(path, _)| is_previous(path)).map(|(path, _)| container_of(path)).collect();
         let of = |(path, extract): (&str, &Extract)| {
@@ -38,22 +38,22 @@ impl Runs {
 }
 
 /// Merges the signs of all texts, treating a container's current log as the continuation of its previous one.
-pub(super) fn joined(all: Vec<(String, Heard)>) -> Heard {
+pub(super) fn merge_signs(all: Vec<(String, ObservedSigns)>) -> ObservedSigns {
     let (earlier, present): (Vec<_>, Vec<_>) = all.into_iter().partition(|(path, _)| is_previous(path));
-    let mut heard = Heard::default();
-    for (path, mut said) in earlier {
+    let mut merged = ObservedSigns::default();
+    for (path, mut signs) in earlier {
         let container = container_of(&path);
         if let Some((_, later)) = present.iter().find(|(path, _)| container_of(path) == container) {
-            said.goes_on_in(later);
+            signs.extend_silence(later);
         }
-        heard.add(said);
+        merged.add(signs);
     }
-    present.into_iter().for_each(|(_, said)| heard.add(said));
-    heard
+    present.into_iter().for_each(|(_, said)| merged.add(said));
+    merged
 }
 
 /// Sets the end time of each previous run's log to that of the current run.
-pub(super) fn note_reach(logs: &mut [MemberLog]) {
+pub(super) fn extend_previous_logs(logs: &mut [MemberLog]) {
     let path = |log: &MemberLog| log.log.last.as_ref().map(|last| last.quote.citation().path().to_owned());
     let ends = logs.iter().filter_map(|log| Some((path(log).filter(|path| !is_previous(path))?, log.until?)));
     let ends: BTreeMap<String, _> = ends.map(|(path, until)| (container_of(&path), until)).collect();

@@ -8,8 +8,8 @@ use super::Evidence;
 use crate::{
     bundle::RowState,
     diagnosis::{Coverage, Unreadable},
-    facts::{Collection, Facts, Health, MemberAt, MemberLog},
-    layout::{Form, Lack, Layout, kubespray_asked},
+    facts::{Collection, Facts, Health, MemberIndex, MemberLog},
+    layout::{BundleFormat, Layout, MissingEvidence, kubespray_host},
     parse::{
         log::When,
         metrics::{Exposition, Unread},
@@ -22,7 +22,7 @@ use crate::{
 pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
     let facts = &evidence.facts;
     let expected = facts.expected().count() as u64;
-    let seen = |at: &MemberAt| {
+    let seen = |at: &MemberIndex| {
         facts.member(*at).is_some_and(|m| m.runs.is_some())
             || facts.answers_of(*at).any(|a| a.health != Health::Unreachable)
             || facts.logs.iter().any(|log| log.member == Some(*at))
@@ -45,7 +45,7 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let lost = evidence.lost();
     let files = evidence.unread.iter().map(|u| Unreadable {
         path: u.path.clone(),
-        why: words.elsewhere(&u.why),
+        why: words.translate(&u.why),
         is_lost: u.is_cut || lost.contains(&u.path),
         is_cut: u.is_cut,
     });
@@ -56,12 +56,12 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
         Unread::Partial => words.coverage.partial_metrics,
     };
     let facts = &evidence.facts;
-    let is_measured = || facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::is_of_etcd));
+    let is_measured = || facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::has_etcd_metrics));
     // Report client metrics only if there is no evidence from etcd itself; otherwise they cannot be mistaken for etcd's.
     let of_client = facts.client_metrics.iter().filter(|_| !facts.has_answers() && !facts.has_logs() && !is_measured());
     let of_client = of_client.map(|quote| (words.coverage.client_metrics, quote));
     let metrics = facts.unread_metrics.iter().map(|(why, quote)| (sentence(why), quote));
-    let metrics = metrics.chain(of_client).take(TOLD_PATHS).map(|(sentence, quote)| {
+    let metrics = metrics.chain(of_client).take(MAX_LISTED_PATHS).map(|(sentence, quote)| {
         let place = quote.citation();
         let why = fill(sentence, &Values::from([("line", place.line().to_string())]));
         Unreadable { path: place.path().into(), why, is_lost: false, is_cut: false }
@@ -91,7 +91,7 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
 }
 
 /// Describes the planned items that a collection did not obtain.
-fn of_collection(collection: &Collection, words: &Words) -> Vec<String> {
+fn collection_gaps(collection: &Collection, words: &Words) -> Vec<String> {
     let host = || ("host", collection.host.escaped().to_string());
     let mut out = Vec::new();
     if !collection.finished {
@@ -118,33 +118,33 @@ fn by_reason(collection: &Collection, words: &Words) -> Vec<String> {
             None => reasons.push((*state, why, path, 0)),
         }
     }
-    let told = |(state, why, path, more): (RowState, Option<&Untrusted>, &Untrusted, usize)| {
+    let describe = |(state, why, path, more): (RowState, Option<&Untrusted>, &Untrusted, usize)| {
         let more = if more > 0 { fill(words.collect.and_more, &Values::from([("n", more.to_string())])) } else { String::new() };
-        let why = why.map(|why| format!("{}{}", words.marks.colon, words.elsewhere(&why.escaped().to_string())));
-        let said = format!("{}{}", words.elsewhere(state.as_str()), why.unwrap_or_default());
-        format!("{}{more}{}", path.escaped(), words.marks.aside(&said))
+        let why = why.map(|why| format!("{}{}", words.marks.colon, words.translate(&why.escaped().to_string())));
+        let reason = format!("{}{}", words.translate(state.as_str()), why.unwrap_or_default());
+        format!("{}{more}{}", path.escaped(), words.marks.aside(&reason))
     };
-    reasons.into_iter().map(told).collect()
+    reasons.into_iter().map(describe).collect()
 }
 
 /// Describes the evidence that this bundle format never includes and no other input provides.
-fn of_form(form: &Form, evidence: &Evidence, words: &Words) -> Option<String> {
+fn format_gaps(form: &BundleFormat, evidence: &Evidence, words: &Words) -> Option<String> {
     let facts = &evidence.facts;
-    let has = |lack: Lack| match lack {
-        Lack::Metrics => !facts.measured.is_empty(),
-        Lack::Logs => evidence.inputs > 1 && facts.has_logs(),
-        Lack::Listing => !facts.listings.is_empty(),
-        Lack::Host => !facts.file_systems.is_empty(),
-        Lack::Alarms => facts.no_alarms.is_some() || !facts.alarms.is_empty(),
-        Lack::Members => !facts.health.is_empty() && !facts.statuses.is_empty(),
-        Lack::OtherNodes => {
-            let with_log = |at: &MemberAt| facts.logs.iter().any(|log| log.member == Some(*at));
+    let has = |lack: MissingEvidence| match lack {
+        MissingEvidence::Metrics => !facts.measured.is_empty(),
+        MissingEvidence::Logs => evidence.inputs > 1 && facts.has_logs(),
+        MissingEvidence::Listing => !facts.listings.is_empty(),
+        MissingEvidence::Host => !facts.file_systems.is_empty(),
+        MissingEvidence::Alarms => facts.no_alarms.is_some() || !facts.alarms.is_empty(),
+        MissingEvidence::Members => !facts.health.is_empty() && !facts.statuses.is_empty(),
+        MissingEvidence::OtherNodes => {
+            let with_log = |at: &MemberIndex| facts.logs.iter().any(|log| log.member == Some(*at));
             facts.expected().next().is_some() && facts.expected().all(|at| with_log(&at))
         }
     };
     let lacks = form.lacks.iter().filter(|lack| !has(**lack));
-    let told = lacks.filter_map(|lack| words.coverage.lacks.iter().find(|(name, ..)| *name == lack.as_str()));
-    let (what, asks): (Vec<&str>, Vec<&str>) = told.map(|(_, what, ask)| (*what, *ask)).unzip();
+    let phrases = lacks.filter_map(|lack| words.coverage.lacks.iter().find(|(name, ..)| *name == lack.as_str()));
+    let (what, asks): (Vec<&str>, Vec<&str>) = phrases.map(|(_, what, ask)| (*what, *ask)).unzip();
     let values = || {
         Values::from([
             ("form", form.layout.as_str().to_owned()),
@@ -156,10 +156,10 @@ fn of_form(form: &Form, evidence: &Evidence, words: &Words) -> Option<String> {
 }
 
 /// Names the hosts for which all outputs of Kubespray's playbook are empty.
-fn of_answers(evidence: &Evidence, words: &Words) -> Option<String> {
+fn empty_kubespray_outputs(evidence: &Evidence, words: &Words) -> Option<String> {
     let mut hosts: BTreeMap<&str, bool> = BTreeMap::new();
     for entry in evidence.entries.iter().filter(|_| evidence.layout == Layout::Kubespray) {
-        if let Some(host) = kubespray_asked(entry.path()) {
+        if let Some(host) = kubespray_host(entry.path()) {
             *hosts.entry(host).or_insert(true) &= entry.length == 0;
         }
     }
@@ -169,27 +169,27 @@ fn of_answers(evidence: &Evidence, words: &Words) -> Option<String> {
 }
 
 /// Maximum number of paths listed in one sentence.
-const TOLD_PATHS: usize = 3;
+const MAX_LISTED_PATHS: usize = 3;
 
 fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
     let facts = &evidence.facts;
     let mut out: Vec<String> = Vec::new();
     if facts.understood > 0 {
-        let says = |missing: bool, sentence: &'static str| missing.then(|| sentence.to_owned());
-        out.extend(says(!facts.has_logs(), words.coverage.no_log));
-        out.extend(says(facts.measured.is_empty(), words.coverage.no_metrics));
-        out.extend(says(
+        let gap_if = |missing: bool, sentence: &'static str| missing.then(|| sentence.to_owned());
+        out.extend(gap_if(!facts.has_logs(), words.coverage.no_log));
+        out.extend(gap_if(facts.measured.is_empty(), words.coverage.no_metrics));
+        out.extend(gap_if(
             !facts.measured.is_empty() && facts.measured.iter().all(|m| m.samples.len() < 2),
             words.coverage.one_sample,
         ));
-        out.extend(says(facts.membership.is_none(), words.coverage.no_membership));
+        out.extend(gap_if(facts.membership.is_none(), words.coverage.no_membership));
     }
-    out.extend(evidence.form.and_then(|form| of_form(form, evidence, words)));
-    out.extend(of_answers(evidence, words));
-    for told in facts.collections.iter().flat_map(|collection| of_collection(collection, words)) {
+    out.extend(evidence.form.and_then(|form| format_gaps(form, evidence, words)));
+    out.extend(empty_kubespray_outputs(evidence, words));
+    for gap in facts.collections.iter().flat_map(|collection| collection_gaps(collection, words)) {
         // A bundle and a copy of part of it report the same gaps.
-        if !out.contains(&told) {
-            out.push(told);
+        if !out.contains(&gap) {
+            out.push(gap);
         }
     }
     let counted = |n: u64, sentence: &str| (n > 0).then(|| fill(sentence, &Values::from([("n", n.to_string())])));
@@ -206,13 +206,13 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         ]);
         out.push(fill(words.coverage.unknown_lines, &values));
     }
-    let strange_logs: Vec<String> = facts.strange_logs.values().cloned().collect();
+    let strange_logs: Vec<String> = facts.foreign_logs.values().cloned().collect();
     for (paths, sentence) in
         [(&strange_logs, words.coverage.strange_logs), (&facts.not_understood, words.coverage.not_understood)]
     {
         if !paths.is_empty() {
-            let shown: Vec<String> = paths.iter().take(TOLD_PATHS).map(|path| escape(path).to_string()).collect();
-            let more = if paths.len() > TOLD_PATHS { format!("{}…", words.marks.item) } else { String::new() };
+            let shown: Vec<String> = paths.iter().take(MAX_LISTED_PATHS).map(|path| escape(path).to_string()).collect();
+            let more = if paths.len() > MAX_LISTED_PATHS { format!("{}…", words.marks.item) } else { String::new() };
             let values = Values::from([("n", paths.len().to_string()), ("paths", shown.join(words.marks.item) + &more)]);
             out.push(fill(sentence, &values));
         }

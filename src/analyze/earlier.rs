@@ -5,10 +5,10 @@ use jiff::Timestamp;
 use crate::{
     diagnosis::{Finding, Outcome, rank},
     facts::{
-        Facts, Gathering,
-        times::{Text, Time, is_below, times_of},
+        Facts, FactsBuilder,
+        times::{CollectionRound, Text, collection_rounds, is_below},
     },
-    rules::{Kin, RULES, health, told_before},
+    rules::{RULES, RuleRelations, from_earlier_collection, health},
     words::Words,
 };
 
@@ -22,11 +22,11 @@ pub struct Earlier {
 
 /// Gathers the facts of each collection time except the last, oldest first.
 pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
-    let mut times = times_of(texts);
+    let mut times = collection_rounds(texts);
     times.pop();
-    let of = |time: Time<'_>| {
+    let of = |time: CollectionRound<'_>| {
         let own = texts.iter().filter(|(path, ..)| time.folders.iter().any(|folder| is_below(path, folder)));
-        Earlier { until: time.until, facts: Gathering::gather(own.cloned().collect()) }
+        Earlier { until: time.until, facts: FactsBuilder::gather(own.cloned().collect()) }
     };
     times.into_iter().map(of).collect()
 }
@@ -35,11 +35,11 @@ pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
 pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) -> Vec<Finding> {
     let mut out: Vec<Finding> = Vec::new();
     for Earlier { until, facts } in earlier {
-        let told = RULES.iter().flat_map(|rule| match rule.apply(facts, words) {
+        let found = RULES.iter().flat_map(|rule| match rule.apply(facts, words) {
             Outcome::Fail(findings) => findings,
             _ => Vec::new(),
         });
-        let ranked = rank(told.collect(), &health::assess(facts, &[], words), &Kin);
+        let ranked = rank(found.collect(), &health::assess(facts, &[], words), &RuleRelations);
         for finding in ranked.findings.into_iter().filter(Finding::is_cause) {
             let is_same = |other: &Finding| {
                 let share = other.members.is_empty()
@@ -48,7 +48,7 @@ pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) 
                 other.code == finding.code && share
             };
             if !present.iter().chain(&out).any(is_same) {
-                out.push(told_before(finding, *until, words));
+                out.push(from_earlier_collection(finding, *until, words));
             }
         }
     }

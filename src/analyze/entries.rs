@@ -40,7 +40,7 @@ impl EntryRow {
     }
 
     /// Summarizes an entry. `node` is the node that the layout assigns to it.
-    pub(super) fn of(entry: &Entry<Text>, node: Option<&str>) -> Self {
+    pub(super) fn from_entry(entry: &Entry<Text>, node: Option<&str>) -> Self {
         let extract = &entry.content.extract;
         let hosts = extract.passages.iter().filter_map(|passage| passage.host.clone());
         let written = || extract.logbook.logs();

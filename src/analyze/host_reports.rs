@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Text;
 use crate::{
-    layout::{Form, host_of_report, is_hostname, report_of},
+    layout::{BundleFormat, host_of_report, host_report_root, is_hostname_file},
     text::Untrusted,
 };
 
@@ -13,35 +13,40 @@ pub(super) struct Reports(BTreeMap<String, Option<String>>);
 
 /// The candidate names for a report's host.
 #[derive(Default)]
-struct Told {
+struct HostCandidates {
     by_file: BTreeSet<String>,
     by_logs: BTreeSet<String>,
 }
 
 impl Reports {
     /// Determines the host of each report among the texts.
-    pub(super) fn of<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone) -> Self {
-        let folders = texts.clone().filter_map(|(path, _)| report_of(path)).map(|folder| (folder.to_owned(), Told::default()));
-        let mut all: BTreeMap<String, Told> = folders.collect();
+    pub(super) fn from_texts<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone) -> Self {
+        let folders = texts
+            .clone()
+            .filter_map(|(path, _)| host_report_root(path))
+            .map(|folder| (folder.to_owned(), HostCandidates::default()));
+        let mut all: BTreeMap<String, HostCandidates> = folders.collect();
         for (path, text) in texts {
-            let Some((folder, told)) =
+            let Some((folder, candidates)) =
                 all.iter_mut().filter(|(folder, _)| path.starts_with(*folder)).max_by_key(|(f, _)| f.len())
             else {
                 continue;
             };
-            if is_hostname(path) {
-                told.by_file.extend(text.told.first().filter(|name| is_name(name.raw())).map(|name| name.raw().to_owned()));
+            if is_hostname_file(path) {
+                candidates
+                    .by_file
+                    .extend(text.identity_lines.first().filter(|name| is_name(name.raw())).map(|name| name.raw().to_owned()));
             }
             // Use only the report's own files: pod logs of other nodes may be next to them.
-            if report_of(path) == Some(folder) {
+            if host_report_root(path) == Some(folder) {
                 let named = text.extract.logbook.logs().filter_map(|(writer, _)| writer.host.as_ref());
-                told.by_logs.extend(named.map(|host| host.raw().to_owned()));
+                candidates.by_logs.extend(named.map(|host| host.raw().to_owned()));
             }
         }
-        let host = |(folder, told): (String, Told)| {
+        let host = |(folder, candidates): (String, HostCandidates)| {
             // Several names are ambiguous: other hosts may have forwarded their logs here.
             let only = |names: &BTreeSet<String>| names.first().filter(|_| names.len() == 1).cloned();
-            let host = only(&told.by_file).or_else(|| only(&told.by_logs));
+            let host = only(&candidates.by_file).or_else(|| only(&candidates.by_logs));
             let host = host.or_else(|| host_of_report(&folder).map(str::to_owned));
             (folder, host)
         };
@@ -61,8 +66,9 @@ fn is_name(word: &str) -> bool {
 }
 
 /// Returns the version of the tool that made the bundle, if all files that record it agree.
-pub(super) fn version<'a>(form: &Form, texts: impl Iterator<Item = (&'a str, &'a Text)>) -> Option<Untrusted> {
-    let told = texts.flat_map(|(path, text)| text.told.iter().filter_map(move |line| form.version_in(path, line.raw())));
-    let versions: BTreeSet<&str> = told.collect();
+pub(super) fn version<'a>(form: &BundleFormat, texts: impl Iterator<Item = (&'a str, &'a Text)>) -> Option<Untrusted> {
+    let found =
+        texts.flat_map(|(path, text)| text.identity_lines.iter().filter_map(move |line| form.version_in(path, line.raw())));
+    let versions: BTreeSet<&str> = found.collect();
     versions.first().filter(|_| versions.len() == 1).map(|version| (*version).into())
 }

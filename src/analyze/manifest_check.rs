@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use super::Text;
 use crate::{
-    bundle::{Beside, Contents, Digest, Entry, ManifestError, OpenError, STDERR, Sum, Unread},
+    bundle::{Checksum, Contents, Digest, Entry, ManifestError, OpenError, STDERR, SidecarFile, Unread},
     layout::folder_of,
     text::escape,
 };
 
 /// Describes how an entry differs from its manifest row, if it does.
-fn difference(entry: &Entry<Text>, planned: &Beside) -> Option<String> {
+fn difference(entry: &Entry<Text>, planned: &SidecarFile) -> Option<String> {
     if planned.bytes != entry.length {
         return Some(format!("{} bytes, and {} by the manifest: it was cut off or altered", entry.length, planned.bytes));
     }
@@ -23,7 +23,7 @@ fn difference(entry: &Entry<Text>, planned: &Beside) -> Option<String> {
 /// # Errors
 /// When a manifest has a newer major format, whose rows cannot be interpreted.
 pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> {
-    let mut sums: BTreeMap<String, Beside> = BTreeMap::new();
+    let mut sums: BTreeMap<String, SidecarFile> = BTreeMap::new();
     let mut unread = Vec::new();
     for entry in &contents.entries {
         let path = entry.source.path();
@@ -37,7 +37,7 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         let Some(planned) = &entry.content.extract.planned else { continue };
         let folder = folder_of(path);
         for row in &planned.manifest.rows {
-            let main = row.bytes.zip(row.sha256.clone()).map(|(bytes, sha256)| Beside { bytes, sha256 });
+            let main = row.bytes.zip(row.sha256.clone()).map(|(bytes, sha256)| SidecarFile { bytes, sha256 });
             sums.extend(main.map(|sum| (format!("{folder}{}", row.path), sum)));
             sums.extend(row.stderr.clone().map(|sum| (format!("{folder}{}{STDERR}", row.path), sum)));
         }
@@ -55,14 +55,14 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
             unread.push(Unread { path: path.into(), why, is_cut: entry.length < sum.bytes });
         }
     }
-    let is_told = |path: &str, all: &[Unread]| all.iter().any(|unread| unread.path == *path);
-    for path in missing.into_keys().filter(|path| !is_told(path, &contents.unread)) {
+    let is_listed = |path: &str, all: &[Unread]| all.iter().any(|unread| unread.path == *path);
+    for path in missing.into_keys().filter(|path| !is_listed(path, &contents.unread)) {
         unread.push(Unread::new(path, "in the manifest, and not in what was sent: the bundle was cut off or altered"));
     }
     contents.digest = Digest::of_entries(contents.entries.iter().map(|entry| {
         let path = entry.source.path();
         let sum = sums.get(path).filter(|sum| sum.bytes == entry.length && sum.sha256.len() == 64);
-        (path, entry.length, sum.map_or(Sum::Crc32(entry.crc32), |sum| Sum::Sha256(&sum.sha256)))
+        (path, entry.length, sum.map_or(Checksum::Crc32(entry.crc32), |sum| Checksum::Sha256(&sum.sha256)))
     }));
     contents.unread.extend(unread);
     contents.unread.sort();

@@ -4,7 +4,7 @@ use super::{Evidence, commands, judge};
 use crate::{
     diagnosis::{Finding, Impact, State},
     rules::{
-        Read, Rule,
+        PageEvidence, Rule,
         procedures::{Procedure, Subject},
     },
     words::Words,
@@ -17,7 +17,8 @@ pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
         diagnosis.findings.iter().find(|finding: &&Finding| finding.state == State::Active && finding.code == rule.code);
     let members = finding.map(|finding| finding.members.as_slice()).unwrap_or_default();
     let members: Vec<usize> = (0..facts.members.len()).filter(|at| members.contains(&facts.key(*at))).collect();
-    let read = Read { facts, members: &members, is_outage: finding.is_some_and(|finding| finding.impact == Impact::Outage) };
+    let read =
+        PageEvidence { facts, members: &members, is_outage: finding.is_some_and(|finding| finding.impact == Impact::Outage) };
     let steps = finding.map(|finding| finding.steps.clone()).unwrap_or_else(|| {
         let mut steps = rule.steps_for(read, words);
         commands::prepare_steps(&mut steps, &mut [], facts, read.is_outage, None, words);

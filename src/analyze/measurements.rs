@@ -27,10 +27,11 @@ pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
 }
 
 /// The bucket bounds to report, in seconds. etcd's FAQ recommends 10 ms for WAL fsyncs and 25 ms for commits, and 8 and 32 ms are the nearest buckets; 128 and 512 ms bracket the mixin's alerts.
-const TOLD: [f64; 5] = [0.001, 0.008, 0.032, 0.128, 0.512];
+const REPORTED_BOUNDS_SECS: [f64; 5] = [0.001, 0.008, 0.032, 0.128, 0.512];
 
 fn measurement(member: Option<Untrusted>, name: &'static str, window: Window, histogram: &Histogram) -> Measurement {
-    let within = TOLD.iter().filter_map(|le| histogram.within(*le).map(|(n, of)| Within { le: *le, n, of })).collect();
+    let within =
+        REPORTED_BOUNDS_SECS.iter().filter_map(|le| histogram.within(*le).map(|(n, of)| Within { le: *le, n, of })).collect();
     Measurement {
         member,
         name,
@@ -50,14 +51,14 @@ fn quantile(histogram: &Histogram, q: f64) -> Option<Quantile> {
 }
 
 /// Maximum number of peers reported per member; large clusters have seven members.
-const MOST_PEERS: usize = 32;
+const MAX_PEERS: usize = 32;
 
 /// Returns the round-trip times since each measuring member started. With one probe every 30 s, the difference of two samples has too few.
 pub(super) fn round_trips(facts: &Facts) -> Vec<RoundTrip> {
     let mut out = Vec::new();
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
-        for peer in sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MOST_PEERS) {
+        for peer in sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MAX_PEERS) {
             let trips = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]);
             let Some(trips) = trips.filter(|trips| trips.count() > 0) else { continue };
             out.push(RoundTrip {

@@ -2,7 +2,7 @@
 
 use crate::{
     diagnosis::{Code, Finding, MemberRow, State},
-    facts::{Facts, Health, HealthAnswer, Member, MemberAt},
+    facts::{Facts, Health, HealthAnswer, Member, MemberIndex},
     parse::metrics::Metric,
 };
 
@@ -22,7 +22,7 @@ pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
     rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row)).map(|(row, _)| row).collect()
 }
 
-fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
+fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
     // A member's raft index never decreases, so the highest is the newest status.
     let statuses = facts.statuses.iter().filter(|(of, _)| *of == at).map(|(_, status)| &status.value);
     let status = statuses.max_by_key(|status| (status.index, status.term, status.db_size.map(|size| size.bytes)));
@@ -43,7 +43,7 @@ fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
     let state = state(facts, at, member);
     let gauge =
         |metric| facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(metric)).map(|bytes| bytes as u64);
-    let size = |metric, told: Option<u64>| gauge(metric).or(told).filter(|bytes| *bytes > 0);
+    let size = |metric, from_status: Option<u64>| gauge(metric).or(from_status).filter(|bytes| *bytes > 0);
     MemberRow {
         key: member.key.clone(),
         name: member.name.clone(),
@@ -51,7 +51,7 @@ fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
         host: member.host.clone(),
         addresses: member.peers.clone(),
         endpoints: member.endpoints.clone(),
-        maybe: member.maybe.iter().map(|other| facts.key(*other)).collect(),
+        maybe: member.possible_matches.iter().map(|other| facts.key(*other)).collect(),
         version: member.version.clone(),
         role,
         health,
@@ -65,14 +65,14 @@ fn row(facts: &Facts, at: MemberAt, member: &Member) -> MemberRow {
 }
 
 /// Returns the state of a member that does not serve clients. Evidence from its own host takes precedence over health checks.
-fn state(facts: &Facts, at: MemberAt, member: &Member) -> Option<&'static str> {
+fn state(facts: &Facts, at: MemberIndex, member: &Member) -> Option<&'static str> {
     let answers = || facts.answers_of(at);
     let is_leaderless = || answers().any(HealthAnswer::has_no_leader);
     match () {
         () if facts.serves(at) => None,
         () if facts.is_removed(member) => Some("removed"),
         () if facts.halted(at).is_some() => Some("paused"),
-        () if member.stands_still.is_some() => Some("stopped"),
+        () if member.not_running.is_some() => Some("stopped"),
         () if is_leaderless() => Some("no-leader"),
         // A member that reports an error did answer.
         () if answers().next().is_none() || answers().any(HealthAnswer::is_answer) => None,

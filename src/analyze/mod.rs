@@ -24,14 +24,14 @@ mod sources;
 mod timeline;
 mod why;
 
-use container_runs::Runs;
+use container_runs::ContainerMembers;
 pub use earlier::Earlier;
 pub use entries::EntryRow;
 use host_reports::Reports;
 pub use manual::manual;
 pub use own_reports::{BEGINNING, is_report};
 pub use parts::ArchiveRow;
-use parts::{OfCluster, Parts};
+use parts::{ClusterParts, Parts};
 pub use procedure::{Choice, UnknownMember, procedure};
 use reading::{Text, read_text};
 pub use why::why;
@@ -43,9 +43,9 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{Coverage, Diagnosis, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning},
-    facts::{Facts, Gathering, Mentions},
-    heuristics::{Heard, Knowledge},
-    layout::{Form, Layout, named_in, node_by_pod, node_of},
+    facts::{Facts, FactsBuilder, PlatformHints},
+    heuristics::{Knowledge, ObservedSigns},
+    layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
     rules::Rule,
     text::Untrusted,
     verdict::{Case, Decision},
@@ -64,7 +64,7 @@ pub struct Evidence {
     /// The layout, which identifies the tool that made the bundle.
     pub layout: Layout,
     /// The bundle format, if it is another project's.
-    pub form: Option<&'static Form>,
+    pub form: Option<&'static BundleFormat>,
     /// The version of the tool that made the bundle, if recorded.
     pub writer: Option<Untrusted>,
     /// The number of inputs, including nested archives.
@@ -78,7 +78,7 @@ pub struct Evidence {
     /// The files that were not read, with the reasons.
     pub unread: Vec<Unread>,
     /// The signs found in the text.
-    pub heard: Heard,
+    pub heard: ObservedSigns,
     /// The knowledge tables that define the signs.
     pub knowledge: Arc<Knowledge>,
 }
@@ -90,17 +90,21 @@ impl Evidence {
             facts: &self.facts,
             heard: &self.heard,
             knowledge: &self.knowledge,
-            is_chosen: self.layout.is_chosen(),
+            is_chosen: self.layout.is_hand_picked(),
             texts: self.entries.len(),
-            is_cut: self.unread.iter().any(|entry| entry.is_cut),
+            is_truncated: self.unread.iter().any(|entry| entry.is_cut),
             has_unread: !self.lost().is_empty(),
         }
     }
 
     /// Returns the possibly relevant files that were not read at all. Excludes files that are only noted as damaged or duplicated.
     fn lost(&self) -> BTreeSet<&Untrusted> {
-        let mut lost: BTreeSet<&Untrusted> =
-            self.unread.iter().filter(|entry| !entry.path.is_empty() && entry.may_tell()).map(|entry| &entry.path).collect();
+        let mut lost: BTreeSet<&Untrusted> = self
+            .unread
+            .iter()
+            .filter(|entry| !entry.path.is_empty() && entry.may_contain_evidence())
+            .map(|entry| &entry.path)
+            .collect();
         if !lost.is_empty() {
             let read: BTreeSet<&str> = self.entries.iter().map(EntryRow::path).collect();
             let archives: BTreeSet<&str> = self.archives.iter().map(|archive| archive.path.raw()).collect();
@@ -124,7 +128,7 @@ pub fn read(inputs: &[Input], limits: &Limits) -> Result<Evidence, OpenError> {
 /// When an input cannot be opened at all.
 pub fn read_with(inputs: &[Input], limits: &Limits, knowledge: &Arc<Knowledge>) -> Result<Evidence, OpenError> {
     let parts = read_parts(inputs, limits, knowledge)?;
-    let is_one_cluster = parts.hold_together(inputs)?;
+    let is_one_cluster = parts.check_one_cluster(inputs)?;
     Ok(evidence_of(parts, is_one_cluster, knowledge))
 }
 
@@ -149,7 +153,7 @@ pub fn look(inputs: &[Input], limits: &Limits) -> Result<Vec<Share>, OpenError> 
             return Ok(vec![Share { ids: Vec::new(), evidence: evidence_of(parts, is_one_cluster, &knowledge) }]);
         }
     };
-    let share = |OfCluster { ids, parts }| {
+    let share = |ClusterParts { ids, parts }| {
         let evidence = evidence_of(parts, !ids.is_empty(), &knowledge);
         Share { ids: ids.into_iter().map(|id| format!("{id:x}")).collect(), evidence }
     };
@@ -159,7 +163,7 @@ pub fn look(inputs: &[Input], limits: &Limits) -> Result<Vec<Share>, OpenError> 
 fn read_parts(inputs: &[Input], limits: &Limits, knowledge: &Knowledge) -> Result<Parts, OpenError> {
     let all =
         inputs.iter().map(|input| input.read_at_once(limits, &|lines| read_text(lines, knowledge))).collect::<Result<_, _>>()?;
-    Parts::of(all)
+    Parts::from_inputs(all)
 }
 
 fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -> Evidence {
@@ -176,12 +180,12 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let is_known = |name: &String| name.strip_prefix("etcd-").is_some_and(|node| names.contains(node));
     let in_paths: Vec<String> = in_paths.into_iter().filter(|name| !is_known(name)).collect();
     names.extend(in_paths);
-    let reports = Reports::of(entries());
-    let runs = Runs::of(extracts());
+    let reports = Reports::from_texts(entries());
+    let runs = ContainerMembers::from_texts(extracts());
     let writer = form.and_then(|form| host_reports::version(form, entries()));
     // Free the paths: there may be very many, and `cited` builds them again.
     drop(placed);
-    let (mut entries, mut texts, mut heard, mut mentions) = (Vec::new(), Vec::new(), Vec::new(), Mentions::default());
+    let (mut entries, mut texts, mut heard, mut mentions) = (Vec::new(), Vec::new(), Vec::new(), PlatformHints::default());
     let (read, unread) = parts.cited();
     for (path, entry) in read {
         let of_pod = || node_by_pod(&path);
@@ -189,31 +193,31 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         let of_run = || runs.member_of(&path);
         let by_name = || named_in(&path, names.iter().map(String::as_str));
         let node = node_of(&path).or_else(of_pod).or_else(of_report).or_else(by_name).or_else(of_run).map(str::to_owned);
-        entries.push(EntryRow::of(&entry, node.as_deref()));
-        if let Some(said) = entry.content.said {
-            heard.push((path.clone(), said.heard));
+        entries.push(EntryRow::from_entry(&entry, node.as_deref()));
+        if let Some(said) = entry.content.observations {
+            heard.push((path.clone(), said.signs));
             mentions.add(said.mentions);
         }
         texts.push((path, node, entry.content.extract));
     }
     let (knowledge, earlier) = (knowledge.clone(), earlier::gather(&texts));
-    let gathered = Gathering::gather(texts);
-    heard.retain(|(path, _)| !gathered.strange_logs.contains_key(path));
-    let heard = container_runs::joined(heard);
+    let gathered = FactsBuilder::gather(texts);
+    heard.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
+    let heard = container_runs::merge_signs(heard);
     let (refused_program, data_root) = (mentions.program.clone(), mentions.data_root.clone());
-    let platform = mentions.settle(gathered.platform.clone());
+    let platform = mentions.resolve(gathered.platform.clone());
     let is_headless = heard.lacks_majority();
     let defects = heard.defects(&knowledge);
-    let mut facts = Facts { defects, platform, refused_program, data_root, is_headless, ..gathered };
-    facts.leave_systemd();
-    container_runs::note_reach(&mut facts.logs);
+    let mut facts = Facts { defects, platform, refused_program, data_root, is_quorum_loss_reported: is_headless, ..gathered };
+    facts.detect_missing_systemd();
+    container_runs::extend_previous_logs(&mut facts.logs);
     Evidence { heard, knowledge, facts, earlier, digest, layout, form, writer, inputs, is_one_cluster, archives, entries, unread }
 }
 
 /// Applies the rules and heuristics to the evidence and returns the diagnosis.
 pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     let facts = &evidence.facts;
-    let Decision { ranked, mut undecided, grounds, mut signs, counts, trouble, is_slowed, is_calm, is_unsure } =
+    let Decision { ranked, mut undecided, grounds, mut signs, counts, trouble, is_slowed, can_wait: is_calm, is_unsure } =
         evidence.case().decide(|present| earlier::findings(&evidence.earlier, present, words), words);
     let headline = headline::headline(&ranked, evidence, trouble.as_deref(), is_unsure, words);
     quoted_lines::complete(signs.iter_mut(), evidence);
@@ -232,7 +236,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     };
     let mut findings = ranked.findings;
     for shown in findings.iter_mut().flat_map(|finding| &mut finding.evidence) {
-        shown.note = shown.note.take().map(|note| words.elsewhere(&note));
+        shown.note = shown.note.take().map(|note| words.translate(&note));
     }
     quoted_lines::complete(findings.iter_mut().flat_map(|finding| &mut finding.evidence), evidence);
     // If the watch alert appears beside a real fault, point out that they are unrelated.

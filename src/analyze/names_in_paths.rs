@@ -19,7 +19,7 @@ struct Span {
 }
 
 /// Maximum number of lines in an excerpt.
-const FEW: u64 = 20;
+const MAX_EXCERPT_LINES: u64 = 20;
 
 /// Returns the words in which the paths differ.
 pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> BTreeSet<String> {
@@ -86,7 +86,7 @@ fn span(extract: &Extract) -> Option<Span> {
     let is_of_client = |id: &str| id.starts_with("client-") || id.starts_with("grpc-");
     log.sightings().find(|sighting| !is_of_client(sighting.message.id.as_str()))?;
     let is_named = writer.host.is_some() || !log.names.is_empty();
-    (!is_named).then_some(Span { from, to, is_excerpt: extract.lines <= FEW })
+    (!is_named).then_some(Span { from, to, is_excerpt: extract.lines <= MAX_EXCERPT_LINES })
 }
 
 #[cfg(test)]
@@ -102,9 +102,9 @@ mod tests {
     }
 
     #[test]
-    fn words_stand_between_edges_and_without_endings() {
-        let told = |path: &'static str| words(path).map(|place| path.get(place).unwrap()).collect::<Vec<_>>();
-        assert_eq!(told("kubectl_logs_etcd-master-1.txt"), ["kubectl", "logs", "etcd-master-1"]);
-        assert_eq!(told("日志/10.0.0.2 (1).log.gz"), ["10.0.0.2", "1"]);
+    fn paths_are_split_at_separators_and_lose_their_extensions() {
+        let split = |path: &'static str| words(path).map(|place| path.get(place).unwrap()).collect::<Vec<_>>();
+        assert_eq!(split("kubectl_logs_etcd-master-1.txt"), ["kubectl", "logs", "etcd-master-1"]);
+        assert_eq!(split("日志/10.0.0.2 (1).log.gz"), ["10.0.0.2", "1"]);
     }
 }

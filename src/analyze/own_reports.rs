@@ -2,7 +2,7 @@
 
 use super::Text;
 use crate::{
-    bundle::{Contents, Digest, Sum, Unread},
+    bundle::{Checksum, Contents, Digest, Unread},
     words::LANGUAGES,
 };
 
@@ -15,11 +15,11 @@ pub const BEGINNING: usize = 1024;
 /// Whether a text is a report of this program. HTML and JSON reports contain its name; the others are recognized by their first lines.
 pub fn is_report(beginning: &str) -> bool {
     let is_page = || beginning.starts_with("<!DOCTYPE html>") && beginning.contains(" · etcd-triage ");
-    JSON.iter().any(|schema| beginning.contains(schema)) || is_page() || begins_so(beginning)
+    JSON.iter().any(|schema| beginning.contains(schema)) || is_page() || begins_like_text_report(beginning)
 }
 
 /// Whether a text starts with `DEGRADED: …` or another state, soon followed by `Impact: …`. In Markdown these are a heading and a list item.
-fn begins_so(beginning: &str) -> bool {
+fn begins_like_text_report(beginning: &str) -> bool {
     let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
     let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
     let Some(first) = lines.next() else { return false };
@@ -43,8 +43,9 @@ pub(super) fn leave_out(contents: &mut Contents<Text>) {
     let left: Vec<crate::bundle::Entry<Text>> = left;
     contents.unread.extend(left.iter().map(|entry| unread(entry.source.path())));
     contents.unread.sort();
-    contents.digest =
-        Digest::of_entries(contents.entries.iter().map(|entry| (entry.source.path(), entry.length, Sum::Crc32(entry.crc32))));
+    contents.digest = Digest::of_entries(
+        contents.entries.iter().map(|entry| (entry.source.path(), entry.length, Checksum::Crc32(entry.crc32))),
+    );
 }
 
 #[test]

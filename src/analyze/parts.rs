@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Text, host_reports, manifest_check, own_reports,
-    same_cluster::{Belonging, clusters},
+    same_cluster::{ClusterIdentity, clusters},
 };
 use crate::{
-    bundle::{Contents, Digest, Entry, Input, OpenError, Unread, Within},
-    layout::{Form, Layout, form_of, node_of_archive},
+    bundle::{Contents, Digest, Entry, Input, NestedArchive, OpenError, Unread},
+    layout::{BundleFormat, Layout, detect_format, node_of_archive},
     text::{Untrusted, escape},
 };
 
@@ -17,7 +17,7 @@ pub(super) struct Part {
     /// The entries of the part.
     pub(super) contents: Contents<Text>,
     /// The index of its input.
-    given: usize,
+    input_index: usize,
     /// The path within the input, for a nested archive.
     pub(super) archive: Option<String>,
     /// The node that the archive is named after, if the bundle format names archives that way.
@@ -38,7 +38,7 @@ pub struct ArchiveRow {
 }
 
 /// Maximum number of inputs and archives that an error lists per cluster.
-const TOLD_NAMES: usize = 8;
+const MAX_LISTED_NAMES: usize = 8;
 
 /// All parts, ordered by content digest.
 pub(super) struct Parts {
@@ -52,7 +52,7 @@ pub(super) struct Parts {
 }
 
 /// The parts that belong to one of several clusters.
-pub(super) struct OfCluster {
+pub(super) struct ClusterParts {
     /// The cluster IDs; empty if the cluster is unknown.
     pub(super) ids: BTreeSet<u64>,
     pub(super) parts: Parts,
@@ -63,36 +63,36 @@ impl Parts {
     ///
     /// # Errors
     /// When a manifest is of a newer major format.
-    pub(super) fn of(inputs: Vec<Contents<Text>>) -> Result<Self, OpenError> {
+    pub(super) fn from_inputs(inputs: Vec<Contents<Text>>) -> Result<Self, OpenError> {
         let mut parts = Self { all: Vec::new(), inputs: inputs.len(), unread: Vec::new(), numbered: None };
         for (given, mut contents) in inputs.into_iter().enumerate() {
-            let within = std::mem::take(&mut contents.within);
-            let ways: BTreeSet<String> = within.iter().map(|within| within.path.clone()).collect();
+            let within = std::mem::take(&mut contents.nested);
+            let archive_paths: BTreeSet<String> = within.iter().map(|within| within.path.clone()).collect();
             let has_archives = |path: &str| {
                 let below = format!("{path}/");
-                ways.range(below.clone()..).next().is_some_and(|way| way.starts_with(&below))
+                archive_paths.range(below.clone()..).next().is_some_and(|way| way.starts_with(&below))
             };
             // An input that holds only archives is not a part itself.
-            if contents.entries.is_empty() && !ways.is_empty() {
+            if contents.entries.is_empty() && !archive_paths.is_empty() {
                 parts.unread.push((given, contents.unread));
             } else {
-                parts.all.push(Part { contents, given, archive: None, node: None });
+                parts.all.push(Part { contents, input_index: given, archive: None, node: None });
             }
-            for Within { path, mut contents } in within {
+            for NestedArchive { path, mut contents } in within {
                 if contents.entries.is_empty() && has_archives(&path) {
-                    contents.place_within(&path);
+                    contents.prefix_with_archive(&path);
                     parts.unread.push((given, contents.unread));
                 } else {
-                    parts.all.push(Part { contents, given, archive: Some(path), node: None });
+                    parts.all.push(Part { contents, input_index: given, archive: Some(path), node: None });
                 }
             }
         }
         for part in &mut parts.all {
-            manifest_check::reconcile(&mut part.contents).map_err(|error| part.named(error))?;
+            manifest_check::reconcile(&mut part.contents).map_err(|error| part.with_archive_path(error))?;
             own_reports::leave_out(&mut part.contents);
         }
         parts.name_nodes();
-        let order = |part: &Part| (part.contents.digest.clone(), part.given, part.node.clone(), part.archive.clone());
+        let order = |part: &Part| (part.contents.digest.clone(), part.input_index, part.node.clone(), part.archive.clone());
         parts.all.sort_by_cached_key(order);
         parts.leave_out_copies();
         Ok(parts)
@@ -101,8 +101,12 @@ impl Parts {
     /// Sets the node that each archive is named after, using the layout of the enclosing bundle.
     fn name_nodes(&mut self) {
         let has_archives = self.all.iter().any(|part| part.archive.is_some());
-        let layouts: BTreeMap<(usize, Option<&str>), Layout> =
-            self.all.iter().filter(|_| has_archives).map(|part| ((part.given, part.archive.as_deref()), part.form().0)).collect();
+        let layouts: BTreeMap<(usize, Option<&str>), Layout> = self
+            .all
+            .iter()
+            .filter(|_| has_archives)
+            .map(|part| ((part.input_index, part.archive.as_deref()), part.form().0))
+            .collect();
         let nodes: Vec<Option<String>> = self.all.iter().map(|part| node_of(part, &layouts).map(str::to_owned)).collect();
         for (part, node) in self.all.iter_mut().zip(nodes) {
             part.node = node;
@@ -114,16 +118,18 @@ impl Parts {
         let mut kept: Vec<Part> = Vec::with_capacity(self.all.len());
         for part in std::mem::take(&mut self.all) {
             let is_same = |before: &&Part| {
-                before.given == part.given && before.contents.digest == part.contents.digest && before.node == part.node
+                before.input_index == part.input_index
+                    && before.contents.digest == part.contents.digest
+                    && before.node == part.node
             };
             let first = kept.last().filter(is_same).and_then(|before| before.archive.as_deref());
             if let (Some(first), Some(archive), false) = (first, &part.archive, part.contents.entries.is_empty()) {
                 let why = format!("it holds the same as {}, and was read once", escape(first));
                 let archive = archive.clone();
                 let mut contents = part.contents;
-                contents.place_within(&archive);
+                contents.prefix_with_archive(&archive);
                 contents.unread.push(Unread::new(archive, why));
-                self.unread.push((part.given, contents.unread));
+                self.unread.push((part.input_index, contents.unread));
             } else {
                 kept.push(part);
             }
@@ -137,9 +143,9 @@ impl Parts {
     }
 
     /// Groups the parts if they certainly come from several clusters. Otherwise returns them all as `Err`, with whether IDs prove a single cluster.
-    pub(super) fn by_cluster(self) -> Result<Vec<OfCluster>, (Self, bool)> {
-        let (mut told, clusters) = {
-            let (told, all) = self.belongings();
+    pub(super) fn by_cluster(self) -> Result<Vec<ClusterParts>, (Self, bool)> {
+        let (mut part_indices, clusters) = {
+            let (told, all) = self.cluster_identities();
             let Some(clusters) = clusters(&all) else {
                 let is_one = all.split_first().is_none_or(|(one, others)| others.iter().all(|other| one.is_same(other)));
                 return Err((self, is_one));
@@ -158,42 +164,42 @@ impl Parts {
             if !all.is_empty() {
                 let unread = std::mem::take(&mut unread);
                 let numbered = Some(numbered.clone());
-                out.push(OfCluster { ids, parts: Self { all, inputs: self.inputs, unread, numbered } });
+                out.push(ClusterParts { ids, parts: Self { all, inputs: self.inputs, unread, numbered } });
             }
         };
         for (ids, members) in clusters {
-            let places = members.iter().filter_map(|member| told.get(*member).copied()).collect();
+            let places = members.iter().filter_map(|member| part_indices.get(*member).copied()).collect();
             group(ids, places, &mut parts);
         }
         // The remaining parts, such as those that mention two clusters, get a group without IDs.
-        group(BTreeSet::new(), std::mem::take(&mut told), &mut parts);
+        group(BTreeSet::new(), std::mem::take(&mut part_indices), &mut parts);
         Ok(out)
     }
 
     /// Returns the index and cluster identifiers of each part, ordered by input and then by archive path.
-    fn belongings(&self) -> (Vec<usize>, Vec<Belonging>) {
-        let of = |part: &Part| Belonging::of(part.contents.entries.iter().map(|entry| &*entry.content.extract));
-        let mut told: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
-        told.sort_by(|(_, a), (_, b)| (a.given, &a.archive).cmp(&(b.given, &b.archive)));
-        told.into_iter().map(|(at, part)| (at, of(part))).unzip()
+    fn cluster_identities(&self) -> (Vec<usize>, Vec<ClusterIdentity>) {
+        let of = |part: &Part| ClusterIdentity::from_extracts(part.contents.entries.iter().map(|entry| &*entry.content.extract));
+        let mut sorted: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
+        sorted.sort_by(|(_, a), (_, b)| (a.input_index, &a.archive).cmp(&(b.input_index, &b.archive)));
+        sorted.into_iter().map(|(at, part)| (at, of(part))).unzip()
     }
 
     /// Returns whether IDs prove that all parts come from one cluster. Fails if they certainly come from several.
-    pub(super) fn hold_together(&self, inputs: &[Input]) -> Result<bool, OpenError> {
-        let (told, all) = self.belongings();
-        let parts: Vec<&Part> = told.iter().filter_map(|at| self.all.get(*at)).collect();
+    pub(super) fn check_one_cluster(&self, inputs: &[Input]) -> Result<bool, OpenError> {
+        let (part_indices, all) = self.cluster_identities();
+        let parts: Vec<&Part> = part_indices.iter().filter_map(|at| self.all.get(*at)).collect();
         if let Some(clusters) = clusters(&all) {
             let of = |members: &[usize]| {
                 let names: Vec<String> = members.iter().filter_map(|at| Some(parts.get(*at)?.name(inputs))).collect();
-                let more = names.len().saturating_sub(TOLD_NAMES);
-                let shown = names.get(..TOLD_NAMES).unwrap_or(&names).join(", ");
+                let more = names.len().saturating_sub(MAX_LISTED_NAMES);
+                let shown = names.get(..MAX_LISTED_NAMES).unwrap_or(&names).join(", ");
                 if more > 0 { format!("{shown}, and {more} more") } else { shown }
             };
-            let told = clusters.iter().map(|(ids, members)| {
+            let lines = clusters.iter().map(|(ids, members)| {
                 let ids: Vec<String> = ids.iter().map(|id| format!("{id:x}")).collect();
-                let whose =
+                let label =
                     if ids.is_empty() { "of none that shows".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
-                format!("  {whose}: {}\n", of(members))
+                format!("  {label}: {}\n", of(members))
             });
             let hint = match parts.iter().any(|part| part.archive.is_some()) {
                 true => {
@@ -202,22 +208,22 @@ impl Parts {
                 }
                 false => "give those of one cluster in one call, or all of them with --each",
             };
-            return Err(OpenError::Clusters { clusters: told.collect(), hint });
+            return Err(OpenError::Clusters { clusters: lines.collect(), hint });
         }
         let Some((one, others)) = all.split_first() else { return Ok(true) };
         Ok(others.iter().all(|other| one.is_same(other)))
     }
 
     /// Returns the layout of all parts together, and the bundle format if it is another project's.
-    pub(super) fn form(&self) -> (Layout, Option<&'static Form>) {
+    pub(super) fn form(&self) -> (Layout, Option<&'static BundleFormat>) {
         let entries = self.all.iter().flat_map(|part| &part.contents.entries);
-        let is_lone = self.all.iter().all(|part| part.contents.lone);
+        let is_lone = self.all.iter().all(|part| part.contents.is_single_file);
         form_of_all(entries.map(|entry| (entry.source.path(), &entry.content)), is_lone)
     }
 
     /// Returns all entries, each with the path used to attribute it to a node. With several parts, the path starts with the part's number. An archive's name is ignored unless the bundle format names it after a node.
     pub(super) fn entries(&self) -> Vec<(String, &Entry<Text>)> {
-        self.places()
+        self.attribution_paths()
             .into_iter()
             .zip(&self.all)
             .flat_map(|(places, part)| places.into_iter().zip(&part.contents.entries))
@@ -225,7 +231,7 @@ impl Parts {
     }
 
     /// Returns the attribution paths of each part's entries.
-    fn places(&self) -> Vec<Vec<String>> {
+    fn attribution_paths(&self) -> Vec<Vec<String>> {
         let below = |at: usize, part: &Part| match &part.node {
             _ if self.all.len() < 2 => String::new(),
             Some(node) => format!("{}/nodes/{node}/", at + 1),
@@ -243,19 +249,19 @@ impl Parts {
         let numbers = self.numbers();
         let number = |given: usize| numbers.get(given).copied().flatten();
         let folder = |given: usize| number(given).map(|n| format!("{n}/")).unwrap_or_default();
-        let places = self.places();
+        let places = self.attribution_paths();
         let mut parts: Vec<(Part, Vec<String>)> = self.all.into_iter().zip(places).collect();
-        parts.sort_by(|(a, _), (b, _)| (number(a.given), &a.archive).cmp(&(number(b.given), &b.archive)));
+        parts.sort_by(|(a, _), (b, _)| (number(a.input_index), &a.archive).cmp(&(number(b.input_index), &b.archive)));
         let (mut entries, mut unread) = (Vec::new(), Vec::new());
         for (given, notes) in self.unread {
             let below = |note: Unread| Unread { path: format!("{}{}", folder(given), note.path.raw()).into(), ..note };
             unread.extend(notes.into_iter().map(|note| (number(given), below(note))));
         }
-        for (Part { mut contents, given, archive, .. }, places) in parts {
+        for (Part { mut contents, input_index: given, archive, .. }, places) in parts {
             let folder = folder(given) + archive.as_deref().unwrap_or_default();
             match archive {
-                Some(_) => contents.place_within(&folder),
-                None => contents.place_below(&folder),
+                Some(_) => contents.prefix_with_archive(&folder),
+                None => contents.prefix_paths(&folder),
             }
             unread.extend(contents.unread.into_iter().map(|note| (number(given), note)));
             entries.extend(places.into_iter().zip(contents.entries));
@@ -269,7 +275,7 @@ impl Parts {
         let numbers = self.numbers();
         let row = |part: &Part| {
             let archive = part.archive.as_ref()?;
-            let number = numbers.get(part.given).copied().flatten();
+            let number = numbers.get(part.input_index).copied().flatten();
             let (layout, form) = part.form();
             let entries = part.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content));
             let writer = form.and_then(|form| host_reports::version(form, entries));
@@ -287,7 +293,7 @@ impl Parts {
             return numbers.clone();
         }
         let holds = |given: usize| {
-            let parts = self.all.iter().filter(move |part| part.given == given);
+            let parts = self.all.iter().filter(move |part| part.input_index == given);
             let digest = Digest::of_inputs(parts.clone().map(|part| &part.contents.digest));
             (digest, parts.map(|part| part.archive.as_deref()).collect::<Vec<_>>(), given)
         };
@@ -311,29 +317,32 @@ fn node_of<'p>(part: &'p Part, layouts: &BTreeMap<(usize, Option<&str>), Layout>
     let around = archive.match_indices('/').filter_map(|(at, _)| Some((Some(archive.get(..at)?), archive.get(at + 1..)?)));
     std::iter::once((None, archive))
         .chain(around)
-        .find_map(|(around, way)| node_of_archive(*layouts.get(&(part.given, around))?, way))
+        .find_map(|(around, way)| node_of_archive(*layouts.get(&(part.input_index, around))?, way))
 }
 
 /// Detects the layout of these texts, and the bundle format if it is another project's.
-fn form_of_all<'a>(texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone, is_lone: bool) -> (Layout, Option<&'static Form>) {
+fn form_of_all<'a>(
+    texts: impl Iterator<Item = (&'a str, &'a Text)> + Clone,
+    is_lone: bool,
+) -> (Layout, Option<&'static BundleFormat>) {
     let is_bundle = texts.clone().any(|(_, text)| text.extract.planned.is_some());
     let is_report = texts.clone().any(|(_, text)| text.extract.is_etcd_diagnosis);
     // Our own bundle never counts as another project's, whatever paths it has.
-    let form = if is_bundle { None } else { form_of(texts.clone().map(|(path, _)| path)) };
-    let form = form.or_else(|| Form::of(Layout::EtcdDiagnosis).filter(|_| is_report));
-    let layout = Layout::of(is_bundle, form.map(|form| form.layout), is_lone, texts.map(|(_, text)| text.prompts).sum());
+    let form = if is_bundle { None } else { detect_format(texts.clone().map(|(path, _)| path)) };
+    let form = form.or_else(|| BundleFormat::for_layout(Layout::EtcdDiagnosis).filter(|_| is_report));
+    let layout = Layout::detect(is_bundle, form.map(|form| form.layout), is_lone, texts.map(|(_, text)| text.prompts).sum());
     (layout, form.filter(|form| form.layout == layout))
 }
 
 impl Part {
     /// Returns the layout, and the bundle format if it is another project's.
-    fn form(&self) -> (Layout, Option<&'static Form>) {
+    fn form(&self) -> (Layout, Option<&'static BundleFormat>) {
         form_of_all(self.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content)), false)
     }
 
     /// Returns the name as the user gave it, for messages.
     fn name(&self, inputs: &[Input]) -> String {
-        let input = inputs.get(self.given).map(Input::name).unwrap_or_default();
+        let input = inputs.get(self.input_index).map(Input::name).unwrap_or_default();
         match &self.archive {
             Some(archive) => format!("{input}/{}", escape(archive)),
             None => input,
@@ -341,7 +350,7 @@ impl Part {
     }
 
     /// Prefixes the path in an error with this archive's path.
-    fn named(&self, error: OpenError) -> OpenError {
+    fn with_archive_path(&self, error: OpenError) -> OpenError {
         match (error, &self.archive) {
             (OpenError::Format { path, why }, Some(archive)) => {
                 OpenError::Format { path: format!("{}/{path}", escape(archive)), why }

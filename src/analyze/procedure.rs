@@ -4,14 +4,14 @@ use super::{Evidence, commands, judge};
 use crate::{
     bundle::Source,
     diagnosis::{Diagnosis, Finding, Impact, State, Step},
-    facts::{Facts, Known, MemberAt},
+    facts::{Facts, Known, MemberIndex},
     parse::etcdctl::hex_id,
     platform::Platform,
     rules::{
-        Read, Rule, numbered,
+        PageEvidence, Rule, numbered,
         procedures::{Procedure, Subject},
     },
-    words::{Values, Words, fill, listed},
+    words::{Values, Words, fill, join_list},
 };
 
 /// The choices on the command line. They override the evidence.
@@ -53,7 +53,7 @@ pub fn procedure(
     // During a restore the API server is stopped, whatever the evidence showed.
     let is_outage = matches!(procedure.name, "restore-backup" | "recover-from-member")
         || diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.verdict.impact == Impact::Outage);
-    let plan = procedure.plan(Read { facts: &facts, members: &members, is_outage }, words);
+    let plan = procedure.plan(PageEvidence { facts: &facts, members: &members, is_outage }, words);
     // Prefer the report's own steps, which include the rule's measurements.
     let of_report = diagnosis.as_ref().filter(|_| choice.member.is_none() && choice.platform.is_none());
     let steps = match of_report.map(|diagnosis| findings_with_steps_of(procedure, diagnosis)).as_deref() {
@@ -88,8 +88,8 @@ fn findings_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis) -
 }
 
 /// Finds a member by name, host or ID. If two share a name, prefers the one in the member list.
-fn find_member(facts: &Facts, given: &str) -> Result<MemberAt, UnknownMember> {
-    let is_meant = |at: &MemberAt| {
+fn find_member(facts: &Facts, given: &str) -> Result<MemberIndex, UnknownMember> {
+    let is_meant = |at: &MemberIndex| {
         facts.member(*at).is_some_and(|member| {
             let mut names = [Some(&member.key), member.name.as_ref(), member.host.as_ref()].into_iter().flatten();
             names.any(|name| name.raw() == given) || member.id.is_some() && member.id == hex_id(given)
@@ -105,16 +105,16 @@ fn member_names(facts: &Facts, words: &Words) -> String {
     let mut names: Vec<String> = facts.members.iter().map(|member| member.key.escaped().to_string()).collect();
     names.dedup();
     let [between, last, _] = words.answer.list;
-    listed(names.iter().map(String::as_str), between, last)
+    join_list(names.iter().map(String::as_str), between, last)
 }
 
 /// Returns the members that the procedure is for if the user chooses none. Empty if the evidence is ambiguous: a wrong guess could destroy the best copy of the data.
-fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) -> Vec<MemberAt> {
-    let voters: Vec<MemberAt> = facts.expected().collect();
-    let only = |members: Vec<MemberAt>| Some(members).filter(|members| members.len() == 1).unwrap_or_default();
+fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) -> Vec<MemberIndex> {
+    let voters: Vec<MemberIndex> = facts.expected().collect();
+    let only = |members: Vec<MemberIndex>| Some(members).filter(|members| members.len() == 1).unwrap_or_default();
     let running = || voters.iter().copied().filter(|at| facts.is_running(*at));
     let findings = findings_with_steps_of(procedure, diagnosis);
-    let is_affected = |at: &MemberAt| findings.iter().any(|finding| finding.members.contains(&facts.key(*at)));
+    let is_affected = |at: &MemberIndex| findings.iter().any(|finding| finding.members.contains(&facts.key(*at)));
     match procedure.subject {
         Subject::Cluster if voters.iter().any(is_affected) => voters.iter().copied().filter(is_affected).collect(),
         Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
@@ -125,7 +125,7 @@ fn default_members(procedure: &Procedure, facts: &Facts, diagnosis: &Diagnosis) 
             let commands: Vec<&str> =
                 active.flat_map(|finding| &finding.steps).filter_map(|step| step.command.as_deref()).collect();
             let named = facts.members.iter().filter(|member| commands.contains(&procedure.command_for(&member.key).as_str()));
-            let mut members: Vec<MemberAt> = named.filter_map(|member| find_member(facts, member.key.raw()).ok()).collect();
+            let mut members: Vec<MemberIndex> = named.filter_map(|member| find_member(facts, member.key.raw()).ok()).collect();
             members.dedup();
             only(members)
         }

@@ -10,13 +10,13 @@ pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, rea
     for shown in evidence {
         shown.kind = Some(kind(shown, read));
         if shown.member.is_none() {
-            shown.member = whose(&shown.quote, read);
+            shown.member = owner(&shown.quote, read);
         }
     }
 }
 
 /// Returns the member whose folder contains the quote. Output about all members belongs to none.
-fn whose(quote: &Quote, read: &Read) -> Option<Untrusted> {
+fn owner(quote: &Quote, read: &Read) -> Option<Untrusted> {
     let path = quote.citation().path();
     let entry = read.entries.iter().find(|entry| entry.path() == path)?;
     match entry.whose.as_slice() {
@@ -26,10 +26,10 @@ fn whose(quote: &Quote, read: &Read) -> Option<Untrusted> {
 }
 
 fn key_of(facts: &Facts, name: &Untrusted) -> Untrusted {
-    let is_it = |of: &Option<Untrusted>| of.as_ref() == Some(name);
+    let has_name = |of: &Option<Untrusted>| of.as_ref() == Some(name);
     // Match names before hosts: a second etcd on a host has its own name, while the host shares the first one's.
-    let by_name = facts.members.iter().find(|member| member.key == *name || is_it(&member.name));
-    let member = by_name.or_else(|| facts.members.iter().find(|member| is_it(&member.host)));
+    let by_name = facts.members.iter().find(|member| member.key == *name || has_name(&member.name));
+    let member = by_name.or_else(|| facts.members.iter().find(|member| has_name(&member.host)));
     // A log may name its host only by address, which several members on one machine share.
     let at_address = || {
         let mut there = facts.members_at(name.raw());

@@ -13,32 +13,32 @@ use crate::{
 
 /// The cluster identifiers found in one input.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Belonging {
+pub(super) struct ClusterIdentity {
     /// Ids of clusters.
     clusters: BTreeSet<u64>,
     /// Ids of members.
     members: BTreeSet<u64>,
     /// Addresses of members.
-    places: BTreeSet<String>,
+    addresses: BTreeSet<String>,
 }
 
-impl Belonging {
+impl ClusterIdentity {
     /// Collects the identifiers from all texts of an input.
-    pub(super) fn of<'a>(extracts: impl Iterator<Item = &'a Extract>) -> Self {
+    pub(super) fn from_extracts<'a>(extracts: impl Iterator<Item = &'a Extract>) -> Self {
         let mut all = Self::default();
         for extract in extracts {
             for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-                all.answer(&said.what);
+                all.answer(&said.value);
             }
             for flags in extract.passages.iter().flat_map(|passage| &passage.flags) {
-                all.enter_places(flags.what.initial_cluster.iter().map(|(_, url)| url));
+                all.add_addresses(flags.value.initial_cluster.iter().map(|(_, url)| url));
             }
             for (_, log) in extract.logbook.logs() {
                 all.clusters.extend(log.clusters.iter().filter_map(|id| hex_id(id.raw())));
                 all.members.extend(log.ids.iter().filter_map(|id| hex_id(id.raw())));
                 let listed = log.start.initial_cluster.iter().flat_map(|(list, _)| list.raw().split(','));
                 let urls: Vec<Untrusted> = listed.filter_map(|pair| Some(pair.split_once('=')?.1.into())).collect();
-                all.enter_places(urls.iter());
+                all.add_addresses(urls.iter());
             }
         }
         all
@@ -56,20 +56,20 @@ impl Belonging {
             }
             Answer::Member { id, peer_urls, client_urls, .. } => {
                 self.members.insert(*id);
-                self.enter_places(peer_urls.iter().chain(client_urls));
+                self.add_addresses(peer_urls.iter().chain(client_urls));
             }
             _ => {}
         }
     }
 
-    fn enter_places<'a>(&mut self, urls: impl Iterator<Item = &'a Untrusted>) {
+    fn add_addresses<'a>(&mut self, urls: impl Iterator<Item = &'a Untrusted>) {
         let addresses = urls.map(|url| address_of(url.raw())).filter(|address| !is_local(address));
-        self.places.extend(addresses.map(str::to_owned));
+        self.addresses.extend(addresses.map(str::to_owned));
     }
 
     /// Whether two inputs certainly come from different clusters: they share no cluster ID, member or address. A member that was bootstrapped again by mistake has a new cluster ID but the same addresses; that is a fault to diagnose, not a wrong file.
     fn differs(&self, other: &Self) -> bool {
-        let is_known = |one: &Self| !one.clusters.is_empty() && !one.places.is_empty();
+        let is_known = |one: &Self| !one.clusters.is_empty() && !one.addresses.is_empty();
         is_known(self) && is_known(other) && !self.is_related(other)
     }
 
@@ -78,14 +78,14 @@ impl Belonging {
         let meets = |a: &BTreeSet<u64>, b: &BTreeSet<u64>| a.intersection(b).next().is_some();
         meets(&self.clusters, &other.clusters)
             || meets(&self.members, &other.members)
-            || self.places.intersection(&other.places).next().is_some()
+            || self.addresses.intersection(&other.addresses).next().is_some()
     }
 
     /// Adds the identifiers of another input of the same cluster.
-    fn take_in(&mut self, other: Self) {
+    fn merge(&mut self, other: Self) {
         self.clusters.extend(other.clusters);
         self.members.extend(other.members);
-        self.places.extend(other.places);
+        self.addresses.extend(other.addresses);
     }
 
     /// Whether both inputs share a cluster ID.
@@ -98,23 +98,23 @@ impl Belonging {
 type Cluster = (BTreeSet<u64>, Vec<usize>);
 
 /// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a last group.
-pub(super) fn clusters(all: &[Belonging]) -> Option<Vec<Cluster>> {
+pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
     let pairs =
         || all.iter().enumerate().flat_map(|(at, one)| all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other)));
     let ((first, one), (second, other)) = pairs().find(|((_, one), (_, other))| one.differs(other))?;
-    let mut told: Vec<(Belonging, Vec<usize>)> = Vec::new();
+    let mut groups: Vec<(ClusterIdentity, Vec<usize>)> = Vec::new();
     for (at, belonging) in all.iter().enumerate() {
-        let (related, mut rest): (Vec<_>, Vec<_>) = told.into_iter().partition(|(of, _)| of.is_related(belonging));
+        let (related, mut rest): (Vec<_>, Vec<_>) = groups.into_iter().partition(|(of, _)| of.is_related(belonging));
         let mut joined = (belonging.clone(), vec![at]);
         for (of, places) in related {
-            joined.0.take_in(of);
+            joined.0.merge(of);
             joined.1.extend(places);
         }
         joined.1.sort_unstable();
         rest.push(joined);
-        told = rest;
+        groups = rest;
     }
-    let (mut named, unknown): (Vec<_>, Vec<_>) = told.into_iter().partition(|(of, _)| !of.clusters.is_empty());
+    let (mut named, unknown): (Vec<_>, Vec<_>) = groups.into_iter().partition(|(of, _)| !of.clusters.is_empty());
     named.sort_by(|(_, a), (_, b)| a.cmp(b));
     let mut out: Vec<Cluster> = named.into_iter().map(|(of, places)| (of.clusters, places)).collect();
     if out.len() < 2 {
@@ -131,13 +131,13 @@ pub(super) fn clusters(all: &[Belonging]) -> Option<Vec<Cluster>> {
 mod tests {
     use super::*;
 
-    fn of(clusters: &[u64], places: &[&str]) -> Belonging {
+    fn of(clusters: &[u64], places: &[&str]) -> ClusterIdentity {
         let places = places.iter().map(|place| (*place).to_owned()).collect();
-        Belonging { clusters: clusters.iter().copied().collect(), places, ..Belonging::default() }
+        ClusterIdentity { clusters: clusters.iter().copied().collect(), addresses: places, ..ClusterIdentity::default() }
     }
 
     #[test]
-    fn inputs_are_told_by_cluster_and_those_of_none_at_the_end() {
+    fn inputs_are_grouped_by_cluster_with_unknown_ones_last() {
         let all = [of(&[2], &["b"]), of(&[], &[]), of(&[1], &["a"]), of(&[], &["b"]), of(&[1], &["c"])];
         let told = clusters(&all).unwrap();
         let expected = [(vec![2], vec![0, 3]), (vec![1], vec![2, 4]), (vec![], vec![1])];
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn where_something_names_both_clusters_the_two_that_differ_are_told() {
+    fn an_input_that_names_both_clusters_does_not_hide_the_two_that_differ() {
         let told = clusters(&[of(&[1], &["a"]), of(&[1, 2], &["a", "b"]), of(&[2], &["b"])]).unwrap();
         assert_eq!(told, [(BTreeSet::from([1]), vec![0]), (BTreeSet::from([2]), vec![2])]);
     }

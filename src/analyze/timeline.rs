@@ -6,7 +6,7 @@ use crate::{
     bundle::Quote,
     catalog::messages::Class,
     diagnosis::{Event, Finding},
-    facts::{Facts, Happening},
+    facts::{Facts, LogEvent},
     parse::log::When,
     text::escape,
     words::Words,
@@ -17,10 +17,10 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
     let code_of = |quote: &Quote| {
         findings.iter().find(|f| f.evidence.iter().any(|e| e.quote.citation() == quote.citation())).map(|f| f.code)
     };
-    let happenings = facts.happenings();
+    let happenings = facts.timeline_events();
     let key = When::sort_key_among(&mut happenings.iter().filter_map(|h| h.mark.when));
-    let axis = Axis::of(&happenings.iter().filter_map(|h| place(h, key)).collect::<Vec<_>>());
-    let event = |h: Happening| {
+    let axis = Axis::of(&happenings.iter().filter_map(|h| corrected_time(h, key)).collect::<Vec<_>>());
+    let event = |h: LogEvent| {
         let cited = h.mark.quote.citation();
         Event {
             time: h.mark.when.and_then(|when| when.instant()).map(|at| at.to_string()),
@@ -39,7 +39,7 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
                 Class::Symptom => "fault",
                 _ => "fault",
             },
-            elapsed_us: axis.as_ref().and_then(|axis| axis.elapsed_us(place(&h, key)?)),
+            elapsed_us: axis.as_ref().and_then(|axis| axis.elapsed_us(corrected_time(&h, key)?)),
             lasted_us: h.lasted.and_then(|lasted| u64::try_from(lasted.as_micros()).ok()),
             path: escape(cited.path()).to_string(),
             line: cited.line(),
@@ -50,7 +50,7 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
 
 /// A time axis for the dates of the most common completeness, which are comparable with each other.
 struct Axis {
-    knows: u8,
+    date_kind: u8,
     first: DateTime,
 }
 
@@ -60,16 +60,16 @@ impl Axis {
         // In a tie, prefer the more complete dates, which have the lower key.
         let knows = places.iter().map(|(knows, _)| *knows).max_by_key(|knows| (how_many(*knows), u8::MAX - knows))?;
         let first = places.iter().filter(|(of, _)| *of == knows).map(|(_, at)| *at).min()?;
-        Some(Self { knows, first })
+        Some(Self { date_kind: knows, first })
     }
 
     fn elapsed_us(&self, (knows, at): (u8, DateTime)) -> Option<u64> {
-        u64::try_from(at.duration_since(self.first).as_micros()).ok().filter(|_| knows == self.knows)
+        u64::try_from(at.duration_since(self.first).as_micros()).ok().filter(|_| knows == self.date_kind)
     }
 }
 
 /// Returns the sort key of an event, corrected for a known clock offset of its member.
-fn place(happening: &Happening, key: impl Fn(When) -> (u8, DateTime)) -> Option<(u8, DateTime)> {
+fn corrected_time(happening: &LogEvent, key: impl Fn(When) -> (u8, DateTime)) -> Option<(u8, DateTime)> {
     let (knows, at) = key(happening.mark.when?);
     if let Some(instant) = happening.instant() {
         return Some((knows, Offset::UTC.to_datetime(instant)));

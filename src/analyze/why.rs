@@ -7,57 +7,57 @@ use crate::{
     diagnosis::{
         Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Other, Outcome, Severity, State, Why, measure, tree,
     },
-    heuristics::{Weighed, weigh},
-    rules::{CAUSES, Kin, Rule},
+    heuristics::{CauseSupport, weigh},
+    rules::{CAUSES, Rule, RuleRelations},
     words::Words,
 };
 
 /// Maximum number of causes that a verdict is compared with.
-const MOST: usize = 8;
+const MAX_OTHER_CAUSES: usize = 8;
 
 /// The rule results and signs, computed again for the explanation.
-struct Weighing<'a> {
+struct Explainer<'a> {
     evidence: &'a Evidence,
     diagnosis: &'a Diagnosis,
     words: &'a Words,
     /// The result of each rule, the more common cause first.
     outcomes: Vec<(&'static Rule, Outcome)>,
     /// The signs for each cause, the more likely cause first.
-    weighed: Vec<Weighed>,
+    weighed: Vec<CauseSupport>,
 }
 
 /// Explains a diagnosis that was made from this evidence.
 pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
-    let weighing = Weighing {
+    let explainer = Explainer {
         evidence,
         diagnosis,
         words,
         outcomes: CAUSES.iter().map(|rule| (*rule, rule.apply(&evidence.facts, words))).collect(),
         weighed: weigh(&evidence.heard, &evidence.facts, &evidence.knowledge),
     };
-    let mut others = weighing.found();
-    others.extend(weighing.not_found());
-    others.truncate(MOST);
-    Why { tree: tree(&diagnosis.findings), others, leads: weighing.leads(), looked_at: weighing.looked_at() }
+    let mut others = explainer.found();
+    others.extend(explainer.not_found());
+    others.truncate(MAX_OTHER_CAUSES);
+    Why { tree: tree(&diagnosis.findings), others, leads: explainer.leads(), looked_at: explainer.looked_at() }
 }
 
-impl Weighing<'_> {
+impl Explainer<'_> {
     /// Returns the verdict's primary finding.
-    fn first(&self) -> Option<&Finding> {
+    fn primary(&self) -> Option<&Finding> {
         let code = self.diagnosis.verdict.primary?;
         self.diagnosis.findings.iter().find(|f| f.code == code)
     }
 
     /// Returns the other causes that were found.
     fn found(&self) -> Vec<Other> {
-        let first = self.first();
+        let first = self.primary();
         let against = |f: &Finding| match (f.explained_by, f.state) {
             (Some(from), _) => Some(Against::Follows { from }),
             (None, State::Recovered) => Some(Against::Over { last: f.last_seen.as_ref().map(Into::into) }),
-            (None, State::Active) => first.map(|first| Against::Behind { by: measure(first, f, &Kin) }),
+            (None, State::Active) => first.map(|first| Against::Behind { by: measure(first, f, &RuleRelations) }),
         };
         // Skip findings that are only symptoms of another one.
-        let is_cause = |f: &&Finding| f.severity > Severity::Info && (f.explained_by.is_none() || Kin.says_why(f.code));
+        let is_cause = |f: &&Finding| f.severity > Severity::Info && (f.explained_by.is_none() || RuleRelations.says_why(f.code));
         let is_other = |f: &&Finding| first.is_none_or(|first| first.code != f.code);
         let mut out: Vec<Other> = Vec::new();
         for f in self.diagnosis.findings.iter().filter(is_cause).filter(is_other) {
@@ -76,19 +76,19 @@ impl Weighing<'_> {
         if self.diagnosis.verdict.primary.is_some_and(Code::is_healthy) {
             rivals.retain(|(_, outcome)| matches!(outcome, Outcome::Unknown(_)));
         } else {
-            rivals.retain(|(rule, _)| self.likeness(rule) > (0, 0, 0));
-            rivals.sort_by_key(|(rule, _)| Reverse(self.likeness(rule)));
+            rivals.retain(|(rule, _)| self.similarity(rule) > (0, 0, 0));
+            rivals.sort_by_key(|(rule, _)| Reverse(self.similarity(rule)));
         }
         rivals.into_iter().filter_map(|(rule, outcome)| self.other(rule, outcome)).collect()
     }
 
     /// Rates a cause's similarity to the primary one: by the findings it would explain, then by shared symptoms, then by whether it has signs. Without a primary cause, only signs count.
-    fn likeness(&self, rule: &Rule) -> (usize, usize, usize) {
+    fn similarity(&self, rule: &Rule) -> (usize, usize, usize) {
         let signs = self.signs_of(rule.code);
-        let Some(first) = self.first() else { return (0, 0, signs) };
+        let Some(first) = self.primary() else { return (0, 0, signs) };
         let explains = |code: &Code| rule.explains.contains(code);
         let shown = self.diagnosis.findings.iter().filter(|f| f.code == first.code || f.explained_by == Some(first.code));
-        let shared = Kin.explains(first.code).iter().filter(|code| explains(code)).count();
+        let shared = RuleRelations.explains(first.code).iter().filter(|code| explains(code)).count();
         (shown.filter(|f| explains(&f.code)).count(), shared, signs.min(1))
     }
 
@@ -97,7 +97,7 @@ impl Weighing<'_> {
     }
 
     fn other(&self, rule: &Rule, outcome: &Outcome) -> Option<Other> {
-        let (looked_at, missing) = sources::of(rule, self.evidence);
+        let (looked_at, missing) = sources::present_and_missing(rule, self.evidence);
         // If some evidence is present, only the rule knows what is missing, and its command asks for that.
         let missing = if looked_at.is_empty() { missing } else { Vec::new() };
         let ask = |gap: &Option<Gap>| match gap {
@@ -118,12 +118,12 @@ impl Weighing<'_> {
             return Vec::new();
         }
         let is_open = self.outcomes.iter().any(|(_, outcome)| matches!(outcome, Outcome::Unknown(Some(_))));
-        let chances = self.evidence.case().chances(is_open);
+        let chances = self.evidence.case().probabilities(is_open);
         let lead = |gap: &Gap| {
             let weighed = self.weighed.iter().find(|weighed| weighed.code == gap.code);
             let percent = chances.iter().find(|(code, _)| *code == gap.code).map(|(_, chance)| (chance * 100.0).round() as u8);
             let evidence = weighed.map(|weighed| weighed.evidence.clone()).unwrap_or_default();
-            let (signs, of) = weighed.map_or((0, 0), |weighed| (weighed.signs, weighed.of));
+            let (signs, of) = weighed.map_or((0, 0), |weighed| (weighed.signs, weighed.total_signs));
             (signs > 0 || percent.is_some()).then_some(Lead { code: gap.code, signs, of, percent, evidence })
         };
         self.diagnosis.undecided.iter().filter(|gap| !gap.code.is_healthy()).filter_map(lead).collect()
@@ -134,7 +134,7 @@ impl Weighing<'_> {
         let mut out: Vec<Looked> = Vec::new();
         let is_cause = |rule: &Rule| rule.severity > Severity::Info;
         let passed = self.outcomes.iter().filter(|(rule, outcome)| *outcome == Outcome::Pass && is_cause(rule));
-        for (rule, kinds) in passed.map(|(rule, _)| (rule, sources::of(rule, self.evidence).0)) {
+        for (rule, kinds) in passed.map(|(rule, _)| (rule, sources::present_and_missing(rule, self.evidence).0)) {
             for kind in kinds {
                 match out.iter_mut().find(|looked| looked.kind == kind) {
                     Some(looked) => looked.codes.push(rule.code),

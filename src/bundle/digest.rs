@@ -10,7 +10,7 @@ pub struct Digest(String);
 
 /// The checksum of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Sum<'a> {
+pub enum Checksum<'a> {
     /// Computed while reading.
     Crc32(u32),
     /// Taken from the bundle's manifest.
@@ -19,15 +19,15 @@ pub enum Sum<'a> {
 
 impl Digest {
     /// Hashes `(path, length, checksum)` entries, independently of their order.
-    pub fn of_entries<'a>(entries: impl IntoIterator<Item = (&'a str, u64, Sum<'a>)>) -> Self {
+    pub fn of_entries<'a>(entries: impl IntoIterator<Item = (&'a str, u64, Checksum<'a>)>) -> Self {
         let mut rows: Vec<_> = entries.into_iter().collect();
         rows.sort_unstable();
         let mut sha = Sha256::new();
         for (path, length, sum) in rows {
             sha.update(path.as_bytes());
             sha.update(match sum {
-                Sum::Crc32(crc) => format!("\0{length}\0{crc:08x}\n"),
-                Sum::Sha256(sum) => format!("\0{length}\0{sum}\n"),
+                Checksum::Crc32(crc) => format!("\0{length}\0{crc:08x}\n"),
+                Checksum::Sha256(sum) => format!("\0{length}\0{sum}\n"),
             });
         }
         Self(hex(&sha.finalize()))
@@ -60,9 +60,9 @@ mod tests {
 
     #[test]
     fn the_order_of_entries_does_not_matter_and_their_content_does() {
-        let a = Digest::of_entries([("a", 1, Sum::Crc32(7)), ("b", 2, Sum::Crc32(8))]);
-        assert_eq!(a, Digest::of_entries([("b", 2, Sum::Crc32(8)), ("a", 1, Sum::Crc32(7))]));
-        assert_ne!(a, Digest::of_entries([("b", 2, Sum::Crc32(8)), ("a", 1, Sum::Crc32(9))]));
+        let a = Digest::of_entries([("a", 1, Checksum::Crc32(7)), ("b", 2, Checksum::Crc32(8))]);
+        assert_eq!(a, Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(7))]));
+        assert_ne!(a, Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(9))]));
         assert_eq!(a.as_str().len(), 64);
     }
 }

@@ -14,7 +14,7 @@ pub const FORMAT: &str = "etcd-triage/bundle/1.0";
 pub const STDERR: &str = ".stderr";
 
 /// The prefix of every format identifier.
-const FAMILY: &str = "etcd-triage/bundle/";
+const FORMAT_PREFIX: &str = "etcd-triage/bundle/";
 
 /// The highest major version that can be read.
 const MAJOR: u32 = 1;
@@ -139,7 +139,7 @@ pub struct Row {
     pub sha256: Option<String>,
     /// The command's standard error, stored next to the output with the suffix [`STDERR`].
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub stderr: Option<Beside>,
+    pub stderr: Option<SidecarFile>,
     /// A description of how the output was truncated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub truncated: Option<String>,
@@ -156,7 +156,7 @@ impl Row {
     }
 
     /// Returns the shell-quoted command line, or an empty string if no command was run.
-    pub fn typed(&self) -> String {
+    pub fn command_line(&self) -> String {
         let mut typed = String::new();
         for (name, value) in &self.env {
             typed.extend([name.as_str(), "="]);
@@ -185,7 +185,7 @@ fn quote(word: &str, to: &mut String) {
 /// The size and checksum of a file that accompanies a row's output.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Beside {
+pub struct SidecarFile {
     /// The file's length in bytes.
     pub bytes: u64,
     /// The file's SHA-256.
@@ -263,10 +263,10 @@ impl Manifest {
     /// Fails if the manifest is damaged or has a newer major version.
     pub fn read(text: &str) -> Result<Option<Self>, ManifestError> {
         let head = String::from_utf8_lossy(text.as_bytes().get(..4096).unwrap_or(text.as_bytes()));
-        if !head.contains(FAMILY) {
+        if !head.contains(FORMAT_PREFIX) {
             return Ok(None);
         }
-        let number = head.split(FAMILY).nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default();
+        let number = head.split(FORMAT_PREFIX).nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default();
         let major = number.split('.').next().and_then(|major| major.parse::<u32>().ok());
         if major.is_some_and(|major| major > MAJOR) {
             return Err(ManifestError::Newer { found: number.chars().take(20).collect() });
@@ -341,6 +341,6 @@ mod tests {
     #[test]
     fn a_command_is_shown_as_a_shell_would_take_it() {
         let row = Row { argv: vec!["journalctl".into(), "--since".into(), "24 hours ago".into()], ..Row::default() };
-        assert_eq!(row.typed(), "journalctl --since '24 hours ago'");
+        assert_eq!(row.command_line(), "journalctl --since '24 hours ago'");
     }
 }

@@ -16,11 +16,11 @@ mod tally;
 mod walk;
 
 pub use decode::lines::{Block, Lines};
-pub use digest::{Digest, Sum};
+pub use digest::{Checksum, Digest};
 pub use limits::Limits;
-pub use manifest::{Beside, Cost, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR, Writer};
+pub use manifest::{Cost, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR, SidecarFile, Writer};
 pub use open::{Input, OpenError};
-pub use seal::{Form, Sealed, seal};
-pub use source::{Citation, Held, Line, Quote, Source};
+pub use seal::{ArchiveFormat, FileToSeal, seal};
+pub use source::{Citation, Line, OwnedLine, Quote, Source};
 pub use stream::metered::Meter;
-pub use walk::{Contents, Entry, Unread, Within};
+pub use walk::{Contents, Entry, NestedArchive, Unread};

@@ -14,9 +14,9 @@ use std::{
 use rustix::fs::OFlags;
 
 use super::{
-    archive::{compression::Packing, tarball::read_tar, zip_file::read_zip},
+    archive::{compression::Compression, tarball::read_tar, zip_file::read_zip},
     decode::{
-        file_type::{document, is_empty_tar, is_page, is_tar},
+        file_type::{detect_office_document, is_empty_tar, is_html_document, is_tar},
         lines::Lines,
     },
     limits::Limits,
@@ -25,11 +25,11 @@ use super::{
         metered::Meter,
         peek::peek,
         random_access::Bytes,
-        read_ahead::{ahead, here},
+        read_ahead::{read_in_background, read_inline},
     },
-    walk::{Contents, Each, Walk},
+    walk::{Contents, EntryParser, Walk},
 };
-use crate::text::{shown, without_errno};
+use crate::text::{escape_path, without_errno};
 
 /// An input to analyse.
 #[derive(Clone, Debug)]
@@ -101,7 +101,7 @@ impl Input {
     /// # Errors
     /// Fails if the input cannot be opened. Unreadable entries are listed in [`Contents::unread`] instead.
     pub fn read<T>(&self, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Result<Contents<T>, OpenError> {
-        self.walk(Walk::new(limits, Each::InTurn(each)))
+        self.walk(Walk::new(limits, EntryParser::Sequential(each)))
     }
 
     /// Like [`Input::read`], but may read entries in parallel ([`Limits::threads`]).
@@ -113,13 +113,13 @@ impl Input {
         limits: &Limits,
         each: &(dyn Fn(&mut Lines<'_>) -> T + Sync),
     ) -> Result<Contents<T>, OpenError> {
-        self.walk(Walk::new(limits, Each::AtOnce(each, read_parallel)))
+        self.walk(Walk::new(limits, EntryParser::Parallel(each, read_parallel)))
     }
 
     fn walk<T>(&self, walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
         match self {
             Input::Memory(entries) => Ok(read_memory(entries, walk)),
-            Input::Stdin => read_stream("standard input", walk.limits.meter.over(ToItsEnd::of(io::stdin())), walk),
+            Input::Stdin => read_stream("standard input", walk.limits.meter.wrap(FusedReader::new(io::stdin())), walk),
             Input::Path(path) => read_path(path, walk),
         }
     }
@@ -128,7 +128,7 @@ impl Input {
     pub fn bytes(&self) -> Option<u64> {
         match self {
             Input::Stdin | Input::Memory(_) => None,
-            Input::Path(path) => Some(bytes_below(path)),
+            Input::Path(path) => Some(size_on_disk(path)),
         }
     }
 
@@ -137,20 +137,20 @@ impl Input {
         match self {
             Input::Memory(_) => "memory".into(),
             Input::Stdin => "standard input".into(),
-            Input::Path(path) => shown(path),
+            Input::Path(path) => escape_path(path),
         }
     }
 }
 
 /// Returns the size of a file, or of all files below a folder. Skips symbolic links, which are not read either.
-fn bytes_below(path: &Path) -> u64 {
+fn size_on_disk(path: &Path) -> u64 {
     match fs::metadata(path) {
         Ok(kind) if kind.is_file() => kind.len(),
         Ok(kind) if kind.is_dir() => {
             let children = fs::read_dir(path).into_iter().flatten().flatten();
             children
                 .filter(|child| child.file_type().is_ok_and(|kind| !kind.is_symlink()))
-                .map(|child| bytes_below(&child.path()))
+                .map(|child| size_on_disk(&child.path()))
                 .sum()
         }
         _ => 0,
@@ -158,24 +158,24 @@ fn bytes_below(path: &Path) -> u64 {
 }
 
 /// A reader that keeps returning EOF after the first EOF. Otherwise a terminal would wait for more input, and the user would have to press Ctrl-D twice.
-struct ToItsEnd<R> {
+struct FusedReader<R> {
     stream: R,
-    is_over: bool,
+    at_eof: bool,
 }
 
-impl<R> ToItsEnd<R> {
-    fn of(stream: R) -> Self {
-        Self { stream, is_over: false }
+impl<R> FusedReader<R> {
+    fn new(stream: R) -> Self {
+        Self { stream, at_eof: false }
     }
 }
 
-impl<R: Read> Read for ToItsEnd<R> {
+impl<R: Read> Read for FusedReader<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        if self.is_over {
+        if self.at_eof {
             return Ok(0);
         }
         let read = self.stream.read(into)?;
-        self.is_over = read == 0 && !into.is_empty();
+        self.at_eof = read == 0 && !into.is_empty();
         Ok(read)
     }
 }
@@ -188,42 +188,42 @@ fn read_memory<T>(entries: &[(String, Vec<u8>)], mut walk: Walk<'_, T>) -> Conte
 }
 
 fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
-    let cannot = |e: io::Error| OpenError::Path { path: shown(path), why: with_advice(&e) };
-    let kind = fs::metadata(path).map_err(cannot)?;
+    let open_error = |e: io::Error| OpenError::Path { path: escape_path(path), why: with_advice(&e) };
+    let kind = fs::metadata(path).map_err(open_error)?;
     if kind.is_dir() {
         if let Some(inner) = fixture_input(path) {
             return read_path(&inner, walk);
         }
-        fs::read_dir(path).map_err(cannot)?;
+        fs::read_dir(path).map_err(open_error)?;
         read_folder(path, "", &mut walk);
         let contents = walk.finish(false);
         return if is_denied(&contents) {
-            Err(OpenError::Path { path: shown(path), why: DENIED_FOLDER.to_owned() })
+            Err(OpenError::Path { path: escape_path(path), why: DENIED_FOLDER.to_owned() })
         } else {
             Ok(contents)
         };
     }
     if !kind.is_file() {
         // Named pipes and devices could be read, but a mistyped /dev/zero never ends.
-        return Err(OpenError::Kind { path: shown(path) });
+        return Err(OpenError::Kind { path: escape_path(path) });
     }
-    let mut file = File::open(path).map_err(cannot)?;
+    let mut file = File::open(path).map_err(open_error)?;
     let mut magic = Vec::new();
-    file.by_ref().take(1024).read_to_end(&mut magic).map_err(cannot)?;
-    let is_other = is_tar(&magic) || Packing::of(&magic).is_some();
+    file.by_ref().take(1024).read_to_end(&mut magic).map_err(open_error)?;
+    let is_other = is_tar(&magic) || Compression::detect(&magic).is_some();
     let is_zip = magic.starts_with(b"PK\x03\x04") || magic.starts_with(b"PK\x05\x06") || !is_other && ends_as_zip(&mut file);
-    file.rewind().map_err(cannot)?;
-    if document(&magic).is_some() {
-        let file = walk.tally.over(walk.limits, file);
-        return Ok(read_lone(file, walk));
+    file.rewind().map_err(open_error)?;
+    if detect_office_document(&magic).is_some() {
+        let file = walk.tally.meter_file(walk.limits, file);
+        return Ok(read_single_file(file, walk));
     }
     if is_zip {
-        let file = Bytes::of_file(file).map_err(cannot)?;
-        read_zip(&file, &mut walk).map_err(|why| OpenError::Archive { path: shown(path), why })?;
+        let file = Bytes::of_file(file).map_err(open_error)?;
+        read_zip(&file, &mut walk).map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
         return Ok(walk.finish(false));
     }
-    let file = walk.limits.meter.over(file);
-    read_stream(&shown(path), file, walk)
+    let file = walk.limits.meter.wrap(file);
+    read_stream(&escape_path(path), file, walk)
 }
 
 /// The permission error as [`without_errno`] formats it. It is common because etcd's own files are usually readable only by root.
@@ -239,7 +239,7 @@ fn with_advice(error: &io::Error) -> String {
 
 /// Whether nothing was read and at least one file was denied to this user.
 fn is_denied<T>(contents: &Contents<T>) -> bool {
-    contents.entries.is_empty() && contents.within.is_empty() && contents.unread.iter().any(|unread| unread.why == DENIED)
+    contents.entries.is_empty() && contents.nested.is_empty() && contents.unread.iter().any(|unread| unread.why == DENIED)
 }
 
 /// Whether a file ends like a zip archive without a comment, regardless of any data prepended to it.
@@ -251,9 +251,9 @@ fn ends_as_zip(file: &mut File) -> bool {
 
 /// Returns the input of a stored fixture: a folder with `provenance.md` or `expected.json` next to its `input`, `input.tar.gz` or `input.txt`. The fixture's other files are never evidence.
 fn fixture_input(folder: &Path) -> Option<PathBuf> {
-    let about = ["expected.json", "provenance.md"].iter().any(|name| folder.join(name).is_file());
+    let is_fixture = ["expected.json", "provenance.md"].iter().any(|name| folder.join(name).is_file());
     let inputs = ["input", "input.tar.gz", "input.txt", "input.tar", "input.zip"];
-    inputs.iter().map(|name| folder.join(name)).find(|path| about && path.exists())
+    inputs.iter().map(|name| folder.join(name)).find(|path| is_fixture && path.exists())
 }
 
 /// Reads a folder in name order. Symbolic links are not followed: a bundle unpacked from an untrusted archive may link to anything.
@@ -275,10 +275,10 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
                 walk.parallel_entry(path.as_bytes(), None, length, move |tally, limits| {
                     let bytes =
                         open_file(&child).and_then(Bytes::of_file).map_err(|error| io::Error::other(without_errno(&error)))?;
-                    Ok(Opened { stream: Box::new(tally.over(limits, bytes.reader_to_the_end())), bytes: Some(bytes) })
+                    Ok(Opened { stream: Box::new(tally.meter_file(limits, bytes.reader_to_the_end())), bytes: Some(bytes) })
                 });
             }
-            Ok(kind) => walk.unread(&path, what_is(kind)),
+            Ok(kind) => walk.unread(&path, describe_special_file(kind)),
             Err(error) => walk.unread(&path, without_errno(&error)),
         }
     }
@@ -288,12 +288,12 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
 }
 
 /// Returns the first `max_entries` children of a folder in name order, and the number of children left out.
-fn children(folder: &Path, most: usize) -> io::Result<(BTreeMap<OsString, io::Result<FileType>>, u64)> {
+fn children(folder: &Path, max_entries: usize) -> io::Result<(BTreeMap<OsString, io::Result<FileType>>, u64)> {
     let (mut first, mut more) = (BTreeMap::new(), 0);
     for child in fs::read_dir(folder)? {
         let child = child?;
         first.insert(child.file_name(), child.file_type());
-        if first.len() > most {
+        if first.len() > max_entries {
             first.pop_last();
             more += 1;
         }
@@ -308,7 +308,7 @@ fn open_file(path: &Path) -> io::Result<File> {
     if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("it is no file any more")) }
 }
 
-fn what_is(kind: FileType) -> &'static str {
+fn describe_special_file(kind: FileType) -> &'static str {
     if kind.is_symlink() {
         "a symbolic link, which is not followed"
     } else if kind.is_fifo() {
@@ -323,47 +323,47 @@ fn what_is(kind: FileType) -> &'static str {
 fn read_stream<T>(name: &str, from: impl Read + Send + 'static, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
     // Bytes read ahead are counted only when consumed. Otherwise the point at which a limit cuts the input would depend on timing.
     let read = Meter::default();
-    let (head, stream) = peek(read.over(from));
-    if let Some(error) = refused(name, &head) {
+    let (head, stream) = peek(read.wrap(from));
+    if let Some(error) = unsupported_format_error(name, &head) {
         return Err(error);
     }
     if is_tar(&head) || is_empty_tar(name, &head) {
-        let stream = walk.tally.within(stream);
+        let stream = walk.tally.meter_stream(stream);
         read_tar(stream, &mut walk);
         return Ok(walk.finish(false));
     }
-    if let Some(packing) = Packing::of(&head) {
-        let unpack = if walk.limits.threads > 1 { ahead } else { here };
-        let (inner, stream) = peek(unpack(Box::new(packing.unpack(stream)), read, walk.tally.meter()));
+    if let Some(packing) = Compression::detect(&head) {
+        let unpack = if walk.limits.threads > 1 { read_in_background } else { read_inline };
+        let (inner, stream) = peek(unpack(Box::new(packing.decompress(stream)), read, walk.tally.meter()));
         if is_tar(&inner) || is_empty_tar(name, &inner) {
             read_tar(stream, &mut walk);
             return Ok(walk.finish(false));
         }
-        if let Some(error) = refused(name, &inner) {
+        if let Some(error) = unsupported_format_error(name, &inner) {
             return Err(error);
         }
-        return Ok(read_lone(stream, walk));
+        return Ok(read_single_file(stream, walk));
     }
-    let stream = walk.tally.within(stream);
-    Ok(read_lone(stream, walk))
+    let stream = walk.tally.meter_stream(stream);
+    Ok(read_single_file(stream, walk))
 }
 
-fn read_lone<T>(stream: impl Read, mut walk: Walk<'_, T>) -> Contents<T> {
+fn read_single_file<T>(stream: impl Read, mut walk: Walk<'_, T>) -> Contents<T> {
     let (head, mut stream) = peek(stream);
-    if is_page(&head) {
+    if is_html_document(&head) {
         walk.unread(
             "input",
             "an HTML page: where a file was expected, the site may have sent its page for logging in; fetch it again",
         );
     }
     walk.entry(b"input", None, &mut stream);
-    if head.is_empty() && walk.is_silent() {
+    if head.is_empty() && walk.has_no_notes() {
         walk.unread("input", "it is empty");
     }
     walk.finish(true)
 }
 
-fn refused(name: &str, head: &[u8]) -> Option<OpenError> {
+fn unsupported_format_error(name: &str, head: &[u8]) -> Option<OpenError> {
     let (what, hint) = match head {
         [b'P', b'K', 3 | 5, 4 | 6, ..] => ("a zip archive on a stream", "give it as a file: a zip is read from its end"),
         [b'7', b'z', 0xbc, 0xaf, ..] | [b'R', b'a', b'r', b'!', ..] => ("a 7z or rar archive", "unpack it and give the folder"),

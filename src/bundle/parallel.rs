@@ -9,11 +9,11 @@ use std::{
 
 use super::{
     decode::lines::Lines,
-    entry::{Claim, Given, Outcome, read_entry},
+    entry::{Declared, EntryInput, Outcome, read_entry},
     limits::Limits,
     stream::random_access::Bytes,
     tally::Tally,
-    walk::Shared,
+    walk::SharedParseFn,
 };
 
 /// Opens an entry. Bytes read from the input's files are counted in the tally.
@@ -29,7 +29,7 @@ pub(super) struct Opened {
 /// An entry that can be read at any time.
 pub(super) struct ParallelEntry {
     pub(super) path: String,
-    pub(super) claim: Option<Claim>,
+    pub(super) declared: Option<Declared>,
     /// The estimated cost, in bytes to read. Expensive entries are started first.
     pub(super) work: u64,
     pub(super) open: Open,
@@ -40,7 +40,7 @@ impl ParallelEntry {
     pub(super) fn read<T>(&self, tally: &Tally, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Outcome<T> {
         match (self.open)(tally, limits) {
             Ok(Opened { mut stream, bytes }) => {
-                let given = Given { claim: self.claim, from: &mut stream, bytes };
+                let given = EntryInput { declared: self.declared, from: &mut stream, bytes };
                 read_entry(&self.path, given, tally, limits, each)
             }
             Err(error) => Outcome::unread(error.to_string()),
@@ -55,17 +55,17 @@ pub(super) fn read_parallel<T: Send>(
     entries: &[ParallelEntry],
     tally: &Tally,
     limits: &Limits,
-    each: Shared<'_, T>,
+    each: SharedParseFn<'_, T>,
 ) -> Option<Vec<Outcome<T>>> {
-    let all = tally.together();
+    let all = tally.for_parallel_read();
     let mut order: Vec<usize> = (0..entries.len()).collect();
     order.sort_by_key(|at| Reverse(entries.get(*at).map(|entry| entry.work)));
     let next = AtomicUsize::new(0);
     let work = || {
         let mut read = Vec::new();
-        while let Some(at) = order.get(next.fetch_add(1, Ordering::Relaxed)).filter(|_| !all.is_spoiled()) {
+        while let Some(at) = order.get(next.fetch_add(1, Ordering::Relaxed)).filter(|_| !all.may_exceed_limit()) {
             if let Some(entry) = entries.get(*at) {
-                read.push((*at, entry.read(&all.apart(), limits, &mut |lines| each(lines))));
+                read.push((*at, entry.read(&all.for_entry(), limits, &mut |lines| each(lines))));
             }
         }
         read
@@ -84,7 +84,7 @@ pub(super) fn read_parallel<T: Send>(
         }
         read
     });
-    if all.is_spoiled() {
+    if all.may_exceed_limit() {
         return None;
     }
     read.sort_by_key(|(at, _)| *at);

@@ -4,15 +4,15 @@ use super::limits::Limits;
 use crate::text::escape;
 
 /// Maximum number of characters of a path that is mentioned in a message about another entry.
-const SHOWN: usize = 200;
+const MAX_DISPLAY_CHARS: usize = 200;
 
 /// Formats a path for a message: escaped, and truncated if it is very long.
-pub(super) fn shown(path: &str) -> String {
+pub(super) fn display_path(path: &str) -> String {
     // A string never has more characters than bytes.
-    if path.len() <= SHOWN {
+    if path.len() <= MAX_DISPLAY_CHARS {
         return escape(path).to_string();
     }
-    match path.char_indices().nth(SHOWN) {
+    match path.char_indices().nth(MAX_DISPLAY_CHARS) {
         Some((cut, _)) => format!("{}…", escape(path.get(..cut).unwrap_or_default())),
         None => escape(path).to_string(),
     }

@@ -11,23 +11,23 @@ use flate2::{Compression, GzBuilder};
 const SUBFIELD: [u8; 4] = [b'E', b'T', 8, 0];
 
 /// The offset of the subfield's value in a member: ten bytes of header, two for the extra field's length, four for [`SUBFIELD`].
-const LENGTH_AT: u64 = 16;
+const LENGTH_OFFSET: u64 = 16;
 
 /// The mode of every entry: only the owner may access a bundle's files.
 const MODE: u32 = 0o600;
 
 /// The format of the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum ArchiveFormat {
     /// `.tar.gz`.
     TarGz,
     /// `.zip`, for machines without tar.
     Zip,
 }
 
-impl Form {
+impl ArchiveFormat {
     /// Returns the file name extension, including the dot.
-    pub fn ending(self) -> &'static str {
+    pub fn extension(self) -> &'static str {
         match self {
             Self::TarGz => ".tar.gz",
             Self::Zip => ".zip",
@@ -36,7 +36,7 @@ impl Form {
 }
 
 /// One file that goes into an archive.
-pub struct Sealed<'a> {
+pub struct FileToSeal<'a> {
     /// The file's path below the top folder.
     pub path: &'a str,
     /// The file's length in bytes.
@@ -49,32 +49,32 @@ pub struct Sealed<'a> {
 ///
 /// # Errors
 /// Fails if writing the output or reading a file fails, typically because the disk is full.
-pub fn seal<W: Write + Seek>(form: Form, top: &str, at: u64, entries: &[Sealed<'_>], mut out: W) -> io::Result<W> {
+pub fn seal<W: Write + Seek>(form: ArchiveFormat, top: &str, at: u64, entries: &[FileToSeal<'_>], mut out: W) -> io::Result<W> {
     match form {
-        Form::TarGz => tar_gz(top, at, entries, &mut out)?,
-        Form::Zip => zip(top, entries, &mut out)?,
+        ArchiveFormat::TarGz => tar_gz(top, at, entries, &mut out)?,
+        ArchiveFormat::Zip => zip(top, entries, &mut out)?,
     }
     out.flush()?;
     Ok(out)
 }
 
-fn tar_gz<W: Write + Seek>(top: &str, at: u64, entries: &[Sealed<'_>], out: &mut W) -> io::Result<()> {
+fn tar_gz<W: Write + Seek>(top: &str, at: u64, entries: &[FileToSeal<'_>], out: &mut W) -> io::Result<()> {
     for entry in entries {
         member(out, |gzip| {
             let mut header = tar::Header::new_gnu();
             header.set_size(entry.length);
             header.set_mode(MODE);
             header.set_mtime(at);
-            let mut archive = tar::Builder::new(WithoutEnd { to: gzip, held: Vec::new() });
+            let mut archive = tar::Builder::new(WithoutTrailer { to: gzip, held: Vec::new() });
             archive.append_data(&mut header, format!("{top}/{}", entry.path), content(entry)?)?;
             archive.into_inner().map(drop)
         })?;
     }
-    member(out, |gzip| gzip.write_all(&[0; END]))
+    member(out, |gzip| gzip.write_all(&[0; TAR_TRAILER_BYTES]))
 }
 
 /// Returns the content, padded or truncated to the declared length. A file that shrank would otherwise shift all later entries.
-fn content(entry: &Sealed<'_>) -> io::Result<impl Read> {
+fn content(entry: &FileToSeal<'_>) -> io::Result<impl Read> {
     Ok((entry.open)()?.chain(io::repeat(0)).take(entry.length))
 }
 
@@ -89,24 +89,24 @@ fn member<W: Write + Seek>(
     fill(&mut gzip)?;
     gzip.finish()?;
     let end = out.stream_position()?;
-    out.seek(SeekFrom::Start(begin + LENGTH_AT))?;
+    out.seek(SeekFrom::Start(begin + LENGTH_OFFSET))?;
     out.write_all(&(end - begin).to_le_bytes())?;
     out.seek(SeekFrom::Start(end)).map(drop)
 }
 
 /// The number of zero bytes that end a tar archive.
-const END: usize = 1024;
+const TAR_TRAILER_BYTES: usize = 1024;
 
 /// A writer that drops the trailer written by `tar::Builder`, because the archive continues in the next gzip member.
-struct WithoutEnd<W> {
+struct WithoutTrailer<W> {
     to: W,
     held: Vec<u8>,
 }
 
-impl<W: Write> Write for WithoutEnd<W> {
+impl<W: Write> Write for WithoutTrailer<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.held.extend_from_slice(bytes);
-        let over = self.held.len().saturating_sub(END);
+        let over = self.held.len().saturating_sub(TAR_TRAILER_BYTES);
         self.to.write_all(self.held.get(..over).unwrap_or_default())?;
         self.held.drain(..over);
         Ok(bytes.len())
@@ -117,7 +117,7 @@ impl<W: Write> Write for WithoutEnd<W> {
     }
 }
 
-fn zip<W: Write + Seek>(top: &str, entries: &[Sealed<'_>], out: &mut W) -> io::Result<()> {
+fn zip<W: Write + Seek>(top: &str, entries: &[FileToSeal<'_>], out: &mut W) -> io::Result<()> {
     let mut archive = zip::ZipWriter::new(out);
     for entry in entries {
         // Use the default date, 1980, which is reproducible: zip timestamps have no time zone.
@@ -142,7 +142,7 @@ mod tests {
 
     type Opener = Box<dyn Fn() -> io::Result<Box<dyn Read>>>;
 
-    fn sealed(form: Form, files: &[(&str, &str)]) -> Vec<u8> {
+    fn sealed(form: ArchiveFormat, files: &[(&str, &str)]) -> Vec<u8> {
         let opens: Vec<Opener> = files
             .iter()
             .map(|(_, text)| {
@@ -150,10 +150,10 @@ mod tests {
                 Box::new(move || Ok(Box::new(Cursor::new(text.clone())) as Box<dyn Read>)) as Opener
             })
             .collect();
-        let entries: Vec<Sealed<'_>> = files
+        let entries: Vec<FileToSeal<'_>> = files
             .iter()
             .zip(&opens)
-            .map(|((path, text), open)| Sealed { path, length: text.len() as u64, open: &**open })
+            .map(|((path, text), open)| FileToSeal { path, length: text.len() as u64, open: &**open })
             .collect();
         seal(form, "top", 1_535_448_961, &entries, Cursor::new(Vec::new())).unwrap().into_inner()
     }
@@ -162,8 +162,8 @@ mod tests {
     fn an_ordinary_reader_finds_every_entry_and_equal_content_gives_equal_bytes() {
         let long = format!("nodes/{}/etcdctl/member-list.json", "h".repeat(200));
         let files = [("manifest.json", "{}"), ("nodes/a/etcdctl/x.json", "[1]"), (long.as_str(), "")];
-        let bytes = sealed(Form::TarGz, &files);
-        assert_eq!(bytes, sealed(Form::TarGz, &files));
+        let bytes = sealed(ArchiveFormat::TarGz, &files);
+        assert_eq!(bytes, sealed(ArchiveFormat::TarGz, &files));
         let mut archive = tar::Archive::new(MultiGzDecoder::new(&bytes[..]));
         let read: Vec<(String, String)> = archive
             .entries()
@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     fn from_the_length_in_its_header_each_member_leads_to_the_next_one() {
-        let bytes = sealed(Form::TarGz, &[("manifest.json", "{}"), ("a", "first"), ("b", "second")]);
+        let bytes = sealed(ArchiveFormat::TarGz, &[("manifest.json", "{}"), ("a", "first"), ("b", "second")]);
         let (mut at, mut texts) = (0, Vec::new());
         while at < bytes.len() {
             assert_eq!(&bytes[at..at + 2], b"\x1f\x8b");
@@ -199,8 +199,8 @@ mod tests {
     #[test]
     fn a_file_that_shrank_after_it_was_measured_shifts_nothing() {
         let open = || Ok(Box::new(Cursor::new(b"ab".to_vec())) as Box<dyn Read>);
-        let entries = [Sealed { path: "a", length: 600, open: &open }, Sealed { path: "b", length: 1, open: &open }];
-        let out = seal(Form::TarGz, "top", 0, &entries, Cursor::new(Vec::new())).unwrap().into_inner();
+        let entries = [FileToSeal { path: "a", length: 600, open: &open }, FileToSeal { path: "b", length: 1, open: &open }];
+        let out = seal(ArchiveFormat::TarGz, "top", 0, &entries, Cursor::new(Vec::new())).unwrap().into_inner();
         let mut archive = tar::Archive::new(MultiGzDecoder::new(&out[..]));
         let sizes: Vec<u64> = archive.entries().unwrap().map(|entry| entry.unwrap().size()).collect();
         assert_eq!(sizes, [600, 1]);
@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_zip_holds_the_same_entries() {
-        let bytes = sealed(Form::Zip, &[("manifest.json", "{}"), ("nodes/a/x", "text")]);
+        let bytes = sealed(ArchiveFormat::Zip, &[("manifest.json", "{}"), ("nodes/a/x", "text")]);
         let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).unwrap();
         let names: Vec<String> = archive.file_names().map(|name| name.unwrap().into_owned()).collect();
         assert_eq!(names, ["top/manifest.json", "top/nodes/a/x"]);

@@ -13,16 +13,16 @@ const EXCERPT_CHARS: usize = 480;
 /// An entry's path, which is final only after the whole input was read. Only then are the top folder, the input's number and the path of the enclosing archive known.
 #[derive(Debug)]
 struct Path {
-    read: Box<str>,
+    original: Box<str>,
     /// The byte offset in `original` of the part below the top folder.
     below_top: OnceLock<usize>,
-    placed: OnceLock<Box<str>>,
+    full_path: OnceLock<Box<str>>,
 }
 
 impl Path {
     fn get(&self) -> &str {
-        let below_top = || self.below_top.get().and_then(|at| self.read.get(*at..));
-        self.placed.get().map(|placed| &**placed).or_else(below_top).unwrap_or(&self.read)
+        let below_top = || self.below_top.get().and_then(|at| self.original.get(*at..));
+        self.full_path.get().map(|placed| &**placed).or_else(below_top).unwrap_or(&self.original)
     }
 }
 
@@ -35,7 +35,7 @@ pub struct Source {
 impl Source {
     /// Creates a source from the entry's path as it was read.
     pub(crate) fn new(path: &str) -> Self {
-        Self { path: Arc::new(Path { read: path.into(), below_top: OnceLock::new(), placed: OnceLock::new() }) }
+        Self { path: Arc::new(Path { original: path.into(), below_top: OnceLock::new(), full_path: OnceLock::new() }) }
     }
 
     /// The path, relative to the top of the input.
@@ -44,14 +44,14 @@ impl Source {
     }
 
     /// Strips the top folder, `top` bytes long, from the path of this entry and of all its citations. Call once, when all paths are known.
-    pub(super) fn below_top(&self, top: usize) {
+    pub(super) fn strip_top(&self, top: usize) {
         // A second call would change nothing.
         let _ = self.path.below_top.set(top);
     }
 
     /// Sets the final path, which includes the input's number (if there are several) and the enclosing archive. Call once, after all inputs were read.
-    pub(super) fn placed(&self, path: &str) {
-        let _ = self.path.placed.set(path.into());
+    pub(super) fn set_full_path(&self, path: &str) {
+        let _ = self.path.full_path.set(path.into());
     }
 
     /// A line of this entry. `number` counts from 1.
@@ -93,10 +93,10 @@ impl<'a> Line<'a> {
     }
 
     /// Returns an owned copy, for lines that can only be interpreted together with their neighbours.
-    pub fn hold(&self) -> Held {
+    pub fn to_owned_line(&self) -> OwnedLine {
         let shown = self.raw.map(|_| self.text.to_owned());
         let raw = self.raw.unwrap_or(self.text).into();
-        Held { source: self.source.clone(), number: self.number, end: self.end, raw, shown }
+        OwnedLine { source: self.source.clone(), number: self.number, end: self.end, raw, cleaned: shown }
     }
 
     /// Quotes the line as it appears in the file, even if it was cleaned up for parsing.
@@ -112,35 +112,35 @@ impl<'a> Line<'a> {
 
 /// An owned line. Its text may differ from the file's: cleaned up, or joined with its continuation lines.
 #[derive(Clone, Debug)]
-pub struct Held {
+pub struct OwnedLine {
     source: Source,
     number: u64,
     end: u64,
     /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would be copied a thousand times.
     raw: Arc<str>,
-    shown: Option<String>,
+    cleaned: Option<String>,
 }
 
-impl Held {
+impl OwnedLine {
     /// The text to parse.
     pub fn text(&self) -> &str {
-        self.shown.as_deref().unwrap_or(&self.raw)
+        self.cleaned.as_deref().unwrap_or(&self.raw)
     }
 
     /// Replaces the text to parse. Quotes still show the text in the file.
-    pub fn show(&mut self, text: String) {
-        self.shown = (text != *self.raw).then_some(text);
+    pub fn set_text(&mut self, text: String) {
+        self.cleaned = (text != *self.raw).then_some(text);
     }
 
     /// Merges the lines up to `last` into one record with the given text. Quotes show the first line.
     pub fn join(&mut self, last: &Self, text: String) {
         self.end = self.end.max(last.end);
-        self.shown = Some(text);
+        self.cleaned = Some(text);
     }
 
     /// Borrows this as a [`Line`].
     pub fn line(&self) -> Line<'_> {
-        let raw = self.shown.is_some().then_some(&*self.raw);
+        let raw = self.cleaned.is_some().then_some(&*self.raw);
         Line { source: &self.source, number: self.number, end: self.end, text: self.text(), raw }
     }
 }
@@ -247,12 +247,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_that_is_read_otherwise_is_quoted_as_it_stands_and_a_joined_one_as_a_range() {
+    fn cleaned_lines_quote_the_original_and_joined_lines_cite_a_range() {
         let source = Source::new("paste.txt");
-        let mut held = source.line(3, "> a rec").hold();
-        held.show("a rec".into());
+        let mut held = source.line(3, "> a rec").to_owned_line();
+        held.set_text("a rec".into());
         assert_eq!((held.line().text(), held.line().quote().excerpt().raw()), ("a rec", "> a rec"));
-        held.join(&source.line(4, "> ord").hold(), "a record".into());
+        held.join(&source.line(4, "> ord").to_owned_line(), "a record".into());
         let line = held.line();
         let quote = line.with_text("record").quote();
         assert_eq!((quote.citation().line(), quote.citation().end_line(), quote.excerpt().raw()), (3, 4, "> a rec"));

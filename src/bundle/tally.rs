@@ -20,11 +20,11 @@ use super::{
 pub(super) struct Tally {
     counts: Arc<Counts>,
     /// Bytes read from the input. Overlapping archive entries are read more than once, so this is capped at [`Tally::input_len`].
-    within: Meter,
+    consumed: Meter,
     /// The length of the input, if known.
-    whole: Option<u64>,
+    input_len: Option<u64>,
     /// The totals of all entries that are read in parallel, if this tally counts one of them.
-    together: Option<Arc<Together>>,
+    shared: Option<Arc<SharedCounts>>,
     /// The nesting depth of the archive being counted; 0 for the input itself.
     depth: usize,
 }
@@ -34,17 +34,17 @@ struct Counts {
     /// Bytes produced, summed over all layers of compression.
     out: AtomicU64,
     /// Entries seen, whether or not they were read.
-    met: AtomicU64,
+    entries: AtomicU64,
     /// The total length of the entries' paths, in bytes.
     paths: AtomicU64,
 }
 
 /// The totals of the entries that are read in parallel.
 #[derive(Debug, Default)]
-struct Together {
+struct SharedCounts {
     counts: Counts,
     /// Whether any of the entries may have reached a limit of the input.
-    is_spoiled: AtomicBool,
+    may_exceed_limit: AtomicBool,
 }
 
 fn get(count: &AtomicU64) -> u64 {
@@ -53,8 +53,8 @@ fn get(count: &AtomicU64) -> u64 {
 
 impl Counts {
     /// Returns a message if the limit on entries or on path bytes is exceeded.
-    fn beyond(&self, limits: &Limits) -> Option<String> {
-        if get(&self.met) > limits.entries as u64 {
+    fn exceeded_limit(&self, limits: &Limits) -> Option<String> {
+        if get(&self.entries) > limits.entries as u64 {
             Some(format!("more than {} entries", limits.entries))
         } else if get(&self.paths) > limits.paths_bytes as u64 {
             Some(format!("the paths of its entries are longer than {} bytes together", limits.paths_bytes))
@@ -66,26 +66,26 @@ impl Counts {
 
 impl Tally {
     /// Creates the shared tally for a parallel read, starting from the entries and paths counted so far.
-    pub(super) fn together(&self) -> Self {
+    pub(super) fn for_parallel_read(&self) -> Self {
         let counts = Counts::default();
-        counts.met.store(get(&self.counts.met), Ordering::Relaxed);
+        counts.entries.store(get(&self.counts.entries), Ordering::Relaxed);
         counts.paths.store(get(&self.counts.paths), Ordering::Relaxed);
-        let together = Together { counts, is_spoiled: AtomicBool::new(false) };
-        Self { together: Some(Arc::new(together)), depth: self.depth, ..Self::default() }
+        let together = SharedCounts { counts, may_exceed_limit: AtomicBool::new(false) };
+        Self { shared: Some(Arc::new(together)), depth: self.depth, ..Self::default() }
     }
 
     /// Creates the tally for one entry of a parallel read.
-    pub(super) fn apart(&self) -> Self {
-        Self { together: self.together.clone(), depth: self.depth, ..Self::default() }
+    pub(super) fn for_entry(&self) -> Self {
+        Self { shared: self.shared.clone(), depth: self.depth, ..Self::default() }
     }
 
     /// Creates the tally for a nested archive. It shares the input's counters, which already include the archive's own bytes.
-    pub(super) fn within_archive(&self) -> Self {
+    pub(super) fn for_nested_archive(&self) -> Self {
         Self {
             counts: Arc::clone(&self.counts),
-            within: self.within.clone(),
-            whole: self.whole,
-            together: self.together.clone(),
+            consumed: self.consumed.clone(),
+            input_len: self.input_len,
+            shared: self.shared.clone(),
             depth: self.depth + 1,
         }
     }
@@ -96,42 +96,42 @@ impl Tally {
     }
 
     /// Whether any entry of a parallel read may have reached a limit of the input.
-    pub(super) fn is_spoiled(&self) -> bool {
-        self.together.as_ref().is_some_and(|all| all.is_spoiled.load(Ordering::Relaxed))
+    pub(super) fn may_exceed_limit(&self) -> bool {
+        self.shared.as_ref().is_some_and(|all| all.may_exceed_limit.load(Ordering::Relaxed))
     }
 
     /// Records the length of the input. Ignored for a nested archive, which is only a part of the input.
-    pub(super) fn know(&mut self, whole: u64) {
+    pub(super) fn set_input_len(&mut self, length: u64) {
         if self.depth == 0 {
-            self.whole = Some(whole);
+            self.input_len = Some(length);
         }
     }
 
     /// Wraps a file of the input to count its bytes. A nested archive is not counted again.
-    pub(super) fn over<R>(&self, limits: &Limits, file: R) -> Metered<Metered<R>> {
+    pub(super) fn meter_file<R>(&self, limits: &Limits, file: R) -> Metered<Metered<R>> {
         if self.depth > 0 {
-            return Meter::default().over(Meter::default().over(file));
+            return Meter::default().wrap(Meter::default().wrap(file));
         }
-        self.within.over(limits.meter.over(file))
+        self.consumed.wrap(limits.meter.wrap(file))
     }
 
     /// Wraps a stream to count its bytes in this tally only, not in the progress meter.
-    pub(super) fn within<R>(&self, stream: R) -> Metered<R> {
-        self.within.over(stream)
+    pub(super) fn meter_stream<R>(&self, stream: R) -> Metered<R> {
+        self.consumed.wrap(stream)
     }
 
     /// Returns the counter of bytes read from the input.
     pub(super) fn meter(&self) -> Meter {
-        self.within.clone()
+        self.consumed.clone()
     }
 
     /// Counts one entry.
-    pub(super) fn meet(&self) {
-        self.count(|counts| &counts.met, 1);
+    pub(super) fn count_entry(&self) {
+        self.count(|counts| &counts.entries, 1);
     }
 
     /// Counts the path of an entry or a folder.
-    pub(super) fn keep_path(&self, path: &str) {
+    pub(super) fn count_path(&self, path: &str) {
         self.count(|counts| &counts.paths, path.len() as u64);
     }
 
@@ -141,27 +141,29 @@ impl Tally {
 
     fn count(&self, which: impl Fn(&Counts) -> &AtomicU64, by: u64) {
         which(&self.counts).fetch_add(by, Ordering::Relaxed);
-        if let Some(all) = &self.together {
+        if let Some(all) = &self.shared {
             which(&all.counts).fetch_add(by, Ordering::Relaxed);
         }
     }
 
     /// Returns a message if any limit forbids reading more entries of this input.
-    pub(super) fn is_full(&self, limits: &Limits) -> Option<String> {
-        let Some(all) = &self.together else { return self.counts.beyond(limits).or_else(|| self.beyond(limits)) };
-        if all.counts.beyond(limits).is_some() {
-            all.is_spoiled.store(true, Ordering::Relaxed);
+    pub(super) fn exceeded_limit(&self, limits: &Limits) -> Option<String> {
+        let Some(all) = &self.shared else {
+            return self.counts.exceeded_limit(limits).or_else(|| self.exceeded_byte_limit(limits));
+        };
+        if all.counts.exceeded_limit(limits).is_some() {
+            all.may_exceed_limit.store(true, Ordering::Relaxed);
         }
-        self.beyond(limits)
+        self.exceeded_byte_limit(limits)
     }
 
     /// Returns a message if the limit on total size or on compression ratio is exceeded.
-    pub(super) fn beyond(&self, limits: &Limits) -> Option<String> {
-        if let Some(all) = &self.together {
-            return self.beyond_apart(all, limits);
+    pub(super) fn exceeded_byte_limit(&self, limits: &Limits) -> Option<String> {
+        if let Some(all) = &self.shared {
+            return self.exceeded_byte_limit_in_parallel(all, limits);
         }
-        let (out, read) = (get(&self.counts.out), self.within.bytes());
-        let within = self.whole.map_or(read, |whole| whole.min(read));
+        let (out, read) = (get(&self.counts.out), self.consumed.bytes());
+        let within = self.input_len.map_or(read, |whole| whole.min(read));
         if out >= limits.total_bytes {
             Some(format!("more than {} bytes come out of the input", limits.total_bytes))
         } else if within > 0 && out > limits.free_bytes && out / limits.ratio > within {
@@ -172,13 +174,13 @@ impl Tally {
     }
 
     /// Checks the byte limits for one entry of a parallel read. The check is conservative: one entry may exceed the ratio although the whole input does not.
-    fn beyond_apart(&self, all: &Together, limits: &Limits) -> Option<String> {
-        let (out, within) = (get(&self.counts.out), self.within.bytes());
+    fn exceeded_byte_limit_in_parallel(&self, all: &SharedCounts, limits: &Limits) -> Option<String> {
+        let (out, within) = (get(&self.counts.out), self.consumed.bytes());
         let grows = within > 0 && out / limits.ratio > within;
         if grows || get(&all.counts.out) >= limits.total_bytes {
-            all.is_spoiled.store(true, Ordering::Relaxed);
+            all.may_exceed_limit.store(true, Ordering::Relaxed);
         }
-        self.is_spoiled().then(|| "a limit of the input is near".to_owned())
+        self.may_exceed_limit().then(|| "a limit of the input is near".to_owned())
     }
 }
 
@@ -190,20 +192,29 @@ pub(super) struct Counted<'r> {
     length: u64,
     tally: &'r Tally,
     limits: &'r Limits,
-    beyond: Option<String>,
+    exceeded_limit: Option<String>,
     /// Whether a downstream reader adds these bytes to the tally.
-    is_counted_within: bool,
+    is_counted_downstream: bool,
 }
 
 impl<'r> Counted<'r> {
     pub(super) fn new(from: &'r mut dyn Read, tally: &'r Tally, limits: &'r Limits, sha256: bool) -> Self {
         let sha = sha256.then(Sha256::new);
-        Self { from, crc: crc32fast::Hasher::new(), sha, length: 0, tally, limits, beyond: None, is_counted_within: false }
+        Self {
+            from,
+            crc: crc32fast::Hasher::new(),
+            sha,
+            length: 0,
+            tally,
+            limits,
+            exceeded_limit: None,
+            is_counted_downstream: false,
+        }
     }
 
     /// Sets whether a downstream reader, such as an archive reader, adds these bytes to the tally instead.
-    pub(super) fn leave_count(&mut self, is_counted_within: bool) {
-        self.is_counted_within = is_counted_within;
+    pub(super) fn set_counted_downstream(&mut self, is_counted: bool) {
+        self.is_counted_downstream = is_counted;
     }
 
     /// The number of bytes read so far.
@@ -212,15 +223,15 @@ impl<'r> Counted<'r> {
     }
 
     /// The message of the limit that stopped the reader, if any.
-    pub(super) fn beyond(&self) -> Option<&str> {
-        self.beyond.as_deref()
+    pub(super) fn exceeded_limit(&self) -> Option<&str> {
+        self.exceeded_limit.as_deref()
     }
 
     /// Reads to the end, and returns a message if a limit stopped the reader first.
     pub(super) fn drain(mut self) -> Option<String> {
         // An error in the stream itself is detected at the next header.
         let _ = self.skip();
-        self.beyond
+        self.exceeded_limit
     }
 
     /// Reads to the end. Usually nothing is left, so a small read is tried before setting up a large buffer.
@@ -236,20 +247,20 @@ impl<'r> Counted<'r> {
     }
 
     /// Returns the CRC-32, and the SHA-256 if it was requested.
-    pub(super) fn sums(self) -> (u32, Option<Sha256>) {
+    pub(super) fn checksums(self) -> (u32, Option<Sha256>) {
         (self.crc.finalize(), self.sha)
     }
 }
 
 impl Read for Counted<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        if self.beyond.is_none() {
-            self.beyond = match self.length > self.limits.entry_bytes {
+        if self.exceeded_limit.is_none() {
+            self.exceeded_limit = match self.length > self.limits.entry_bytes {
                 true => Some(format!("it is longer than {} bytes", self.limits.entry_bytes)),
-                false => self.tally.beyond(self.limits),
+                false => self.tally.exceeded_byte_limit(self.limits),
             };
         }
-        if let Some(why) = &self.beyond {
+        if let Some(why) = &self.exceeded_limit {
             return Err(io::Error::other(why.clone()));
         }
         let n = self.from.read(into)?;
@@ -259,7 +270,7 @@ impl Read for Counted<'_> {
             sha.update(bytes);
         }
         self.length += n as u64;
-        if !self.is_counted_within {
+        if !self.is_counted_downstream {
             self.tally.add(n as u64);
         }
         Ok(n)

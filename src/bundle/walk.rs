@@ -6,10 +6,10 @@ use std::{
 };
 
 use super::{
-    archive::name_conflicts::{Named, ambiguous},
-    decode::{file_type::is_mute, lines::Lines},
-    digest::{Digest, Sum},
-    entry::{Claim, Found, Given, Outcome, read_entry},
+    archive::name_conflicts::{EntrySummary, find_name_conflicts},
+    decode::{file_type::is_type_without_evidence, lines::Lines},
+    digest::{Checksum, Digest},
+    entry::{Declared, EntryContent, EntryInput, Outcome, read_entry},
     limits::Limits,
     parallel::{Opened, ParallelEntry},
     path::{common_top, normalise},
@@ -19,10 +19,10 @@ use super::{
 use crate::text::Untrusted;
 
 /// Maximum number of unread entries that are listed; the rest are only counted.
-const MOST_UNREAD: usize = 1000;
+const MAX_UNREAD_NOTES: usize = 1000;
 
 /// Maximum number of bytes kept of a rejected path.
-const SHOWN_BYTES: usize = 400;
+const MAX_REJECTED_PATH_BYTES: usize = 400;
 
 /// One entry that was read.
 #[derive(Debug)]
@@ -62,9 +62,9 @@ impl Unread {
     }
 
     /// Whether the entry might contain evidence. etcd's binary data, programs, special files and empty files contain none that can be read.
-    pub fn may_tell(&self) -> bool {
+    pub fn may_contain_evidence(&self) -> bool {
         const NO_FILES: [&str; 5] = ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
-        !NO_FILES.iter().any(|what| self.why.starts_with(what)) && !is_mute(&self.why)
+        !NO_FILES.iter().any(|what| self.why.starts_with(what)) && !is_type_without_evidence(&self.why)
     }
 }
 
@@ -78,14 +78,14 @@ pub struct Contents<T> {
     /// The hash of the entries, excluding nested archives.
     pub digest: Digest,
     /// Whether the input is a single file or standard input rather than a folder or archive.
-    pub lone: bool,
+    pub is_single_file: bool,
     /// The nested archives at any depth, sorted by path.
-    pub within: Vec<Within<T>>,
+    pub nested: Vec<NestedArchive<T>>,
 }
 
 /// An archive nested in an input.
 #[derive(Debug)]
-pub struct Within<T> {
+pub struct NestedArchive<T> {
     /// The archive's path.
     pub path: String,
     /// The archive's contents. Archives nested in it are listed next to it, not here.
@@ -94,21 +94,21 @@ pub struct Within<T> {
 
 impl<T> Contents<T> {
     /// Prefixes all paths with the path of their archive. Notes on the whole archive get the archive's own path.
-    pub fn place_within(&mut self, way: &str) {
-        self.place_below(&format!("{way}/"));
-        for note in self.unread.iter_mut().filter(|note| note.path.raw().strip_suffix('/') == Some(way)) {
-            note.path = way.into();
+    pub fn prefix_with_archive(&mut self, archive: &str) {
+        self.prefix_paths(&format!("{archive}/"));
+        for note in self.unread.iter_mut().filter(|note| note.path.raw().strip_suffix('/') == Some(archive)) {
+            note.path = archive.into();
         }
     }
 
     /// Prefixes all paths with `folder`, to distinguish several inputs and their nested archives.
-    pub fn place_below(&mut self, folder: &str) {
+    pub fn prefix_paths(&mut self, folder: &str) {
         if folder.is_empty() {
             return;
         }
         for entry in &self.entries {
             let path = format!("{folder}{}", entry.source.path());
-            entry.source.placed(&path);
+            entry.source.set_full_path(&path);
         }
         for unread in &mut self.unread {
             unread.path = format!("{folder}{}", unread.path.raw()).into();
@@ -117,24 +117,24 @@ impl<T> Contents<T> {
 }
 
 /// The callback that parses the lines of an entry.
-pub(super) enum Each<'a, T> {
+pub(super) enum EntryParser<'a, T> {
     /// Called for one entry at a time.
-    InTurn(&'a mut dyn FnMut(&mut Lines<'_>) -> T),
+    Sequential(&'a mut dyn FnMut(&mut Lines<'_>) -> T),
     /// Called from several threads, by the given function.
-    AtOnce(Shared<'a, T>, ReadParallel<T>),
+    Parallel(SharedParseFn<'a, T>, ReadParallel<T>),
 }
 
 /// A parsing callback that several threads can share.
-pub(super) type Shared<'a, T> = &'a (dyn Fn(&mut Lines<'_>) -> T + Sync);
+pub(super) type SharedParseFn<'a, T> = &'a (dyn Fn(&mut Lines<'_>) -> T + Sync);
 
 /// The type of [`read_parallel`](super::parallel::read_parallel), which is only available if `T` is `Send`.
-type ReadParallel<T> = fn(&[ParallelEntry], &Tally, &Limits, Shared<'_, T>) -> Option<Vec<Outcome<T>>>;
+type ReadParallel<T> = fn(&[ParallelEntry], &Tally, &Limits, SharedParseFn<'_, T>) -> Option<Vec<Outcome<T>>>;
 
-impl<T> Each<'_, T> {
-    fn of(&mut self, lines: &mut Lines<'_>) -> T {
+impl<T> EntryParser<'_, T> {
+    fn parse(&mut self, lines: &mut Lines<'_>) -> T {
         match self {
-            Each::InTurn(each) => each(lines),
-            Each::AtOnce(each, _) => each(lines),
+            EntryParser::Sequential(each) => each(lines),
+            EntryParser::Parallel(each, _) => each(lines),
         }
     }
 }
@@ -144,25 +144,25 @@ pub(super) struct Walk<'a, T> {
     pub(super) limits: &'a Limits,
     /// The input's running totals.
     pub(super) tally: Tally,
-    each: Each<'a, T>,
-    entries: Vec<(String, Entry<Found<T>>)>,
+    each: EntryParser<'a, T>,
+    entries: Vec<(String, Entry<EntryContent<T>>)>,
     /// Entries that are read after all have been listed.
     parallel: Vec<ParallelEntry>,
     folders: BTreeSet<String>,
     unread: Vec<Unread>,
     /// Entries with a rejected path. They are ignored when looking for the common top folder.
     refused: Vec<Unread>,
-    unread_more: u64,
+    omitted_notes: u64,
     full: bool,
 }
 
 impl<'a, T> Walk<'a, T> {
-    pub(super) fn new(limits: &'a Limits, each: Each<'a, T>) -> Self {
-        Self::within(limits, Tally::default(), each)
+    pub(super) fn new(limits: &'a Limits, each: EntryParser<'a, T>) -> Self {
+        Self::with_tally(limits, Tally::default(), each)
     }
 
     /// Creates a walk through a nested archive that continues the input's tally.
-    pub(super) fn within(limits: &'a Limits, tally: Tally, each: Each<'a, T>) -> Self {
+    pub(super) fn with_tally(limits: &'a Limits, tally: Tally, each: EntryParser<'a, T>) -> Self {
         Self {
             limits,
             tally,
@@ -172,7 +172,7 @@ impl<'a, T> Walk<'a, T> {
             folders: BTreeSet::new(),
             unread: Vec::new(),
             refused: Vec::new(),
-            unread_more: 0,
+            omitted_notes: 0,
             full: false,
         }
     }
@@ -195,33 +195,33 @@ impl<'a, T> Walk<'a, T> {
     fn note(&mut self, path: &str, why: String, is_cut: bool) {
         match normalise(path.as_bytes(), self.limits) {
             Err(_) if !path.is_empty() => self.refuse(path, why),
-            path if self.has_room_for_a_note() => self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut }),
+            path if self.try_reserve_note() => self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut }),
             _ => {}
         }
     }
 
     /// Records an entry with a rejected path. A very long path is truncated.
     fn refuse(&mut self, path: &str, why: impl Into<String>) {
-        if self.has_room_for_a_note() {
-            self.refused.push(Unread::new(cut(path, SHOWN_BYTES), why));
+        if self.try_reserve_note() {
+            self.refused.push(Unread::new(truncate_path(path, MAX_REJECTED_PATH_BYTES), why));
         }
     }
 
-    fn has_room_for_a_note(&mut self) -> bool {
-        let has_room = self.unread.len() + self.refused.len() < MOST_UNREAD;
-        self.unread_more += u64::from(!has_room);
+    fn try_reserve_note(&mut self) -> bool {
+        let has_room = self.unread.len() + self.refused.len() < MAX_UNREAD_NOTES;
+        self.omitted_notes += u64::from(!has_room);
         has_room
     }
 
     /// Counts an entry, whether or not it is read. Returns true if the input has exceeded a limit on entries or bytes.
     pub(super) fn is_full(&mut self) -> bool {
-        self.tally.meet();
-        let why = self.tally.is_full(self.limits);
-        self.stops(why)
+        self.tally.count_entry();
+        let why = self.tally.exceeded_limit(self.limits);
+        self.stop_if(why)
     }
 
     /// Returns true if there is a reason to stop, and records that reason once.
-    fn stops(&mut self, why: Option<String>) -> bool {
+    fn stop_if(&mut self, why: Option<String>) -> bool {
         let Some(why) = why else { return false };
         if !std::mem::replace(&mut self.full, true) {
             self.unread("", format!("{why}: the rest was not read"));
@@ -230,43 +230,43 @@ impl<'a, T> Walk<'a, T> {
     }
 
     /// Whether no notes have been recorded yet.
-    pub(super) fn is_silent(&self) -> bool {
+    pub(super) fn has_no_notes(&self) -> bool {
         self.unread.is_empty() && self.refused.is_empty()
     }
 
     /// Records a folder.
     pub(super) fn folder(&mut self, raw_path: &[u8]) {
         if let Ok(path) = normalise(raw_path, self.limits) {
-            self.tally.keep_path(&path);
+            self.tally.count_path(&path);
             self.folders.insert(path);
         }
     }
 
     /// Reads one entry and checks it against the length and checksum that the archive declares.
-    pub(super) fn entry(&mut self, raw_path: &[u8], claim: Option<Claim>, from: &mut dyn Read) {
-        let Some(path) = self.path_of(raw_path) else { return };
-        let given = Given { claim, from, bytes: None };
-        let outcome = read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.of(lines));
-        self.take(path, outcome);
+    pub(super) fn entry(&mut self, raw_path: &[u8], declared: Option<Declared>, from: &mut dyn Read) {
+        let Some(path) = self.accept_path(raw_path) else { return };
+        let given = EntryInput { declared, from, bytes: None };
+        let outcome = read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));
+        self.record_outcome(path, outcome);
     }
 
     /// Queues an entry that can be read independently, after all have been listed. `open` may be called twice.
     pub(super) fn parallel_entry(
         &mut self,
         raw_path: &[u8],
-        claim: Option<Claim>,
+        declared: Option<Declared>,
         work: u64,
         open: impl Fn(&Tally, &Limits) -> io::Result<Opened> + Send + Sync + 'static,
     ) {
-        let Some(path) = self.path_of(raw_path) else { return };
-        self.parallel.push(ParallelEntry { path, claim, work, open: Box::new(open) });
+        let Some(path) = self.accept_path(raw_path) else { return };
+        self.parallel.push(ParallelEntry { path, declared, work, open: Box::new(open) });
     }
 
     /// Normalizes and counts an entry's path. Records a note and returns `None` if the path is rejected.
-    fn path_of(&mut self, raw_path: &[u8]) -> Option<String> {
+    fn accept_path(&mut self, raw_path: &[u8]) -> Option<String> {
         match normalise(raw_path, self.limits) {
             Ok(path) => {
-                self.tally.keep_path(&path);
+                self.tally.count_path(&path);
                 Some(path)
             }
             Err(why) => {
@@ -276,8 +276,8 @@ impl<'a, T> Walk<'a, T> {
         }
     }
 
-    fn take(&mut self, path: String, outcome: Outcome<T>) {
-        for why in outcome.cuts {
+    fn record_outcome(&mut self, path: String, outcome: Outcome<T>) {
+        for why in outcome.truncations {
             self.cut(&path, why);
         }
         if let Some(why) = outcome.refusal {
@@ -293,14 +293,14 @@ impl<T> Walk<'_, T> {
         let parallel = std::mem::take(&mut self.parallel);
         let read_before = self.limits.meter.bytes();
         let at_once = match &self.each {
-            Each::AtOnce(each, read_parallel) if self.limits.threads > 1 => {
+            EntryParser::Parallel(each, read_parallel) if self.limits.threads > 1 => {
                 read_parallel(&parallel, &self.tally, self.limits, *each)
             }
             _ => None,
         };
         if let Some(outcomes) = at_once {
             for (entry, outcome) in parallel.into_iter().zip(outcomes) {
-                self.take(entry.path, outcome);
+                self.record_outcome(entry.path, outcome);
             }
             return;
         }
@@ -308,24 +308,24 @@ impl<T> Walk<'_, T> {
         self.limits.meter.set(read_before);
         for entry in parallel {
             // These entries were counted when they were listed; a nested archive counts its own entries.
-            let why = self.tally.beyond(self.limits);
-            if self.stops(why) {
+            let why = self.tally.exceeded_byte_limit(self.limits);
+            if self.stop_if(why) {
                 return;
             }
-            let outcome = entry.read(&self.tally, self.limits, &mut |lines| self.each.of(lines));
-            self.take(entry.path, outcome);
+            let outcome = entry.read(&self.tally, self.limits, &mut |lines| self.each.parse(lines));
+            self.record_outcome(entry.path, outcome);
         }
     }
 
     /// Finishes the walk: drops duplicates, strips the top folder from the paths and sorts the entries.
-    pub(super) fn finish(mut self, lone: bool) -> Contents<T> {
+    pub(super) fn finish(mut self, is_single_file: bool) -> Contents<T> {
         self.read_parallel();
         self.entries.sort_by(|(a, one), (b, other)| (a, one.crc32, one.length).cmp(&(b, other.crc32, other.length)));
-        let named: Vec<Named<'_>> =
-            self.entries.iter().map(|(path, entry)| Named { path, length: entry.length, crc32: entry.crc32 }).collect();
-        let (notes, copies) = ambiguous(&named, &self.folders);
+        let named: Vec<EntrySummary<'_>> =
+            self.entries.iter().map(|(path, entry)| EntrySummary { path, length: entry.length, crc32: entry.crc32 }).collect();
+        let (notes, copies) = find_name_conflicts(&named, &self.folders);
         for note in notes {
-            if self.has_room_for_a_note() {
+            if self.try_reserve_note() {
                 self.unread.push(note);
             }
         }
@@ -341,38 +341,38 @@ impl<T> Walk<'_, T> {
             let below = path.get(cut..).unwrap_or_default();
             match content {
                 _ if copies.contains(&at) => {}
-                Found::Text(content) => {
-                    source.below_top(cut);
+                EntryContent::Text(content) => {
+                    source.strip_top(cut);
                     entries.push(Entry { source, length, crc32, sha256, content });
                 }
-                Found::Archive(mut contents) => {
-                    let deeper = std::mem::take(&mut contents.within);
-                    let way = |inner: Within<T>| Within { path: format!("{below}/{}", inner.path), ..inner };
-                    within.push(Within { path: below.to_owned(), contents });
+                EntryContent::Archive(mut contents) => {
+                    let deeper = std::mem::take(&mut contents.nested);
+                    let way = |inner: NestedArchive<T>| NestedArchive { path: format!("{below}/{}", inner.path), ..inner };
+                    within.push(NestedArchive { path: below.to_owned(), contents });
                     within.extend(deeper.into_iter().map(way));
                 }
             }
         }
         // The limit on notes applies to all nested archives together.
-        let mut room = MOST_UNREAD.saturating_sub(self.unread.len());
-        for Within { contents, .. } in &mut within {
-            self.unread_more += contents.unread.len().saturating_sub(room) as u64;
+        let mut room = MAX_UNREAD_NOTES.saturating_sub(self.unread.len());
+        for NestedArchive { contents, .. } in &mut within {
+            self.omitted_notes += contents.unread.len().saturating_sub(room) as u64;
             contents.unread.truncate(room);
             room -= contents.unread.len();
         }
         within.sort_by(|a, b| a.path.cmp(&b.path));
         entries.sort_by(|a, b| a.source.path().cmp(b.source.path()).then(a.crc32.cmp(&b.crc32)));
         self.unread.sort();
-        if self.unread_more > 0 {
-            self.unread.push(Unread::cut("", format!("{} more entries were not read", self.unread_more)));
+        if self.omitted_notes > 0 {
+            self.unread.push(Unread::cut("", format!("{} more entries were not read", self.omitted_notes)));
         }
-        let digest = Digest::of_entries(entries.iter().map(|e| (e.source.path(), e.length, Sum::Crc32(e.crc32))));
-        Contents { entries, unread: self.unread, digest, lone, within }
+        let digest = Digest::of_entries(entries.iter().map(|e| (e.source.path(), e.length, Checksum::Crc32(e.crc32))));
+        Contents { entries, unread: self.unread, digest, is_single_file, nested: within }
     }
 }
 
 /// Truncates a path to at most `bytes` bytes, at a character boundary.
-fn cut(path: &str, bytes: usize) -> &str {
+fn truncate_path(path: &str, bytes: usize) -> &str {
     let end = (0..=bytes.min(path.len())).rev().find(|at| path.is_char_boundary(*at));
     path.get(..end.unwrap_or_default()).unwrap_or_default()
 }

@@ -1,6 +1,6 @@
 //! Published etcd defects: the affected releases, preconditions, log texts, effect and remedy of each.
 
-use super::table::{self, Mistake, Place, Row};
+use super::table::{self, Place, Row, TableError};
 
 /// Major, minor and patch.
 pub type Release = [u8; 3];
@@ -145,7 +145,7 @@ pub struct Defect {
     /// The state that reveals the defect, together with its preconditions, when it has no log text.
     pub state: Option<State>,
     /// The sign that matches how users describe the defect, such as `[removed-return]`.
-    pub told: Option<Box<str>>,
+    pub reported_sign: Option<Box<str>>,
     /// The effect, in a sentence or two.
     pub harm: Box<str>,
     /// The remedy.
@@ -155,38 +155,38 @@ pub struct Defect {
 }
 
 /// A text that a defect prints, and whether the text is unique to it.
-pub(crate) struct Said<'t> {
+pub(crate) struct DefectText<'t> {
     pub(crate) text: &'t str,
-    pub(crate) is_its_own: bool,
+    pub(crate) is_unique: bool,
 }
 
 /// A parsed row of a defect table, with its location.
-pub(crate) struct Read<'t> {
+pub(crate) struct DefectRow<'t> {
     pub(crate) defect: Defect,
-    pub(crate) said: Vec<Said<'t>>,
+    pub(crate) texts: Vec<DefectText<'t>>,
     pub(crate) place: Place<'t>,
 }
 
 impl Defect {
     /// Whether `release` has the defect: it is at or after the first affected release of its series, and before the fix.
-    pub fn is_in(&self, release: Release) -> bool {
-        let since = self.since.iter().find(|since| is_of(**since, release));
+    pub fn affects(&self, release: Release) -> bool {
+        let since = self.since.iter().find(|since| is_same_series(**since, release));
         since.is_some_and(|since| release >= *since) && self.fixed_in(release).is_none_or(|fixed| release < fixed)
     }
 
     /// Returns the first fixed release in the series of `release`.
     pub fn fixed_in(&self, release: Release) -> Option<Release> {
-        self.fixed.iter().copied().find(|fixed| is_of(*fixed, release))
+        self.fixed.iter().copied().find(|fixed| is_same_series(*fixed, release))
     }
 
     /// Whether any release in the series of `release` has the defect.
-    pub fn is_of_series(&self, release: Release) -> bool {
-        self.since.iter().any(|since| is_of(*since, release))
+    pub fn affects_series(&self, release: Release) -> bool {
+        self.since.iter().any(|since| is_same_series(*since, release))
     }
 
     /// Whether the series of `release` is newer than every affected series.
     pub fn is_before(&self, release: Release) -> bool {
-        !self.is_of_series(release) && self.since.iter().all(|since| *since < release)
+        !self.affects_series(release) && self.since.iter().all(|since| *since < release)
     }
 
     /// Returns the first fixed release of each series.
@@ -195,7 +195,7 @@ impl Defect {
     }
 }
 
-fn is_of(a: Release, b: Release) -> bool {
+fn is_same_series(a: Release, b: Release) -> bool {
     a.iter().take(2).eq(b.iter().take(2))
 }
 
@@ -213,29 +213,29 @@ pub(crate) fn is_table(text: &str) -> bool {
 }
 
 /// Parses the rows of a defect table that has the given columns.
-pub(crate) fn read<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> Result<Vec<Read<'t>>, Mistake> {
+pub(crate) fn read<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> Result<Vec<DefectRow<'t>>, TableError> {
     table::rows(file, text, columns).map(|row| defect(&row?)).collect()
 }
 
-fn defect<'t>(row: &Row<'t>) -> Result<Read<'t>, Mistake> {
+fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
     let place = row.place;
-    let known = |name: &str| match row.get(name).trim() {
+    let required = |name: &str| match row.get(name).trim() {
         "" => Err(place.mistake(format!("the column `{name}` is empty"))),
         value => Ok(value),
     };
     let releases = |name: &str| {
         let words = row.get(name).split(',').map(str::trim).filter(|word| !word.is_empty());
         let read = |word: &str| release(word).ok_or_else(|| place.mistake(format!("`{word}` is no release such as 3.5.1")));
-        words.map(read).collect::<Result<Vec<Release>, Mistake>>()
+        words.map(read).collect::<Result<Vec<Release>, TableError>>()
     };
     let (since, fixed) = (releases("since")?, releases("fixed")?);
     if since.is_empty() {
         return Err(place.mistake("the column `since` is empty"));
     }
-    if let Some(wrong) = since.iter().find(|since| fixed.iter().any(|fixed| is_of(*fixed, **since) && fixed <= *since)) {
-        return Err(place.mistake(format!("it is mended in {} or before, where it begins", written(*wrong))));
+    if let Some(wrong) = since.iter().find(|since| fixed.iter().any(|fixed| is_same_series(*fixed, **since) && fixed <= *since)) {
+        return Err(place.mistake(format!("it is mended in {} or before, where it begins", format_release(*wrong))));
     }
-    let harms = one_of(HARMS, known("kind")?, "kind", place)?;
+    let harms = one_of(HARMS, required("kind")?, "kind", place)?;
     let need = |word: &str| match word.strip_prefix("flag:") {
         Some(flag) => Ok(Need::Flag(flag.trim_start_matches('-').into())),
         None => one_of(NEEDS, word, "need", place),
@@ -250,24 +250,24 @@ fn defect<'t>(row: &Row<'t>) -> Result<Read<'t>, Mistake> {
             } else if let Some(sign) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
                 told = Some(sign.into());
             } else {
-                said.push(Said { text, is_its_own });
+                said.push(DefectText { text, is_unique: is_its_own });
             }
         }
     }
-    let (id, harm, cure) = (known("id")?.into(), known("harm")?.into(), known("cure")?.into());
+    let (id, harm, cure) = (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
     let source = row.get("source").into();
-    let defect = Defect { id, since, fixed, harms, needs, state, told, harm, cure, source };
-    Ok(Read { defect, said, place })
+    let defect = Defect { id, since, fixed, harms, needs, state, reported_sign: told, harm, cure, source };
+    Ok(DefectRow { defect, texts: said, place })
 }
 
-fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>) -> Result<T, Mistake> {
+fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>) -> Result<T, TableError> {
     let found = all.iter().find(|(name, _)| *name == word).map(|(_, value)| value.clone());
     let names = || all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
     found.ok_or_else(|| place.mistake(format!("the {what} `{word}` is none of {}", names())))
 }
 
 /// Formats a release as in `3.5.1`.
-pub fn written(release: Release) -> String {
+pub fn format_release(release: Release) -> String {
     let [major, minor, patch] = release;
     format!("{major}.{minor}.{patch}")
 }
@@ -295,16 +295,16 @@ mod tests {
     }
 
     #[test]
-    fn a_release_has_a_defect_from_its_first_to_before_its_mended_one() {
+    fn a_defect_affects_releases_from_its_first_until_its_fix() {
         let defect = one("a\t3.4.20,3.5.5\t3.5.6\tstart\t\t\t\tIt fails.\tUpgrade.").unwrap();
-        let has = |text| defect.is_in(release(text).unwrap());
+        let has = |text| defect.affects(release(text).unwrap());
         assert!(has("3.5.5") && has("3.4.45") && has("v3.4.20-k3s1"));
         assert!(!has("3.5.6") && !has("3.5.4") && !has("3.4.19") && !has("3.6.0"));
         assert_eq!([release("3.5"), release(""), release("new")], [None; 3]);
     }
 
     #[test]
-    fn a_mistake_is_told_with_its_line() {
+    fn an_error_is_reported_with_its_line_number() {
         for (row, what) in [
             ("a\t3.5\t\tstart\t\t\t\tx\ty", "`3.5` is no release such as 3.5.1"),
             ("a\t3.5.1\t3.5.1\tstart\t\t\t\tx\ty", "it is mended in 3.5.1 or before, where it begins"),

@@ -2,7 +2,7 @@
 
 /// A flag that etcd no longer accepts.
 #[derive(Debug)]
-pub struct Gone {
+pub struct RemovedFlag {
     /// The flag's name. A trailing `*` matches any suffix.
     flag: &'static str,
     /// The rejected value, if the flag is rejected only with that value.
@@ -15,78 +15,78 @@ pub struct Gone {
     only_if_true: bool,
 }
 
-const fn gone(flag: &'static str, since: (u64, u64), instead: &'static str) -> Gone {
-    Gone { flag, value: None, since, instead: if instead.is_empty() { None } else { Some(instead) }, only_if_true: false }
+const fn removed(flag: &'static str, since: (u64, u64), instead: &'static str) -> RemovedFlag {
+    RemovedFlag { flag, value: None, since, instead: if instead.is_empty() { None } else { Some(instead) }, only_if_true: false }
 }
 
-const fn with(flag: &'static str, value: &'static str, since: (u64, u64), instead: &'static str) -> Gone {
-    Gone { value: Some(value), ..gone(flag, since, instead) }
+const fn removed_value(flag: &'static str, value: &'static str, since: (u64, u64), instead: &'static str) -> RemovedFlag {
+    RemovedFlag { value: Some(value), ..removed(flag, since, instead) }
 }
 
 /// The replacements for the v2 API proxy.
 const PROXIES: &str = "etcd grpc-proxy or etcd gateway";
 
 /// Taken from the flag sets of 3.3.27, 3.4.45, 3.5.33, 3.6.14 and 3.7.1. The first matching row applies.
-const GONE: &[Gone] = &[
-    gone("ca-file", (3, 4), "--trusted-ca-file"),
-    gone("peer-ca-file", (3, 4), "--peer-trusted-ca-file"),
-    Gone { only_if_true: true, ..gone("debug", (3, 5), "--log-level=debug") },
-    gone("log-output", (3, 5), "--log-outputs"),
-    gone("log-package-levels", (3, 5), "--log-level"),
-    with("logger", "capnslog", (3, 5), "--logger=zap"),
+const REMOVED_FLAGS: &[RemovedFlag] = &[
+    removed("ca-file", (3, 4), "--trusted-ca-file"),
+    removed("peer-ca-file", (3, 4), "--peer-trusted-ca-file"),
+    RemovedFlag { only_if_true: true, ..removed("debug", (3, 5), "--log-level=debug") },
+    removed("log-output", (3, 5), "--log-outputs"),
+    removed("log-package-levels", (3, 5), "--log-level"),
+    removed_value("logger", "capnslog", (3, 5), "--logger=zap"),
     // 3.5 renamed this flag and 3.4 rejects the new name, so before the upgrade it can only be removed.
-    gone("experimental-backend-bbolt-freelist-type", (3, 5), ""),
-    gone("next-cluster-version-compatible", (3, 5), ""),
-    gone("enable-v2", (3, 6), ""),
-    gone("experimental-enable-v2v3", (3, 6), ""),
-    with("v2-deprecation", "not-yet", (3, 6), ""),
-    with("discovery-fallback", "proxy", (3, 6), "--discovery-fallback=exit"),
+    removed("experimental-backend-bbolt-freelist-type", (3, 5), ""),
+    removed("next-cluster-version-compatible", (3, 5), ""),
+    removed("enable-v2", (3, 6), ""),
+    removed("experimental-enable-v2v3", (3, 6), ""),
+    removed_value("v2-deprecation", "not-yet", (3, 6), ""),
+    removed_value("discovery-fallback", "proxy", (3, 6), "--discovery-fallback=exit"),
     // `--proxy=off`, which was also set on ordinary members, needs no replacement.
-    with("proxy", "on", (3, 6), PROXIES),
-    with("proxy", "readonly", (3, 6), PROXIES),
-    gone("proxy", (3, 6), ""),
-    gone("proxy-*", (3, 6), ""),
-    gone("discovery", (3, 7), "--discovery-token and --discovery-endpoints"),
-    gone("discovery-proxy", (3, 7), "--discovery-token and --discovery-endpoints"),
-    gone("experimental-compact-hash-check-enabled", (3, 7), "--feature-gates=CompactHashCheck={}"),
-    gone("experimental-initial-corrupt-check", (3, 7), "--feature-gates=InitialCorruptCheck={}"),
-    gone("experimental-enable-lease-checkpoint", (3, 7), "--feature-gates=LeaseCheckpoint={}"),
-    gone("experimental-enable-lease-checkpoint-persist", (3, 7), "--feature-gates=LeaseCheckpointPersist={}"),
-    gone("experimental-stop-grpc-service-on-defrag", (3, 7), "--feature-gates=StopGRPCServiceOnDefrag={}"),
-    gone("experimental-txn-mode-write-with-shared-buffer", (3, 7), "--feature-gates=TxnModeWriteWithSharedBuffer={}"),
-    gone("experimental-enable-distributed-tracing", (3, 7), "--enable-distributed-tracing={}"),
-    gone("experimental-memory-mlock", (3, 7), "--memory-mlock={}"),
-    gone("experimental-peer-skip-client-san-verification", (3, 7), "--peer-skip-client-san-verification={}"),
-    gone("experimental-*", (3, 7), "--*"),
+    removed_value("proxy", "on", (3, 6), PROXIES),
+    removed_value("proxy", "readonly", (3, 6), PROXIES),
+    removed("proxy", (3, 6), ""),
+    removed("proxy-*", (3, 6), ""),
+    removed("discovery", (3, 7), "--discovery-token and --discovery-endpoints"),
+    removed("discovery-proxy", (3, 7), "--discovery-token and --discovery-endpoints"),
+    removed("experimental-compact-hash-check-enabled", (3, 7), "--feature-gates=CompactHashCheck={}"),
+    removed("experimental-initial-corrupt-check", (3, 7), "--feature-gates=InitialCorruptCheck={}"),
+    removed("experimental-enable-lease-checkpoint", (3, 7), "--feature-gates=LeaseCheckpoint={}"),
+    removed("experimental-enable-lease-checkpoint-persist", (3, 7), "--feature-gates=LeaseCheckpointPersist={}"),
+    removed("experimental-stop-grpc-service-on-defrag", (3, 7), "--feature-gates=StopGRPCServiceOnDefrag={}"),
+    removed("experimental-txn-mode-write-with-shared-buffer", (3, 7), "--feature-gates=TxnModeWriteWithSharedBuffer={}"),
+    removed("experimental-enable-distributed-tracing", (3, 7), "--enable-distributed-tracing={}"),
+    removed("experimental-memory-mlock", (3, 7), "--memory-mlock={}"),
+    removed("experimental-peer-skip-client-san-verification", (3, 7), "--peer-skip-client-san-verification={}"),
+    removed("experimental-*", (3, 7), "--*"),
 ];
 
-impl Gone {
+impl RemovedFlag {
     /// Finds the row for a flag, given its name without dashes and its value.
     pub fn find(name: &str, value: Option<&str>) -> Option<&'static Self> {
-        GONE.iter().find(|gone| gone.rest(name).is_some() && (gone.value.is_none() || gone.value == value))
+        REMOVED_FLAGS.iter().find(|gone| gone.matched_suffix(name).is_some() && (gone.value.is_none() || gone.value == value))
     }
 
     /// Finds the row for a flag that etcd rejects in `line`. If only the value is rejected, the line quotes it.
     pub fn find_in(name: &str, line: &str) -> Option<&'static Self> {
         let is_quoted =
             |value: &str| [format!("\"{value}\""), format!("\\\"{value}\\\"")].iter().any(|quoted| line.contains(quoted));
-        GONE.iter().find(|gone| gone.rest(name).is_some() && gone.value.is_none_or(is_quoted))
+        REMOVED_FLAGS.iter().find(|gone| gone.matched_suffix(name).is_some() && gone.value.is_none_or(is_quoted))
     }
 
     /// Formats the flag, including the value if only that value is rejected.
-    pub fn written(&self, name: &str) -> String {
+    pub fn format_flag(&self, name: &str) -> String {
         self.value.map_or_else(|| format!("--{name}"), |value| format!("--{name}={value}"))
     }
 
     /// The replacement for the flag of that name. A boolean flag keeps its value, `is_true`; an unknown value becomes a placeholder.
-    pub fn instead(&self, name: &str, is_true: Option<bool>) -> Option<String> {
+    pub fn replacement(&self, name: &str, is_true: Option<bool>) -> Option<String> {
         let instead = self.instead.filter(|_| !(self.only_if_true && is_true == Some(false)))?;
         let value = is_true.map_or_else(|| "<OLD_VALUE>".to_owned(), |is_true| is_true.to_string());
-        Some(instead.replace("{}", &value).replace('*', self.rest(name).unwrap_or_default()))
+        Some(instead.replace("{}", &value).replace('*', self.matched_suffix(name).unwrap_or_default()))
     }
 
     /// Returns the suffix of `name` that the row's `*` matches, or `None` if the row is for another flag.
-    fn rest<'n>(&self, name: &'n str) -> Option<&'n str> {
+    fn matched_suffix<'n>(&self, name: &'n str) -> Option<&'n str> {
         match self.flag.strip_suffix('*') {
             Some(start) => name.strip_prefix(start),
             None => (self.flag == name).then_some(""),
@@ -104,7 +104,7 @@ pub fn boolean(value: Option<&str>) -> Option<bool> {
 }
 
 /// Flags by the series that added them, from the flag sets of 2.0.13 to 3.6.14. Only flags common in unit files are listed.
-const NEW: &[((u64, u64), &[&str])] = &[
+const ADDED_FLAGS: &[((u64, u64), &[&str])] = &[
     (
         (2, 0),
         &[
@@ -131,8 +131,8 @@ const NEW: &[((u64, u64), &[&str])] = &[
 ];
 
 /// Returns the first series that has `flag`.
-pub fn first_with(flag: &str) -> Option<String> {
-    let ((major, minor), _) = NEW.iter().find(|(_, flags)| flags.contains(&flag))?;
+pub fn first_series_with(flag: &str) -> Option<String> {
+    let ((major, minor), _) = ADDED_FLAGS.iter().find(|(_, flags)| flags.contains(&flag))?;
     Some(format!("{major}.{minor}"))
 }
 
@@ -141,9 +141,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_that_alone_is_refused_is_known_by_its_quotation() {
-        let written =
-            |line: &str, name: &str| Gone::find_in(name, line).map(|gone| (gone.written(name), gone.instead(name, None)));
+    fn a_rejected_value_is_recognized_when_the_line_quotes_it() {
+        let written = |line: &str, name: &str| {
+            RemovedFlag::find_in(name, line).map(|gone| (gone.format_flag(name), gone.replacement(name, None)))
+        };
         let not_yet = r#"invalid value "not-yet" for flag -v2-deprecation: invalid value "not-yet""#;
         assert_eq!(written(not_yet, "v2-deprecation"), Some(("--v2-deprecation=not-yet".to_owned(), None)));
         assert_eq!(written(r#"invalid value "nought" for flag -v2-deprecation"#, "v2-deprecation"), None);

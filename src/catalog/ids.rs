@@ -34,7 +34,7 @@ pub mod msg {
 
 /// A constant for each sign of `signs.toml`: `sign::MEMBER_SERVES` for `[member-serves]`.
 pub mod sign {
-    use crate::catalog::SignAt;
+    use crate::catalog::SignId;
 
     include!(concat!(env!("OUT_DIR"), "/sign_ids.rs"));
 }

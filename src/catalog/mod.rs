@@ -8,15 +8,15 @@ pub(crate) mod signs;
 mod subject;
 pub(crate) mod table;
 
-pub use defects::{Defect, Event, Harm, Need, Release, State, release, written};
-pub use flags::{Gone, boolean, first_with};
+pub use defects::{Defect, Event, Harm, Need, Release, State, format_release, release};
+pub use flags::{RemovedFlag, boolean, first_series_with};
 pub use ids::{MessageId, msg, sign};
 pub use signs::{
-    SignAt,
+    SignId,
     definition::Kind,
-    index::TextAt,
-    normalize::plain,
-    pattern::{Degree, Text},
+    index::TextId,
+    normalize::normalize_line,
+    pattern::{Strength, Text},
 };
-pub use subject::{HANDSHAKE, REJECTS, is_of_etcd};
-pub use table::Mistake;
+pub use subject::{HANDSHAKE, REJECTS, is_about_etcd};
+pub use table::TableError;

@@ -7,15 +7,15 @@ pub const HANDSHAKE: &str = "transport: authentication handshake failed";
 pub const REJECTS: &str = "rejected connection from";
 
 /// Whether a normalized line mentions etcd, or a program that stores its data in etcd.
-pub fn is_of_etcd(line: &str) -> bool {
+pub fn is_about_etcd(line: &str) -> bool {
     const NAMES: [&str; 12] =
         ["etcd", ":2379", ":2380", ":4001", ":7001", "/registry/", "raft", "k3s", "rke2", "k0s", HANDSHAKE, REJECTS];
-    let words = behind_host(line).unwrap_or(line);
+    let words = after_host_name(line).unwrap_or(line);
     NAMES.iter().any(|name| words.contains(name))
 }
 
 /// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and `k3s-server` whichever program logs.
-fn behind_host(line: &str) -> Option<&str> {
+fn after_host_name(line: &str) -> Option<&str> {
     let mut words = line.splitn(5, ' ');
     // `aug 28 09:36:01` or `2026-08-28t09:36:01+0000`
     let time = words.by_ref().take(3).find(|word| word.matches(':').count() >= 2)?;
@@ -27,7 +27,7 @@ fn behind_host(line: &str) -> Option<&str> {
 }
 
 #[test]
-fn the_name_of_a_host_makes_no_line_one_about_etcd() {
+fn a_host_name_does_not_make_a_line_about_etcd() {
     for (line, is_it) in [
         ("aug 28 09:36:01 etcd-1 shop[78]: open /etc/shop/key.pem: permission denied", false),
         ("2026-08-28t09:36:01+0000 k3s-1 kernel: out of memory: killed process 7 (java)", false),
@@ -35,6 +35,6 @@ fn the_name_of_a_host_makes_no_line_one_about_etcd() {
         ("aug 28 09:36:01 etcd-1 shop[78]: dial tcp 10.0.0.1:2379: connection refused", true),
         ("2026/08/28 09:36:01 etcd is gone", true),
     ] {
-        assert_eq!(is_of_etcd(line), is_it, "{line}");
+        assert_eq!(is_about_etcd(line), is_it, "{line}");
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 
 /// An error in a table, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Mistake {
+pub struct TableError {
     /// The file.
     pub file: String,
     /// The line number, starting at 1.
@@ -13,13 +13,13 @@ pub struct Mistake {
     pub what: String,
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for TableError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}: {}", self.file, self.line, self.what)
     }
 }
 
-impl std::error::Error for Mistake {}
+impl std::error::Error for TableError {}
 
 /// A location in a table file.
 #[derive(Clone, Copy, Debug)]
@@ -29,8 +29,8 @@ pub(crate) struct Place<'t> {
 }
 
 impl Place<'_> {
-    pub(crate) fn mistake(self, what: impl Into<String>) -> Mistake {
-        Mistake { file: self.file.to_owned(), line: self.line, what: what.into() }
+    pub(crate) fn mistake(self, what: impl Into<String>) -> TableError {
+        TableError { file: self.file.to_owned(), line: self.line, what: what.into() }
     }
 }
 
@@ -61,7 +61,11 @@ pub(crate) fn is_row(line: &str) -> bool {
 }
 
 /// Returns the rows below the header, skipping blank lines and `#` comments.
-pub(crate) fn rows<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> impl Iterator<Item = Result<Row<'t>, Mistake>> {
+pub(crate) fn rows<'t>(
+    file: &'t str,
+    text: &'t str,
+    columns: &'t [&'t str],
+) -> impl Iterator<Item = Result<Row<'t>, TableError>> {
     let lines = (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).skip(1);
     lines.map(move |(line, text)| {
         let (place, cells) = (Place { file, line }, text.split('\t').collect::<Vec<_>>());
@@ -110,7 +114,7 @@ pub(crate) struct Entry<'t> {
 }
 
 /// Returns all entries. Each section starts with an entry that has no key.
-pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = Result<Entry<'t>, Mistake>> {
+pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = Result<Entry<'t>, TableError>> {
     let mut section = "";
     (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).map(move |(line, text)| {
         let place = Place { file, line };

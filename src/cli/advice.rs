@@ -12,13 +12,13 @@ use crate::{
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Advice {
     /// The advice, as a sentence.
-    pub says: String,
+    pub text: String,
     /// Commands that carry out the advice.
     pub commands: Vec<String>,
 }
 
 /// Error texts for a missing or wrong etcd user name.
-const LOGIN: &[&str] = &[
+const LOGIN_ERRORS: &[&str] = &[
     "user name is empty",
     "user name not found",
     "auth: user not found",
@@ -33,7 +33,7 @@ const LOGIN: &[&str] = &[
 const WRONG_LOGIN: &str = "authentication failed, invalid user ID or password";
 
 /// Returns the advice for the rows of a manifest, most useful first.
-pub(super) fn of(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
+pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     let asked_by_ssh: BTreeSet<&str> = rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
     let missing: Vec<&Row> = rows.iter().filter(|row| !row.is_obtained()).collect();
     let mut all = Vec::new();
@@ -41,38 +41,38 @@ pub(super) fn of(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     if !unreached.is_empty() {
         // Take the host as the user typed it: in the ssh command it follows `--`.
         let host = |row: &&Row| {
-            let behind = |sign: &str| row.argv.iter().skip_while(|word| *word != sign).nth(1);
-            let port = behind("-p").map(|port| format!("-p {port} ")).unwrap_or_default();
-            behind("--").map(|host| format!("ssh {port}{host} true"))
+            let value_after = |flag: &str| row.argv.iter().skip_while(|word| *word != flag).nth(1);
+            let port = value_after("-p").map(|port| format!("-p {port} ")).unwrap_or_default();
+            value_after("--").map(|host| format!("ssh {port}{host} true"))
         };
-        all.push(Advice { says: words.unreached.to_owned(), commands: unreached.iter().filter_map(host).collect() });
+        all.push(Advice { text: words.unreached.to_owned(), commands: unreached.iter().filter_map(host).collect() });
     }
     if missing.iter().any(|row| wants_login(row)) {
         let is_wrong = missing.iter().any(|row| row.why.as_deref().is_some_and(|why| why.contains(WRONG_LOGIN)));
-        let says = if is_wrong { words.wrong_login } else { words.wants_login };
-        all.push(Advice { says: says.to_owned(), commands: Vec::new() });
+        let sentence = if is_wrong { words.wrong_login } else { words.wants_login };
+        all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
     let denied = || missing.iter().copied().filter(|row| row.state == Some(RowState::Denied) && !wants_login(row));
     let without_sudo = |node: &&str| {
-        let mut own = rows.iter().filter(|row| row.kind == "ssh" && node_of(row) == *node);
-        own.any(|row| row.why.as_deref().is_some_and(|why| why.contains(WITHOUT_SUDO)))
+        let mut ssh_rows = rows.iter().filter(|row| row.kind == "ssh" && node_of(row) == *node);
+        ssh_rows.any(|row| row.why.as_deref().is_some_and(|why| why.contains(WITHOUT_SUDO)))
     };
     let nodes = denied().map(node_of).filter(|node| asked_by_ssh.contains(node));
     let (no_sudo, no_rights): (BTreeSet<&str>, BTreeSet<&str>) = nodes.partition(without_sudo);
     for (nodes, sentence) in [(no_rights, words.rights_there), (no_sudo, words.no_sudo)] {
         if !nodes.is_empty() {
             let nodes = nodes.into_iter().collect::<Vec<_>>().join(", ");
-            all.push(Advice { says: fill(sentence, &Values::from([("nodes", nodes)])), commands: Vec::new() });
+            all.push(Advice { text: fill(sentence, &Values::from([("nodes", nodes)])), commands: Vec::new() });
         }
     }
-    let commands = with_rights(denied().filter(|row| !asked_by_ssh.contains(node_of(row))));
+    let commands = sudo_commands(denied().filter(|row| !asked_by_ssh.contains(node_of(row))));
     if !commands.is_empty() {
-        all.push(Advice { says: words.rights.to_owned(), commands });
-        all.push(Advice { says: words.rights_after.to_owned(), commands: Vec::new() });
+        all.push(Advice { text: words.rights.to_owned(), commands });
+        all.push(Advice { text: words.rights_after.to_owned(), commands: Vec::new() });
     }
     if asked_by_ssh.is_empty() && rows.iter().any(|row| row.bytes.is_some()) && !rows.iter().any(is_log) {
-        let says = if has_no_data(rows) { words.no_etcd } else { words.no_log };
-        all.push(Advice { says: says.to_owned(), commands: Vec::new() });
+        let sentence = if has_no_data(rows) { words.no_etcd } else { words.no_log };
+        all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
     all
 }
@@ -84,7 +84,7 @@ fn has_no_data(rows: &[Row]) -> bool {
 }
 
 fn wants_login(row: &Row) -> bool {
-    row.why.as_deref().is_some_and(|why| LOGIN.iter().any(|words| why.contains(words)))
+    row.why.as_deref().is_some_and(|why| LOGIN_ERRORS.iter().any(|words| why.contains(words)))
 }
 
 fn node_of(row: &Row) -> &str {
@@ -94,22 +94,22 @@ fn node_of(row: &Row) -> &str {
 /// Whether a row contains lines of etcd's own log, or is such a log that was denied or withheld.
 fn is_log(row: &Row) -> bool {
     let name = row.path.splitn(3, '/').nth(2).unwrap_or_default();
-    let is_of_others =
+    let is_other_program =
         ["journal/kernel", "journal/kube", "journal/rke2", "logs/kube"].iter().any(|other| name.starts_with(other));
     let has_lines = row.bytes.is_some() && !matches!(row.state, Some(RowState::Empty | RowState::NotFound | RowState::Skipped));
     let is_kept_back = matches!(row.state, Some(RowState::Denied | RowState::Withheld));
-    matches!(row.kind.as_str(), "journal" | "log") && !is_of_others && (has_lines || is_kept_back)
+    matches!(row.kind.as_str(), "journal" | "log") && !is_other_program && (has_lines || is_kept_back)
 }
 
 /// Returns the commands of the denied rows with `sudo` in front, without duplicates. An administrator is asked to run nothing else.
-fn with_rights<'r>(denied: impl Iterator<Item = &'r Row>) -> Vec<String> {
+fn sudo_commands<'r>(denied: impl Iterator<Item = &'r Row>) -> Vec<String> {
     let mut commands: Vec<String> = Vec::new();
     for row in denied {
         let command = if row.argv.is_empty() {
             let show = if row.reads.iter().any(|file| file.ends_with(".gz")) { "zcat -f" } else { "cat" };
             format!("sudo {show} {}", row.reads.join(" "))
         } else {
-            format!("sudo {}", row.typed())
+            format!("sudo {}", row.command_line())
         };
         if !commands.contains(&command) {
             commands.push(command);
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn for_what_was_denied_the_same_commands_are_named_once_with_sudo() {
+    fn denied_commands_are_listed_once_with_sudo() {
         let journal = ["journalctl", "-u", "etcd", "--since=24 hours ago"];
         let files = Row {
             reads: ["/var/log/messages-1.gz", "/var/log/messages"].map(str::to_owned).to_vec(),
@@ -148,7 +148,7 @@ mod tests {
             row("a/http/health.json", RowState::Failed, &["curl", "http://127.0.0.1:2379/health"], ""),
             files,
         ];
-        let commands = of(&rows, &EN.collect).remove(0).commands;
+        let commands = for_rows(&rows, &EN.collect).remove(0).commands;
         assert_eq!(
             commands,
             ["sudo journalctl -u etcd '--since=24 hours ago'", "sudo zcat -f /var/log/messages-1.gz /var/log/messages"]
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn hosts_that_were_not_reached_and_logins_without_rights_have_advice_of_their_own() {
+    fn unreachable_hosts_and_missing_permissions_get_separate_advice() {
         let lost =
             row("db-2/ssh", RowState::Failed, &["ssh", "-T", "--", "ops@db-2", "sh -s"], "ended with 255: Permission denied");
         let rows = [
@@ -165,33 +165,33 @@ mod tests {
             row("db-3/host/data-dir.txt", RowState::Denied, &["ls", "/var/lib/etcd"], "Permission denied"),
             row("db-3/etcdctl/member-list.json", RowState::Failed, &["etcdctl"], "Error: etcdserver: user name is empty"),
         ];
-        let all = of(&rows, &EN.collect);
+        let all = for_rows(&rows, &EN.collect);
         assert_eq!(all[0].commands, ["ssh ops@db-2 true"]);
-        assert!(all[1].says.contains("--password-file"), "{all:?}");
-        assert!(all[2].says.contains("--ssh-sudo") && all[2].says.contains("db-3") && all[2].commands.is_empty(), "{all:?}");
+        assert!(all[1].text.contains("--password-file"), "{all:?}");
+        assert!(all[2].text.contains("--ssh-sudo") && all[2].text.contains("db-3") && all[2].commands.is_empty(), "{all:?}");
         assert_eq!(all.len(), 3, "{all:?}");
     }
 
     #[test]
-    fn who_gave_a_wrong_password_is_not_told_to_give_one() {
+    fn a_wrong_password_is_not_reported_as_a_missing_one() {
         let why = "ended with 2: Error: etcdserver: authentication failed, invalid user ID or password";
-        let all = of(&[row("db-1/etcdctl/endpoint-status.json", RowState::Failed, &["etcdctl"], why)], &EN.collect);
-        assert_eq!(all[0].says, EN.collect.wrong_login);
+        let all = for_rows(&[row("db-1/etcdctl/endpoint-status.json", RowState::Failed, &["etcdctl"], why)], &EN.collect);
+        assert_eq!(all[0].text, EN.collect.wrong_login);
     }
 
     #[test]
-    fn who_asked_for_sudo_in_vain_is_not_told_to_ask_for_it() {
+    fn ssh_sudo_is_not_suggested_after_sudo_failed() {
         let rows = [
             row("db-3/ssh", RowState::Collected, &["ssh", "--", "db-3", "sh -s"], WITHOUT_SUDO),
             row("db-3/host/data-dir.txt", RowState::Denied, &["ls", "/var/lib/etcd"], "Permission denied"),
         ];
-        let all = of(&rows, &EN.collect);
-        assert!(all.len() == 1 && !all[0].says.contains("--ssh-sudo") && all[0].says.contains("root@"), "{all:?}");
+        let all = for_rows(&rows, &EN.collect);
+        assert!(all.len() == 1 && !all[0].text.contains("--ssh-sudo") && all[0].text.contains("root@"), "{all:?}");
     }
 
     #[test]
     fn the_command_for_a_host_has_its_port() {
         let lost = row("db-2/ssh", RowState::Failed, &["ssh", "-T", "-p", "2222", "--", "db-2", "sh -s"], "");
-        assert_eq!(of(&[Row { exit_code: Some(255), ..lost }], &EN.collect)[0].commands, ["ssh -p 2222 db-2 true"]);
+        assert_eq!(for_rows(&[Row { exit_code: Some(255), ..lost }], &EN.collect)[0].commands, ["ssh -p 2222 db-2 true"]);
     }
 }

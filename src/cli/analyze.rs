@@ -14,7 +14,7 @@ use crate::{
     diagnosis::{Confidence, Diagnosis, Readiness, Severity},
     heuristics::Knowledge,
     render,
-    text::shown,
+    text::escape_path,
     upgrade::{self, Release},
     words::{EN, Words},
 };
@@ -86,20 +86,20 @@ pub(super) enum FailOn {
 impl FailOn {
     /// Whether the diagnosis has an active finding at or above this severity.
     pub(super) fn is_met(self, diagnosis: &Diagnosis) -> bool {
-        let least = match self {
+        let min_severity = match self {
             FailOn::Info => Severity::Info,
             FailOn::Warning => Severity::Warning,
             FailOn::Critical => Severity::Critical,
             FailOn::Never => return false,
         };
-        diagnosis.has_active(least)
+        diagnosis.has_active(min_severity)
     }
 }
 
 /// Parses a minor release for which upgrade checks exist.
 fn release(text: &str) -> Result<Release, String> {
     let is_known = |release: &Release| upgrade::is_known(*release);
-    Release::read(text).filter(is_known).ok_or_else(|| format!("known are {}", upgrade::known()))
+    Release::read(text).filter(is_known).ok_or_else(|| format!("known are {}", upgrade::known_series()))
 }
 
 pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
@@ -110,22 +110,22 @@ pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
 #[expect(clippy::disallowed_methods, reason = "a table that the site keeps is no evidence")]
 fn knowledge(file: Option<&Path>) -> Result<Arc<Knowledge>, String> {
     let Some(file) = file else { return Ok(Knowledge::built_in()) };
-    let name = shown(file);
+    let name = escape_path(file);
     let table = std::fs::read_to_string(file).map_err(|error| format!("cannot read {name}: {error}"))?;
-    let known = Knowledge::built_in().with(&name, &table).map_err(|mistake| mistake.to_string())?;
+    let known = Knowledge::built_in().with(&name, &table).map_err(|error| error.to_string())?;
     Ok(Arc::new(known))
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     let inputs = inputs(&arguments.inputs);
     if inputs.iter().filter(|input| matches!(input, Input::Stdin)).count() > 1 {
-        return Err(output.refuse("standard input (-) can be used only once"));
+        return Err(output.usage_error("standard input (-) can be used only once"));
     }
-    let knowledge = knowledge(arguments.knowledge.as_deref()).map_err(|mistake| output.refuse(mistake))?;
+    let knowledge = knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
     // Create no output file if an input is missing. With `--each`, a missing input still gets its line.
-    let is_there = arguments.each || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
+    let will_write_report = arguments.each || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
     let read: Vec<&Path> = arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
-    let to = output.open(arguments.output.as_deref().filter(|_| is_there), &read)?;
+    let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
     arguments.confined.enter(&arguments.inputs, arguments.verbose, output)?;
     // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
     let threads = if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
@@ -141,21 +141,21 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     }
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
-    let told = if matches!(format, Format::Json) { &EN } else { words };
+    let report_words = if matches!(format, Format::Json) { &EN } else { words };
     let judge = |evidence: analyze::Evidence| {
-        let mut diagnosis = analyze::judge(&evidence, told);
-        diagnosis.upgrade = arguments.upgrade_to.and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, told));
-        diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, told));
+        let mut diagnosis = analyze::judge(&evidence, report_words);
+        diagnosis.upgrade = arguments.upgrade_to.and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, report_words));
+        diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         // Readers of other formats or of a saved report may not have the input files.
         if matches!(format, Format::Text) && arguments.output.is_none() {
-            explain::name_inputs(&mut diagnosis, &arguments.inputs);
+            explain::add_inputs_to_explain_commands(&mut diagnosis, &arguments.inputs);
         }
         diagnosis
     };
     let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || {
         analyze::read_with(&inputs, &limits, &knowledge).map(judge)
     });
-    let diagnosis = read.map_err(|error| output.refuse(error))?;
+    let diagnosis = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
     let width = arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
     output.data_to(to, |out| match (format, upgrade) {
@@ -170,13 +170,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         (Format::Text, None) => render::text::write(&diagnosis, words, width, out),
     })?;
     if let (None, Some(path)) = (arguments.format, &arguments.output) {
-        tell_format(path, output);
+        warn_if_extension_differs(path, output);
     }
-    Ok(upgrade.map_or_else(|| exit(&diagnosis, arguments.fail_on), |upgrade| exit_of(upgrade.answer)))
+    Ok(upgrade.map_or_else(|| exit(&diagnosis, arguments.fail_on), |upgrade| upgrade_exit(upgrade.answer)))
 }
 
 /// Warns if plain text was written to a file whose extension suggests another format.
-fn tell_format(path: &Path, output: &Output) {
+fn warn_if_extension_differs(path: &Path, output: &Output) {
     let ending = path.extension().and_then(|ending| ending.to_str()).unwrap_or_default().to_ascii_lowercase();
     let format = match ending.as_str() {
         "json" => "json",
@@ -184,11 +184,11 @@ fn tell_format(path: &Path, output: &Output) {
         "md" | "markdown" => "markdown",
         _ => return,
     };
-    output.complain(&format!("{} has plain text: for another format, add --format {format}", shown(path)));
+    output.print_error(&format!("{} has plain text: for another format, add --format {format}", escape_path(path)));
 }
 
 /// Returns the exit code for the result of an upgrade check.
-fn exit_of(answer: Readiness) -> Exit {
+fn upgrade_exit(answer: Readiness) -> Exit {
     match answer {
         Readiness::Ready => Exit::Ok,
         Readiness::NotYet => Exit::Found,

@@ -9,7 +9,7 @@ use std::{
     path::Path,
 };
 
-use super::{Exit, advice, analyze::FailOn, collect::name_of, output::Output, processors::processors, sharing};
+use super::{Exit, advice, analyze::FailOn, collect::row_name, output::Output, processors::processors, sharing};
 use crate::{
     analyze,
     bundle::{EndedBy, Input, Limits, Row, RowState},
@@ -22,17 +22,17 @@ use crate::{
 /// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to stdout and the summary goes to stderr.
 pub(super) fn close(collected: &Collected, fail_on: Option<FailOn>, to_stdout: bool, words: &Words, output: &Output) -> Exit {
     if to_stdout {
-        let sent = output.file(&collected.path);
-        let exit = sent.err().unwrap_or_else(|| tell(collected, fail_on, None, words, output));
+        let sent = output.copy_file(&collected.path);
+        let exit = sent.err().unwrap_or_else(|| print_summary(collected, fail_on, None, words, output));
         // The bundle was built in a temporary folder and is no longer needed.
         let _ = fs::remove_file(&collected.path);
         return exit;
     }
-    tell(collected, fail_on, Some(&collected.path), words, output)
+    print_summary(collected, fail_on, Some(&collected.path), words, output)
 }
 
 /// Prints the diagnosis and the missing evidence. `kept` is the bundle's path, unless it went to stdout.
-fn tell(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, words: &Words, output: &Output) -> Exit {
+fn print_summary(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, words: &Words, output: &Output) -> Exit {
     let diagnosis = match analyze::analyze(
         &[Input::Path(collected.path.clone())],
         &Limits { threads: processors(), ..Limits::default() },
@@ -40,17 +40,17 @@ fn tell(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, wor
     ) {
         Ok(diagnosis) => diagnosis,
         Err(error) => {
-            output.complain(&error.to_string());
+            output.print_error(&error.to_string());
             return Exit::Unsure;
         }
     };
     let width = output.width();
     let write = |out: &mut dyn Write| {
         render::text::write_verdict(&diagnosis, words, width, out)?;
-        closing(collected, kept, &diagnosis.input.digest, words, width, out)?;
-        sharing::closing(collected, words, width, out)
+        write_bundle_summary(collected, kept, &diagnosis.input.digest, words, width, out)?;
+        sharing::write_summary(collected, words, width, out)
     };
-    let written = if kept.is_some() { output.data(write) } else { output.beside(write) };
+    let written = if kept.is_some() { output.data(write) } else { output.data_to_stderr(write) };
     match (written, fail_on) {
         (Err(exit), _) => exit,
         (Ok(()), Some(fail_on)) if fail_on.is_met(&diagnosis) => Exit::Found,
@@ -60,10 +60,10 @@ fn tell(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, wor
 }
 
 /// The number of digest digits shown: enough to distinguish two bundles at a glance.
-const SHOWN: usize = 12;
+const DIGEST_DIGITS: usize = 12;
 
 /// Writes the missing evidence with advice, the bundle's path and digest, and the next steps.
-fn closing(
+fn write_bundle_summary(
     collected: &Collected,
     kept: Option<&Path>,
     digest: &str,
@@ -88,13 +88,13 @@ fn closing(
         wrap::item(out, width, "", &fill(words.collect.complete, &count(0)))?;
     }
     for line in by_reason(&missing, words) {
-        wrap::item(out, width, "  - ", &collected.real(&line))?;
+        wrap::item(out, width, "  - ", &collected.unmask(&line))?;
     }
-    for advice in advice::of(&manifest.rows, &words.collect) {
-        wrap::item(out, width, "", &collected.real(&advice.says))?;
+    for advice in advice::for_rows(&manifest.rows, &words.collect) {
+        wrap::item(out, width, "", &collected.unmask(&advice.text))?;
         // Commands are not wrapped, so that they can be pasted.
         for command in &advice.commands {
-            writeln!(out, "  {}", escape(&collected.real(command)))?;
+            writeln!(out, "  {}", escape(&collected.unmask(command)))?;
         }
     }
     let Some(path) = kept else { return wrap::item(out, width, "", words.collect.sent) };
@@ -102,9 +102,9 @@ fn closing(
     let values = Values::from([
         ("path", path.to_string_lossy().into_owned()),
         ("size", units::bytes(bytes)),
-        ("host", collected.real(&manifest.host)),
+        ("host", collected.unmask(&manifest.host)),
         ("time", manifest.started.get(..19).unwrap_or_default().replace('T', " ")),
-        ("digest", digest.chars().take(SHOWN).collect()),
+        ("digest", digest.chars().take(DIGEST_DIGITS).collect()),
     ]);
     wrap::item(out, width, "", &fill(words.collect.bundle, &values))?;
     if !collected.has_evidence() {
@@ -122,7 +122,7 @@ fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
     let are_several = missing.iter().map(node).collect::<BTreeSet<_>>().len() > 1;
     let name = |row: &Row| {
         let whole = row.path.strip_prefix("nodes/").unwrap_or(&row.path);
-        if are_several { whole.to_owned() } else { name_of(row).to_owned() }
+        if are_several { whole.to_owned() } else { row_name(row).to_owned() }
     };
     let reason = |row: &Row| (row.state, row.why.clone());
     let mut reasons: Vec<(&Row, usize)> = Vec::new();
@@ -134,8 +134,8 @@ fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
     }
     let line = |(row, more): (&Row, usize)| {
         let more = if more > 0 { fill(words.collect.and_more, &Values::from([("n", more.to_string())])) } else { String::new() };
-        let why = row.why.as_deref().map(|why| format!("{}{}", words.marks.colon, words.elsewhere(why))).unwrap_or_default();
-        format!("{}{more}{}{}{why}", name(row), words.marks.colon, words.elsewhere(row.state.map_or("", RowState::as_str)))
+        let why = row.why.as_deref().map(|why| format!("{}{}", words.marks.colon, words.translate(why))).unwrap_or_default();
+        format!("{}{more}{}{}{why}", name(row), words.marks.colon, words.translate(row.state.map_or("", RowState::as_str)))
     };
     reasons.into_iter().map(line).collect()
 }

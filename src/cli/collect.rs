@@ -20,19 +20,19 @@ use super::{
     analyze::FailOn,
     closing,
     output::Output,
-    place::{self, NoPlace},
-    remote::{self, Elsewhere},
+    place::{self, PlaceError},
+    remote::{self, RemoteArguments},
     sharing,
 };
 use crate::{
     bundle::{Input, Row, RowState},
     collect::{
-        Collected, Does, Event, Found, Job, Login, Options, Plan, Progress, RepackError, Site, Step, Stop, Told, When, Window,
-        collect, now, repack, seconds_of,
+        Collected, Event, Found, Job, Login, Options, Plan, Progress, RepackError, Site, Step, StepAction, Stop, StopNotice,
+        When, Window, collect, local_time_to_unix_seconds, now, repack,
     },
     redact::Redactor,
     render::units::bytes,
-    text::{escape, shown},
+    text::{escape, escape_path},
     words::{CollectWords, Values, Words, fill},
 };
 
@@ -98,7 +98,7 @@ pub(super) struct Arguments {
     interval: Duration,
 
     #[command(flatten)]
-    sharing: sharing::Shares,
+    sharing: sharing::SharingArguments,
 
     /// The bundle: a folder for it, a file that ends with .tar.gz or .zip, or - for standard output [default: this folder, or one for temporary
     /// files where this one has no room]
@@ -108,7 +108,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "TIME", default_value = "3m", value_parser = duration)]
     deadline: Duration,
     #[command(flatten)]
-    elsewhere: Elsewhere,
+    elsewhere: RemoteArguments,
     /// Print what would be run and read, and do nothing
     #[arg(long)]
     dry_run: bool,
@@ -119,7 +119,7 @@ pub(super) struct Arguments {
 
 impl Arguments {
     /// Turns on `--kubectl`, unless another flag selects the source of the evidence.
-    pub(super) fn ask_pods(&mut self) {
+    pub(super) fn default_to_kubectl(&mut self) {
         let elsewhere = &mut self.elsewhere;
         elsewhere.kubectl |= elsewhere.ssh.is_empty() && !elsewhere.print_script && elsewhere.from.is_none();
     }
@@ -146,14 +146,14 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         return print_script(arguments, words, output);
     }
     let (site, options, job, to_stdout) = prepare(arguments, words, &stop, output).map_err(|error| match error {
-        NoPlace::Wrong(words) => output.refuse(words),
-        NoPlace::Full(words) => {
-            output.complain(&words);
+        PlaceError::Usage(words) => output.usage_error(words),
+        PlaceError::NoSpace(words) => {
+            output.print_error(&words);
             Exit::Output
         }
     })?;
-    let is_left_out = arguments.elsewhere.leaves_out(&site, &options, &job.nodes);
-    let plan = if is_left_out { Plan::of_others() } else { Plan::new(&site, &options) };
+    let is_left_out = arguments.elsewhere.skips_local_host(&site, &options, &job.nodes);
+    let plan = if is_left_out { Plan::remote_only() } else { Plan::new(&site, &options) };
     let plan = remote::with_pods(plan, &arguments.elsewhere, (&site, &options, &job), arguments.dry_run, &stop);
     if arguments.dry_run {
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
@@ -161,14 +161,14 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     }
     // A signal during the preview prompt cancels the bundle, so do not announce that it is being finished.
     let is_asking = Arc::new(AtomicBool::new(false));
-    let (asks, said, beside) = (Arc::clone(&is_asking), words.collect, output.clone());
-    let on_signal = move |told: &Told| {
-        if *told != Told::Finishing || !asks.load(Ordering::Relaxed) {
-            beside.progress(&ending(told, &said));
+    let (is_prompt_open, signal_words, signal_output) = (Arc::clone(&is_asking), words.collect, output.clone());
+    let on_signal = move |notice: &StopNotice| {
+        if *notice != StopNotice::Finishing || !is_prompt_open.load(Ordering::Relaxed) {
+            signal_output.progress(&signal_message(notice, &signal_words));
         }
     };
-    if let Err(error) = stop.heed_signals(on_signal) {
-        output.complain(&format!("signals cannot be heeded ({error}): Ctrl-C will leave an unfinished bundle behind"));
+    if let Err(error) = stop.handle_signals(on_signal) {
+        output.print_error(&format!("signals cannot be heeded ({error}): Ctrl-C will leave an unfinished bundle behind"));
     }
     // Files created from here on are accessible only to their owner.
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
@@ -178,15 +178,15 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             *choice = sharing::ask(shown, &stop, words, output);
             is_asking.store(false, Ordering::Relaxed);
         }
-        event if !stop.is_at_once() => tell(&event, words, output),
+        event if !stop.is_immediate() => print_event(&event, words, output),
         _ => {}
     };
     let collected = match &arguments.elsewhere.from {
         Some(bundle) => repack(&Input::Path(bundle.clone()), &job, &stop, &mut watch),
         None => collect(&plan, &job, &stop, &mut watch).map_err(RepackError::from),
     };
-    if stop.is_at_once() {
-        return Ok(leave(collected.ok().filter(|_| !to_stdout), &stop, words, output));
+    if stop.is_immediate() {
+        return Ok(abort_collection(collected.ok().filter(|_| !to_stdout), &stop, words, output));
     }
     Ok(match collected {
         Ok(collected) => {
@@ -195,51 +195,51 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             }
             closing::close(&collected, arguments.fail_on, to_stdout, words, output)
         }
-        Err(RepackError::Unfit(why)) => output.refuse(why),
-        Err(RepackError::Unwritten(error)) if error.why.kind() == io::ErrorKind::Interrupted => {
-            output.complain(words.sharing.left);
+        Err(RepackError::InvalidBundle(why)) => output.usage_error(why),
+        Err(RepackError::WriteFailed(error)) if error.why.kind() == io::ErrorKind::Interrupted => {
+            output.print_error(words.sharing.left);
             Exit::Output
         }
-        Err(RepackError::Unwritten(error)) => {
-            output.complain(&format!("{error}; {}", words.collect.elsewhere));
+        Err(RepackError::WriteFailed(error)) => {
+            output.print_error(&format!("{error}; {}", words.collect.elsewhere));
             Exit::Output
         }
     })
 }
 
 /// Exits after a second signal. Keeps the bundle if it contains evidence, and otherwise leaves nothing behind.
-fn leave(collected: Option<Collected>, stop: &Stop, words: &Words, output: &Output) -> Exit {
+fn abort_collection(collected: Option<Collected>, stop: &Stop, words: &Words, output: &Output) -> Exit {
     if let Some(collected) = collected.filter(Collected::has_evidence) {
         collected.keep(stop);
     }
-    output.progress(&ending(&stop.leave(), &words.collect));
+    output.progress(&signal_message(&stop.clean_up(), &words.collect));
     Exit::Stopped
 }
 
 /// Returns the message that explains how a signal affects the collection.
-fn ending(told: &Told, words: &CollectWords) -> String {
-    match told {
-        Told::Finishing => words.finishing.to_owned(),
-        Told::Left(Some(path)) => fill(words.left, &Values::from([("path", shown(path))])),
-        Told::Left(None) => words.nothing_left.to_owned(),
+fn signal_message(notice: &StopNotice, words: &CollectWords) -> String {
+    match notice {
+        StopNotice::Finishing => words.finishing.to_owned(),
+        StopNotice::Aborted(Some(path)) => fill(words.left, &Values::from([("path", escape_path(path))])),
+        StopNotice::Aborted(None) => words.nothing_left.to_owned(),
     }
 }
 
 /// Returns the options for remote hosts, from the flags only, ignoring this host and its environment. The default 24 hours count back from when the script runs.
-fn options_for_others(arguments: &Arguments, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Result<Options, String> {
+fn remote_options(arguments: &Arguments, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Result<Options, String> {
     let is_window_given = [&arguments.since, &arguments.until, &arguments.around].iter().any(|given| given.is_some());
-    let window = if is_window_given { window(arguments)?.anywhere(seconds_of) } else { Window::default() };
+    let window = if is_window_given { window(arguments)?.zone_independent(seconds_of) } else { Window::default() };
     Ok(options(arguments, window, false, &|_| None))
 }
 
 fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     if arguments.user.is_some() || arguments.password_file.is_some() {
-        output.complain(words.collect.script_login);
+        output.print_error(words.collect.script_login);
     }
     if arguments.sharing.limits_what_is_shared() {
-        output.complain(words.collect.script_shares_all);
+        output.print_error(words.collect.script_shares_all);
     }
-    let options = options_for_others(arguments, &|_| None).map_err(|words| output.refuse(words))?;
+    let options = remote_options(arguments, &|_| None).map_err(|words| output.usage_error(words))?;
     remote::print_script(&options, arguments.deadline, output)
 }
 
@@ -283,33 +283,33 @@ fn from_env(name: &str) -> Option<String> {
 }
 
 /// Prepares the collection from the flags and the environment. The last value is whether the bundle goes to stdout.
-fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -> Result<(Site, Options, Job, bool), NoPlace> {
-    let site = Site::look(env::var_os("PATH").as_deref());
+fn prepare(arguments: &Arguments, words: &Words, stop: &Stop, output: &Output) -> Result<(Site, Options, Job, bool), PlaceError> {
+    let site = Site::inspect(env::var_os("PATH").as_deref());
     if arguments.endpoints.as_deref().is_some_and(|urls| urls.trim().is_empty()) {
-        output.complain(words.collect.no_endpoints);
+        output.print_error(words.collect.no_endpoints);
     }
-    let window = window(arguments).map_err(NoPlace::Wrong)?;
-    let login = login(arguments, words, output).map_err(NoPlace::Wrong)?;
+    let window = window(arguments).map_err(PlaceError::Usage)?;
+    let login = login(arguments, words, output).map_err(PlaceError::Usage)?;
     let options = options(arguments, window, login.is_some(), &from_env);
     let place = place::choose(arguments.output.as_deref(), &site.host)?;
-    place.note.iter().for_each(|note| output.complain(note));
+    place.note.iter().for_each(|note| output.print_error(note));
     // Child processes get a minimal environment, so that they print English without colours and reach etcd without a proxy.
     let folders = env::join_paths(&site.folders).unwrap_or_default().to_string_lossy().into_owned();
     let mut env = BTreeMap::from([("LC_ALL".to_owned(), "C".to_owned()), ("PATH".to_owned(), folders)]);
     // journalctl needs `TZ` to read and print times in the user's time zone.
-    let of_operator = |names: &[&str]| -> BTreeMap<String, String> {
+    let inherited = |names: &[&str]| -> BTreeMap<String, String> {
         names.iter().filter_map(|name| Some(((*name).to_owned(), env::var(name).ok()?))).collect()
     };
-    env.extend(of_operator(&["HOME", "TZ"]));
-    let env_of_kubectl = of_operator(arguments.elsewhere.variables());
-    let sharing = arguments.sharing.read(place.to_stdout).map_err(NoPlace::Wrong)?;
+    env.extend(inherited(&["HOME", "TZ"]));
+    let env_of_kubectl = inherited(arguments.elsewhere.variables());
+    let sharing = arguments.sharing.read(place.to_stdout).map_err(PlaceError::Usage)?;
     let ionice = site.program("ionice");
     let (host, interval) = (site.host.clone(), arguments.interval);
     // A dry run starts no process, not even `date`.
-    let is_asked = !arguments.dry_run && arguments.elsewhere.is_of_others();
-    let seconds = |moment: &str| is_asked.then(|| seconds_of(moment, &site, &env, stop)).flatten();
-    let others = options_for_others(arguments, &seconds).map_err(NoPlace::Wrong)?;
-    let room = place.room.shared(arguments.elsewhere.ssh.len() + 1);
+    let may_run_date = !arguments.dry_run && arguments.elsewhere.has_remote_targets();
+    let seconds = |moment: &str| may_run_date.then(|| local_time_to_unix_seconds(moment, &site, &env, stop)).flatten();
+    let others = remote_options(arguments, &seconds).map_err(PlaceError::Usage)?;
+    let room = place.room.per_node(arguments.elsewhere.ssh.len() + 1);
     let nodes = arguments.elsewhere.nodes(&site, &others, arguments.deadline, room, login.as_ref(), &from_env);
     let job = Job { host, target: place.target, login, room, ionice, interval, nodes, env, env_of_kubectl, sharing };
     Ok((site, options, job, place.to_stdout))
@@ -323,11 +323,11 @@ fn login(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option
         None => (user, None),
     };
     if inline.is_some() && arguments.user.is_some() {
-        output.complain(words.collect.visible_password);
+        output.print_error(words.collect.visible_password);
     }
     let password = match &arguments.password_file {
         Some(file) => {
-            let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", shown(file)))?;
+            let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", escape_path(file)))?;
             Some(text.lines().next().unwrap_or_default().to_owned())
         }
         None => inline.or_else(|| from_env("ETCDCTL_PASSWORD")),
@@ -339,27 +339,27 @@ fn login(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option
 }
 
 /// Prints the progress message for an event of the collection.
-fn tell(event: &Event<'_>, words: &Words, output: &Output) {
+fn print_event(event: &Event<'_>, words: &Words, output: &Output) {
     match event {
         Event::Leftovers(folders) => {
             for folder in *folders {
-                output.complain(&fill(words.collect.leftover, &Values::from([("path", shown(folder))])));
+                output.print_error(&fill(words.collect.leftover, &Values::from([("path", escape_path(folder))])));
             }
         }
         Event::Waiting(left) => {
             output.progress(&fill(words.collect.waiting, &Values::from([("n", left.as_secs_f64().ceil().to_string())])))
         }
         Event::Begins(..) | Event::Preview(..) => {}
-        Event::Ended(at, of, row) => output.progress(&progress(*at, *of, row, words)),
-        Event::Node(node, progress) => output.progress(&of_node(node, progress, words)),
+        Event::Ended(at, of, row) => output.progress(&row_progress_line(*at, *of, row, words)),
+        Event::Node(node, progress) => output.progress(&node_progress_line(node, progress, words)),
         Event::Sealing => output.progress(words.collect.sealing),
     }
 }
 
 /// Formats the progress of a remote node.
-fn of_node(node: &str, progress: &Progress, words: &Words) -> String {
+fn node_progress_line(node: &str, progress: &Progress, words: &Words) -> String {
     let mut values = Values::from([("node", escape(node).to_string())]);
-    let said = match progress {
+    let template = match progress {
         Progress::Row { rows, path } => {
             values.extend([("n", rows.to_string()), ("path", escape(path).to_string())]);
             words.collect.node_row
@@ -369,23 +369,23 @@ fn of_node(node: &str, progress: &Progress, words: &Words) -> String {
             words.collect.node_done
         }
         Progress::Failed(why) => {
-            values.insert("why", escape(&words.elsewhere(why)).to_string());
+            values.insert("why", escape(&words.translate(why)).to_string());
             words.collect.node_failed
         }
     };
-    fill(said, &values)
+    fill(template, &values)
 }
 
-fn progress(at: usize, of: usize, row: &Row, words: &Words) -> String {
-    let state = words.elsewhere(row.state.map_or("", RowState::as_str));
+fn row_progress_line(at: usize, total: usize, row: &Row, words: &Words) -> String {
+    let state = words.translate(row.state.map_or("", RowState::as_str));
     let state = format!("{state}{}", " ".repeat(9_usize.saturating_sub(state.width())));
     let bytes = row.bytes.map_or_else(|| "-".to_owned(), bytes);
     let seconds = row.ms.map_or_else(|| "-".to_owned(), |ms| format!("{}.{} s", ms / 1000, ms % 1000 / 100));
-    format!("{at:3}/{of} {:42} {state} {bytes:>9} {seconds:>7}", escape(name_of(row)).to_string())
+    format!("{at:3}/{total} {:42} {state} {bytes:>9} {seconds:>7}", escape(row_name(row)).to_string())
 }
 
 /// Returns a row's path relative to its node's folder. For an ssh row, which covers a whole node, the path includes the node.
-pub(super) fn name_of(row: &Row) -> &str {
+pub(super) fn row_name(row: &Row) -> &str {
     if row.kind == "ssh" {
         return row.path.strip_prefix("nodes/").unwrap_or(&row.path);
     }
@@ -395,15 +395,15 @@ pub(super) fn name_of(row: &Row) -> &str {
 /// Describes the commands that would be run and the files that would be read.
 fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
     let mut text = format!("{}\n", words.collect.found);
-    plan.found.iter().for_each(|found| text.push_str(&format!("  {}\n", escape(&words.found(found)))));
+    plan.found.iter().for_each(|found| text.push_str(&format!("  {}\n", escape(&words.translate_discovery(found)))));
     let (sentence, count) = match (plan.steps.len(), job.nodes.hosts.len()) {
         (0, hosts @ 1..) => (words.collect.plan_elsewhere, hosts),
         (rows, _) => (words.collect.plan, rows),
     };
-    let values = Values::from([("n", count.to_string()), ("path", shown(&job.target.path()))]);
+    let values = Values::from([("n", count.to_string()), ("path", escape_path(&job.target.path()))]);
     text.push_str(&format!("\n{}\n", fill(sentence, &values)));
     for step in &plan.steps {
-        text.push_str(&format!("\n  {}\n    {}\n", escape(&step.path), escape(&what(step, words))));
+        text.push_str(&format!("\n  {}\n    {}\n", escape(&step.path), escape(&describe_step(step, words))));
         let mut notes = Vec::new();
         notes.extend(match step.when {
             When::Always => None,
@@ -416,15 +416,15 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             When::AnyDatabase => Some(words.collect.when[4].to_owned()),
             When::NoJournal => Some(words.collect.when[5].to_owned()),
             When::Users => Some(words.collect.when[6].to_owned()),
-            When::Unserved => Some(words.collect.when[7].to_owned()),
+            When::NoHealthyMember => Some(words.collect.when[7].to_owned()),
         });
-        match &step.does {
-            Does::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
-            Does::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
+        match &step.action {
+            StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
+            StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
             _ => {}
         }
-        notes.extend(step.denied.as_deref().map(|why| escape(&words.elsewhere(why)).to_string()));
-        let limits = Values::from([("time", step.time.as_secs_f64().to_string()), ("size", bytes(step.keep.cap()))]);
+        notes.extend(step.denied.as_deref().map(|why| escape(&words.translate(why)).to_string()));
+        let limits = Values::from([("time", step.timeout.as_secs_f64().to_string()), ("size", bytes(step.keep.cap()))]);
         notes.push(fill(words.collect.limits, &limits));
         text.push_str(&format!("    {}\n", words.marks.aside(&notes.join(words.marks.clause)).trim_start()));
     }
@@ -439,10 +439,12 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
 }
 
 /// Describes a step by its command line or the files that it reads.
-fn what(step: &Step, words: &Words) -> String {
-    match &step.does {
-        Does::Run { argv, env, .. } => Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.typed(),
-        Does::Read(files) | Does::Logs(files) => fill(words.collect.reads, &Values::from([("files", files.join(" "))])),
-        Does::Nothing { why, .. } => fill(words.collect.nothing, &Values::from([("why", words.elsewhere(why))])),
+fn describe_step(step: &Step, words: &Words) -> String {
+    match &step.action {
+        StepAction::Run { argv, env, .. } => Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.command_line(),
+        StepAction::Read(files) | StepAction::Logs(files) => {
+            fill(words.collect.reads, &Values::from([("files", files.join(" "))]))
+        }
+        StepAction::Nothing { why, .. } => fill(words.collect.nothing, &Values::from([("why", words.translate(why))])),
     }
 }

@@ -18,16 +18,16 @@ impl Confined {
     pub(super) fn enter(&self, readable: &[PathBuf], is_verbose: bool, output: &Output) -> Result<(), Exit> {
         let confinement = confine(readable);
         if is_verbose {
-            if !confinement.holds.is_empty() {
-                output.note(&format!("confined: {}", output.listed(&confinement.holds)));
+            if !confinement.enforced.is_empty() {
+                output.note(&format!("confined: {}", output.listed(&confinement.enforced)));
             }
-            if !confinement.is_whole() {
-                output.note(&format!("not confined: {}", output.listed(&confinement.lacks)));
+            if !confinement.is_complete() {
+                output.note(&format!("not confined: {}", output.listed(&confinement.unavailable)));
             }
         }
-        if self.require_sandbox && !confinement.is_whole() {
-            let lacks = output.listed(&confinement.lacks);
-            return Err(output.refuse(format!(
+        if self.require_sandbox && !confinement.is_complete() {
+            let lacks = output.listed(&confinement.unavailable);
+            return Err(output.usage_error(format!(
                 "--require-sandbox: this kernel does not confine the process in full, so nothing was read: {lacks}"
             )));
         }

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Maximum number of inputs, per worker, that may be taken ahead of a slow one. Their lines wait in memory.
-const AHEAD: usize = 32;
+const MAX_AHEAD_PER_WORKER: usize = 32;
 
 /// The output line of one input.
 #[derive(Serialize)]
@@ -66,7 +66,7 @@ pub(super) fn run(inputs: &[Input], fail_on: FailOn, limits: &Limits, words: &Wo
     let work = Work { inputs, fail_on, words, limits, workers, state: Mutex::new(State::default()), changed: Condvar::new() };
     thread::scope(|scope| {
         for _ in 0..workers {
-            scope.spawn(|| while work.one().is_some() {});
+            scope.spawn(|| while work.analyze_next().is_some() {});
         }
         let written = work.write(out);
         work.lock().is_over = true;
@@ -95,9 +95,10 @@ impl Work<'_> {
     }
 
     /// Takes the next input and analyses it. Returns `None` if none is left.
-    fn one(&self) -> Option<()> {
+    fn analyze_next(&self) -> Option<()> {
         let (at, input) = {
-            let is_too_far = |state: &mut State| !state.is_over && state.next >= state.written + AHEAD * self.workers;
+            let is_too_far =
+                |state: &mut State| !state.is_over && state.next >= state.written + MAX_AHEAD_PER_WORKER * self.workers;
             let mut state = self.changed.wait_while(self.lock(), is_too_far).unwrap_or_else(PoisonError::into_inner);
             let at = state.next;
             let input = self.inputs.get(at).filter(|_| !state.is_over)?;
@@ -132,9 +133,9 @@ impl Work<'_> {
                 state.done.remove(&at)
             };
             self.changed.notify_all();
-            let Some((line, of_input)) = line else { continue };
+            let Some((line, input_exit)) = line else { continue };
             out.write_all(&line)?;
-            exit = worst(exit, of_input);
+            exit = worst(exit, input_exit);
         }
         Ok(exit)
     }
@@ -150,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_stand_in_the_order_of_the_inputs_and_one_that_cannot_be_opened_stops_no_other() {
+    fn lines_are_in_input_order_and_an_unreadable_input_does_not_stop_the_others() {
         let bad = Input::Path("/nowhere/at all".into());
         let inputs: Vec<Input> = (0..200).map(|n| if n % 7 == 3 { bad.clone() } else { input(&"x\n".repeat(n)) }).collect();
         let mut out = Vec::new();
@@ -173,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_that_goes_away_ends_the_work() {
+    fn a_closed_pipe_stops_the_workers() {
         struct Closed;
         impl Write for Closed {
             fn write(&mut self, _: &[u8]) -> io::Result<usize> {
@@ -189,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_finding_counts_more_than_what_could_not_be_opened_and_that_more_than_an_open_verdict() {
+    fn a_finding_outranks_an_unreadable_input_which_outranks_an_undecided_verdict() {
         let ends = [Exit::Ok, Exit::Unsure, Exit::Usage, Exit::Found];
         for (at, lesser) in ends.iter().enumerate() {
             for greater in &ends[at..] {

@@ -51,14 +51,14 @@ const EPILOGS: &[Epilog] = &[
 ];
 
 /// Adds the exit codes and examples to the help of each command that has them, translated if `words` is given.
-pub(super) fn added(program: Command, words: Option<&HelpWords>) -> Command {
-    let with_its = |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
+pub(super) fn add_to(program: Command, words: Option<&HelpWords>) -> Command {
+    let with_epilog = |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
         Some(epilog) => command.after_long_help(epilog.text(words)),
         None => command,
     };
-    with_its(program, "etcd-triage").mut_subcommands(|command| {
+    with_epilog(program, "etcd-triage").mut_subcommands(|command| {
         let name = command.get_name().to_owned();
-        with_its(command, &name)
+        with_epilog(command, &name)
     })
 }
 
@@ -91,7 +91,7 @@ mod tests {
     use crate::words::LANGUAGES;
 
     #[test]
-    fn every_language_says_how_each_of_these_commands_ends() {
+    fn every_language_translates_the_exit_codes_of_each_command() {
         for words in LANGUAGES.iter().filter_map(|(_, words)| words.help) {
             let known: Vec<&str> = words.exits.iter().map(|(command, ..)| *command).collect();
             assert_eq!(known, EPILOGS.iter().map(|epilog| epilog.command).collect::<Vec<_>>());

@@ -7,7 +7,7 @@ use crate::{
     analyze::{self, Choice, EXPLAIN, Evidence},
     bundle::Limits,
     diagnosis::{Code, Diagnosis},
-    platform::{Platform, platforms, word},
+    platform::{Platform, platforms, shell_quote},
     render,
     rules::{
         self, RULES, Rule,
@@ -45,13 +45,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let (name, page, cases) = match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {
         (Some(procedure), _) => (procedure.name, procedure_page(procedure, arguments, words, output)?, ""),
         (None, Some(_)) if arguments.member.is_some() || arguments.platform.is_some() => {
-            return Err(output.refuse(format!("--member and --platform are for procedures: {}", procedure_names())));
+            return Err(output.usage_error(format!("--member and --platform are for procedures: {}", procedure_names())));
         }
         (None, Some(rule)) => {
             let cases = rule.source().strip_prefix(rule.words()).filter(|_| arguments.cases).unwrap_or_default();
             (rule.code.as_str(), rule_page(rule, arguments, words, output)?, cases)
         }
-        (None, None) => return Err(output.refuse(unknown(&arguments.code))),
+        (None, None) => return Err(output.usage_error(unknown_code_message(&arguments.code))),
     };
     let hint = placeholder(&page).filter(|_| arguments.inputs.is_empty()).map(|placeholder| {
         let values = Values::from([("code", name.to_owned()), ("name", placeholder.to_owned())]);
@@ -94,7 +94,7 @@ fn rule_page(rule: &Rule, arguments: &Arguments, words: &Words, output: &Output)
 fn procedure_page(procedure: &Procedure, arguments: &Arguments, words: &Words, output: &Output) -> Result<String, Exit> {
     let evidence = read(arguments, words, output)?;
     let choice = Choice { member: arguments.member.as_deref(), platform: arguments.platform };
-    let mut page = analyze::procedure(procedure, evidence.as_ref(), choice, words).map_err(|error| output.refuse(error))?;
+    let mut page = analyze::procedure(procedure, evidence.as_ref(), choice, words).map_err(|error| output.usage_error(error))?;
     if choice.platform.is_none() && evidence.is_none_or(|evidence| evidence.facts.platform.is_none()) {
         page += &format!("\n{}\n", fill(words.procedure.choose_platform, &Values::from([("name", procedure.name.to_owned())])));
     }
@@ -115,17 +115,17 @@ fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<
     let limits = Limits { threads: processors(), ..Limits::default() };
     let inputs = inputs(&arguments.inputs);
     let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || analyze::read(&inputs, &limits));
-    read.map(Some).map_err(|error| output.refuse(error))
+    read.map(Some).map_err(|error| output.usage_error(error))
 }
 
 /// Returns the inputs as shell arguments, or `None` if there are none or one cannot be pasted safely.
 fn input_words(inputs: &[PathBuf]) -> Option<String> {
-    let words: Vec<String> = inputs.iter().map(|path| word(path.to_str()?)).collect::<Option<_>>()?;
+    let words: Vec<String> = inputs.iter().map(|path| shell_quote(path.to_str()?)).collect::<Option<_>>()?;
     (!words.is_empty()).then(|| words.join(" "))
 }
 
 /// Appends the inputs to each `explain` command in the steps of the findings.
-pub(super) fn name_inputs(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
+pub(super) fn add_inputs_to_explain_commands(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
     let Some(inputs) = input_words(inputs) else { return };
     let commands = diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps).filter_map(|step| step.command.as_mut());
     for command in commands.filter(|command| command.starts_with(EXPLAIN)) {
@@ -134,7 +134,7 @@ pub(super) fn name_inputs(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
 }
 
 /// Returns the error message for an unknown code. It suggests similar codes, or the command that lists all of them.
-fn unknown(code: &str) -> String {
+fn unknown_code_message(code: &str) -> String {
     let name = crate::text::escape(code);
     if VERDICTS.contains(&code) {
         return format!("{name} is not a diagnosis; `etcd-triage analyze -v` shows its evidence");
@@ -155,15 +155,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_name_that_stands_for_a_value_is_found() {
+    fn the_first_placeholder_is_found() {
         assert_eq!(placeholder("when a < b, `df <MOUNT>; ls <DATA_DIR>`"), Some("<MOUNT>"));
         assert_eq!(placeholder("`<name>` and <X> and 1 < 2"), None);
     }
 
     #[test]
-    fn a_code_that_there_is_not_gets_the_few_that_may_be_meant() {
-        assert_eq!(unknown("wal.mising"), "unknown diagnosis wal.mising; similar: wal.corrupt, wal.missing");
-        assert_eq!(unknown("slowness"), "unknown diagnosis slowness; `etcd-triage rules` lists all");
-        assert!(unknown("healthy.transient").starts_with("healthy.transient is not a diagnosis"));
+    fn an_unknown_code_gets_suggestions() {
+        assert_eq!(unknown_code_message("wal.mising"), "unknown diagnosis wal.mising; similar: wal.corrupt, wal.missing");
+        assert_eq!(unknown_code_message("slowness"), "unknown diagnosis slowness; `etcd-triage rules` lists all");
+        assert!(unknown_code_message("healthy.transient").starts_with("healthy.transient is not a diagnosis"));
     }
 }

@@ -32,7 +32,7 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     arguments.confined.enter(&arguments.inputs, false, output)?;
     let limits = Limits { sha256: arguments.hashes, threads: processors(), ..Limits::default() };
-    let shares = analyze::look(&inputs(&arguments.inputs), &limits).map_err(|error| output.refuse(error))?;
+    let shares = analyze::look(&inputs(&arguments.inputs), &limits).map_err(|error| output.usage_error(error))?;
     output.data(|out| print_all(&shares, arguments, output.width(), out))?;
     Ok(Exit::Ok)
 }
@@ -87,7 +87,7 @@ fn version(writer: Option<&Untrusted>) -> String {
 }
 
 /// Maximum number of hosts listed for an entry.
-const MOST_HOSTS: usize = 4;
+const MAX_HOSTS: usize = 4;
 
 fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "  {}", escape(entry.path()))?;
@@ -95,21 +95,21 @@ fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write
         let sha256 = entry.sha256.as_deref().unwrap_or("-");
         writeln!(out, "    {} bytes  crc32 {:08x}  sha256 {sha256}", entry.length, entry.crc32)?;
     }
-    let hosts: Vec<String> = entry.whose.iter().take(MOST_HOSTS).map(|host| host.escaped().to_string()).collect();
-    let more = if entry.whose.len() > MOST_HOSTS { ", …" } else { "" };
+    let hosts: Vec<String> = entry.whose.iter().take(MAX_HOSTS).map(|host| host.escaped().to_string()).collect();
+    let more = if entry.whose.len() > MAX_HOSTS { ", …" } else { "" };
     // `[]` and `{}` are valid but empty answers, for example from etcdctl.
     let kinds = match (entry.kinds.is_empty(), entry.understood) {
         (true, 0) => "unknown content".to_owned(),
         (true, _) => "an empty answer".to_owned(),
         (false, _) => entry.kinds.join(", "),
     };
-    let of = if hosts.is_empty() { String::new() } else { format!(" · {}{more}", hosts.join(", ")) };
-    item(out, width, "    ", &format!("{kinds}{of}"))?;
+    let hosts_suffix = if hosts.is_empty() { String::new() } else { format!(" · {}{more}", hosts.join(", ")) };
+    item(out, width, "    ", &format!("{kinds}{hosts_suffix}"))?;
     if let Some((first, last)) = &entry.window {
         writeln!(out, "    {} to {}", first.escaped(), last.escaped())?;
     }
-    let told = if entry.missed.is_empty() { "" } else { "; the first of the others:" };
-    writeln!(out, "    {} of {} lines understood{told}", entry.understood, entry.lines)?;
+    let missed_intro = if entry.missed.is_empty() { "" } else { "; the first of the others:" };
+    writeln!(out, "    {} of {} lines understood{missed_intro}", entry.understood, entry.lines)?;
     for missed in &entry.missed {
         let line = format!("      {}: {}", missed.citation().line(), missed.excerpt().escaped());
         writeln!(out, "{}", cut(&line, width))?;
@@ -161,16 +161,16 @@ fn print_facts(evidence: &Evidence, messages: bool, width: usize, out: &mut dyn 
         if messages && log.log.sightings().next().is_none() {
             writeln!(out, "    no known message")?;
         }
-        for seen in log.log.sightings().filter(|_| messages) {
-            let error = seen.error.as_ref().map(|error| format!(", error: {}", error.escaped())).unwrap_or_default();
-            let line = seen.last.quote.citation().line();
-            item(out, width, "    ", &format!("{}: {}×, last in line {line}{error}", seen.message.id, seen.count))?;
+        for sighting in log.log.sightings().filter(|_| messages) {
+            let error = sighting.error.as_ref().map(|error| format!(", error: {}", error.escaped())).unwrap_or_default();
+            let line = sighting.last.quote.citation().line();
+            item(out, width, "    ", &format!("{}: {}×, last in line {line}{error}", sighting.message.id, sighting.count))?;
         }
     }
-    if !facts.echoes.is_empty() {
+    if !facts.typed_commands.is_empty() {
         writeln!(out, "\ncommands typed in pasted terminals")?;
     }
-    for echo in &facts.echoes {
+    for echo in &facts.typed_commands {
         let host = echo.host.as_ref().map_or_else(|| "-".to_owned(), |h| h.escaped().to_string());
         writeln!(out, "  {host}: {} ({} lines)", echo.command.escaped(), echo.output_lines)?;
     }

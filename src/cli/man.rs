@@ -25,12 +25,12 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     let Some(folder) = &arguments.output else {
         let Some((_, page)) = pages.iter().find(|(called, _)| *called == name) else {
             let command = escape(arguments.command.as_deref().unwrap_or_default());
-            return Err(output.refuse(format!("no command is called {command}")));
+            return Err(output.usage_error(format!("no command is called {command}")));
         };
         match page {
             Ok(page) => output.data(|out| out.write_all(page))?,
             Err(error) => {
-                output.complain(&error.to_string());
+                output.print_error(&error.to_string());
                 return Err(Exit::Output);
             }
         }
@@ -51,9 +51,9 @@ fn pages() -> Vec<(String, io::Result<Vec<u8>>)> {
     let commands: Vec<Command> = program.get_subcommands().filter(|command| command.get_name() != "help").cloned().collect();
     let mut all = vec![("etcd-triage".to_owned(), page(program, "etcd-triage"))];
     for command in commands {
-        let own = command.get_name().to_owned();
-        let name = format!("etcd-triage-{own}");
-        all.push((name.clone(), page(command.display_name(&name), &own)));
+        let command_name = command.get_name().to_owned();
+        let name = format!("etcd-triage-{command_name}");
+        all.push((name.clone(), page(command.display_name(&name), &command_name)));
     }
     all
 }

@@ -108,11 +108,11 @@ enum Command {
 }
 
 /// Parses the arguments, with clap's help in the selected language. As a kubectl plugin, the program shows `kubectl etcd-triage` in its help, and `collect` reads from the cluster's pods.
-fn given() -> Result<Arguments, clap::Error> {
+fn parse_arguments() -> Result<Arguments, clap::Error> {
     let is_plugin = version::is_plugin();
     let command = if is_plugin { Arguments::command().bin_name("kubectl etcd-triage") } else { Arguments::command() };
-    let help = language::words_of_help().help;
-    let command = epilog::added(command, help);
+    let help = language::words_for_help().help;
+    let command = epilog::add_to(command, help);
     let command = match help {
         Some(words) => help::translated(command, words),
         None => command,
@@ -121,27 +121,27 @@ fn given() -> Result<Arguments, clap::Error> {
     if let Command::Collect(collect) = &mut arguments.command
         && is_plugin
     {
-        collect.ask_pods();
+        collect.default_to_kubectl();
     }
     Ok(arguments)
 }
 
 /// Runs the command line.
 pub fn main() -> ExitCode {
-    let arguments = match given() {
+    let arguments = match parse_arguments() {
         Ok(arguments) => arguments,
         Err(error) => {
-            let words = language::words_of_help();
+            let words = language::words_for_help();
             let output = output::Output::new(ColorChoice::Auto, words);
-            let exit = match usage::told(&error, words) {
-                Some(told) => output.refuse(told),
-                None => output.of_clap(&error),
+            let exit = match usage::translated_error(&error, words) {
+                Some(message) => output.usage_error(message),
+                None => output.print_clap_message(&error),
             };
-            usage::no_command(&error, words).iter().for_each(|hint| output.progress(hint));
+            usage::missing_command_hint(&error, words).iter().for_each(|hint| output.progress(hint));
             return exit.into();
         }
     };
-    let words = language::words_of(arguments.lang.as_deref());
+    let words = language::words_for(arguments.lang.as_deref());
     let output = output::Output::new(arguments.color, words);
     let exit = match arguments.command {
         Command::Analyze(a) => analyze::run(&a, words, &output),

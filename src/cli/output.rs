@@ -17,11 +17,11 @@ use clap::ColorChoice;
 use encoding_rs::Encoding;
 
 use super::{Exit, help::with_wide_colons, language, overwrite};
-use crate::{text::shown, words::Words};
+use crate::{text::escape_path, words::Words};
 
 /// Minimum width of a report, in columns. The renderer applies the maximum.
-const NARROW: usize = 40;
-const PIPE: usize = 100;
+const MIN_COLUMNS: usize = 40;
+const PIPE_COLUMNS: usize = 100;
 
 /// An opened output file, or stdout.
 pub(super) struct Destination {
@@ -44,15 +44,15 @@ impl Output {
     }
 
     /// Prints clap's help, version or usage error.
-    pub(super) fn of_clap(&self, error: &clap::Error) -> Exit {
-        let in_words = |help: String| self.words.help.map_or(help.clone(), |words| with_wide_colons(&help, words));
+    pub(super) fn print_clap_message(&self, error: &clap::Error) -> Exit {
+        let localized = |help: String| self.words.help.map_or(help.clone(), |words| with_wide_colons(&help, words));
         // Nothing can be done about a closed output.
         if self.charset.is_none() && self.words.help.is_none() {
             let _ = error.print();
         } else if error.use_stderr() {
-            self.say(&in_words(error.render().to_string()));
+            self.write_stderr(&localized(error.render().to_string()));
         } else {
-            let _ = self.data(|out| write!(out, "{}", in_words(error.render().ansi().to_string())));
+            let _ = self.data(|out| write!(out, "{}", localized(error.render().ansi().to_string())));
         }
         if error.use_stderr() { Exit::Usage } else { Exit::Ok }
     }
@@ -66,26 +66,28 @@ impl Output {
     pub(super) fn width(&self) -> usize {
         let columns = || env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
         if !io::stdout().is_terminal() {
-            return PIPE;
+            return PIPE_COLUMNS;
         }
-        terminal_columns().or_else(columns).unwrap_or(80).max(NARROW)
+        terminal_columns().or_else(columns).unwrap_or(80).max(MIN_COLUMNS)
     }
 
     /// Returns the width for output to `file`, or to stdout if there is no file.
     pub(super) fn width_for(&self, file: Option<&Path>) -> usize {
-        if file.is_some() { PIPE } else { self.width() }
+        if file.is_some() { PIPE_COLUMNS } else { self.width() }
     }
 
     /// Opens the destination before any input is read. An existing file keeps its content until data is written. Refuses a file that is among the inputs in `read`.
     pub(super) fn open(&self, to: Option<&Path>, read: &[&Path]) -> Result<Destination, Exit> {
         let Some(path) = to else { return Ok(Destination { file: None, name: "standard output".to_owned() }) };
-        let name = shown(path);
-        if overwrite::is_read(path, read) {
-            return Err(self.refuse(format!("{name} is read as an input, and would be overwritten: name another file with -o")));
+        let name = escape_path(path);
+        if overwrite::is_input(path, read) {
+            return Err(
+                self.usage_error(format!("{name} is read as an input, and would be overwritten: name another file with -o"))
+            );
         }
         match File::options().write(true).create(true).truncate(false).open(path) {
             Ok(file) => Ok(Destination { file: Some(file), name }),
-            Err(error) => Err(self.unwritten(&name, &error)),
+            Err(error) => Err(self.report_write_error(&name, &error)),
         }
     }
 
@@ -101,13 +103,13 @@ impl Output {
             None => self.to_stdout(write),
         };
         match result {
-            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(self.unwritten(&to.name, &error)),
+            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(self.report_write_error(&to.name, &error)),
             _ => Ok(()),
         }
     }
 
-    fn unwritten(&self, name: &str, error: &io::Error) -> Exit {
-        self.complain(&format!("cannot write to {name}: {error}"));
+    fn report_write_error(&self, name: &str, error: &io::Error) -> Exit {
+        self.print_error(&format!("cannot write to {name}: {error}"));
         Exit::Output
     }
 
@@ -129,53 +131,53 @@ impl Output {
     }
 
     /// Copies a file to stdout, byte for byte.
-    pub(super) fn file(&self, path: &Path) -> Result<(), Exit> {
+    pub(super) fn copy_file(&self, path: &Path) -> Result<(), Exit> {
         let copied = File::open(path).and_then(|mut file| io::copy(&mut file, &mut io::stdout().lock()));
-        copied.map(|_| ()).map_err(|error| self.unwritten("standard output", &error))
+        copied.map(|_| ()).map_err(|error| self.report_write_error("standard output", &error))
     }
 
     /// Writes data to stderr, without colours. Used when stdout carries other data.
-    pub(super) fn beside(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
+    pub(super) fn data_to_stderr(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
         let mut out = anstream::StripStream::new(Vec::new());
         let _ = write(&mut out);
-        self.say(&String::from_utf8_lossy(&out.into_inner()));
+        self.write_stderr(&String::from_utf8_lossy(&out.into_inner()));
         Ok(())
     }
 
     /// Prints a progress line on stderr.
     pub(super) fn progress(&self, words: &str) {
-        self.say(&format!("{words}\n"));
+        self.write_stderr(&format!("{words}\n"));
     }
 
     /// Translates an English message and prints it as a line on stderr.
     pub(super) fn note(&self, words: &str) {
-        self.progress(&self.words.elsewhere(words));
+        self.progress(&self.words.translate(words));
     }
 
     /// Translates English messages and joins them into a list.
     pub(super) fn listed(&self, all: &[impl AsRef<str>]) -> String {
-        let all: Vec<String> = all.iter().map(|words| self.words.elsewhere(words.as_ref())).collect();
+        let all: Vec<String> = all.iter().map(|words| self.words.translate(words.as_ref())).collect();
         all.join(self.words.marks.clause)
     }
 
     /// Prints a question on stderr, without a newline.
     pub(super) fn prompt(&self, words: &str) {
-        self.say(words);
+        self.write_stderr(words);
     }
 
     /// Prints an error or a warning on stderr, after the program's name.
-    pub(super) fn complain(&self, words: &str) {
-        self.say(&format!("etcd-triage: {}\n", self.words.elsewhere(words)));
+    pub(super) fn print_error(&self, words: &str) {
+        self.write_stderr(&format!("etcd-triage: {}\n", self.words.translate(words)));
     }
 
     /// Prints a usage error and returns its exit code.
-    pub(super) fn refuse(&self, mistake: impl fmt::Display) -> Exit {
-        self.complain(&mistake.to_string());
+    pub(super) fn usage_error(&self, error: impl fmt::Display) -> Exit {
+        self.print_error(&error.to_string());
         Exit::Usage
     }
 
     /// Writes text to stderr in the terminal's charset, without a prefix or newline.
-    pub(super) fn say(&self, text: &str) {
+    pub(super) fn write_stderr(&self, text: &str) {
         let mut stderr = io::stderr().lock();
         // Nothing can be done about a closed stderr.
         let _ = match self.charset.filter(|_| stderr.is_terminal()) {

@@ -28,19 +28,19 @@ impl Identity {
 }
 
 /// Whether the file at `output` is one of the inputs, or is inside an input folder.
-pub(super) fn is_read(output: &Path, read: &[&Path]) -> bool {
+pub(super) fn is_input(output: &Path, read: &[&Path]) -> bool {
     // A missing file, a device or a pipe has no content to lose.
     let Some(file) = fs::metadata(output).ok().filter(Metadata::is_file) else { return false };
     // Allow `analyze DIR -o DIR/report.txt` to replace its own earlier report.
-    if is_own(output) {
+    if is_earlier_report(output) {
         return false;
     }
     let file = Identity::of(&file);
-    read.iter().any(|path| if *path == Path::new("-") { stdin() == Some(file) } else { holds(path, file) })
+    read.iter().any(|path| if *path == Path::new("-") { stdin() == Some(file) } else { contains_file(path, file) })
 }
 
 /// Whether a file begins like a report of this program.
-fn is_own(output: &Path) -> bool {
+fn is_earlier_report(output: &Path) -> bool {
     let mut beginning = Vec::new();
     let read = fs::File::open(output).and_then(|file| file.take(BEGINNING as u64).read_to_end(&mut beginning));
     read.is_ok() && is_report(&String::from_utf8_lossy(&beginning))
@@ -53,7 +53,7 @@ fn stdin() -> Option<Identity> {
 }
 
 /// Whether `path` is `file`, or a folder that contains it at any depth. Symlinks inside folders are not followed, because the analysis does not follow them.
-fn holds(path: &Path, file: Identity) -> bool {
+fn contains_file(path: &Path, file: Identity) -> bool {
     let Ok(top) = fs::metadata(path) else { return false };
     if !top.is_dir() {
         return Identity::of(&top) == file;
@@ -63,10 +63,10 @@ fn holds(path: &Path, file: Identity) -> bool {
         for child in fs::read_dir(folder).into_iter().flatten().flatten() {
             let Ok(kind) = child.file_type() else { continue };
             // Look up the device only if the inode matches.
-            let is_it = || child.metadata().is_ok_and(|found| Identity::of(&found) == file);
+            let is_same_file = || child.metadata().is_ok_and(|found| Identity::of(&found) == file);
             if kind.is_dir() {
                 folders.push(child.path());
-            } else if kind.is_file() && child.ino() == file.inode && is_it() {
+            } else if kind.is_file() && child.ino() == file.inode && is_same_file() {
                 return true;
             }
         }
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_is_known_under_each_of_its_names_and_at_any_depth() {
+    fn an_input_is_recognized_under_any_name_and_at_any_depth() {
         let folder = tempfile::tempdir().unwrap();
         let at = |name: &str| folder.path().join(name);
         fs::create_dir_all(at("in/nodes/a")).unwrap();
@@ -100,10 +100,10 @@ mod tests {
             ("beside.log", &whole, false),
             ("in/new.txt", &whole, false),
         ] {
-            assert_eq!(is_read(&at(output), &[Path::new("/nowhere"), read]), expected, "{output} {}", read.display());
+            assert_eq!(is_input(&at(output), &[Path::new("/nowhere"), read]), expected, "{output} {}", read.display());
         }
         fs::write(at("in/report.txt"), "OUTAGE: No quorum.\n\nImpact: All writes fail.\n").unwrap();
-        assert!(!is_read(&at("in/report.txt"), &[&whole]), "an earlier report may be replaced");
-        assert!(!is_read(Path::new("/dev/null"), &[Path::new("/dev/null")]));
+        assert!(!is_input(&at("in/report.txt"), &[&whole]), "an earlier report may be replaced");
+        assert!(!is_input(Path::new("/dev/null"), &[Path::new("/dev/null")]));
     }
 }

@@ -17,16 +17,16 @@ use crate::{
 };
 
 /// Delay before progress is shown, so that quick runs print only their answer.
-const PATIENCE: Duration = Duration::from_secs(1);
+const INITIAL_DELAY: Duration = Duration::from_secs(1);
 
 /// Interval between updates of the progress line.
-const BEAT: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Moves the cursor to the start of the line and erases the line.
 const ERASE: &str = "\r\u{1b}[K";
 
 /// If an input is the keyboard, prints how to end the input and returns true.
-pub(super) fn invite(inputs: &[Input], output: &Output, words: &ShellWords) -> bool {
+pub(super) fn prompt_for_paste(inputs: &[Input], output: &Output, words: &ShellWords) -> bool {
     let is_typed = inputs.iter().any(|input| matches!(input, Input::Stdin)) && io::stdin().is_terminal();
     if is_typed {
         output.progress(words.paste);
@@ -37,7 +37,7 @@ pub(super) fn invite(inputs: &[Input], output: &Output, words: &ShellWords) -> b
 /// Runs `work`, showing its progress on stderr if that is a terminal. The progress line is erased at the end.
 pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: &ShellWords, work: impl FnOnce() -> T) -> T {
     // A progress line would be mixed with the text that the user types.
-    if invite(inputs, output, words) || !io::stderr().is_terminal() {
+    if prompt_for_paste(inputs, output, words) || !io::stderr().is_terminal() {
         return work();
     }
     let total = inputs.iter().map(Input::bytes).sum();
@@ -45,14 +45,14 @@ pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: 
     let (done, wait) = mpsc::channel::<()>();
     thread::scope(|scope| {
         scope.spawn(move || {
-            let mut is_told = false;
-            while wait.recv_timeout(BEAT) == Err(RecvTimeoutError::Timeout) {
+            let mut is_shown = false;
+            while wait.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let Some(line) = line(meter.bytes(), total, start.elapsed(), words) else { continue };
-                output.say(&format!("{ERASE}{line}"));
-                is_told = true;
+                output.write_stderr(&format!("{ERASE}{line}"));
+                is_shown = true;
             }
-            if is_told {
-                output.say(ERASE);
+            if is_shown {
+                output.write_stderr(ERASE);
             }
         });
         let result = work();
@@ -62,11 +62,11 @@ pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: 
 }
 
 /// Returns the progress line for the elapsed time, or `None` within the first second.
-fn line(done: u64, total: Option<u64>, after: Duration, words: &ShellWords) -> Option<String> {
-    if after < PATIENCE {
+fn line(done: u64, total: Option<u64>, elapsed: Duration, words: &ShellWords) -> Option<String> {
+    if elapsed < INITIAL_DELAY {
         return None;
     }
-    let rate = u64::try_from(u128::from(done) * 1000 / after.as_millis().max(1)).unwrap_or(u64::MAX);
+    let rate = u64::try_from(u128::from(done) * 1000 / elapsed.as_millis().max(1)).unwrap_or(u64::MAX);
     let mut values = Values::from([("done", bytes(done)), ("rate", bytes(rate))]);
     match total.filter(|total| *total >= done && rate > 0) {
         Some(total) => {
@@ -84,10 +84,13 @@ mod tests {
     use crate::words::EN;
 
     #[test]
-    fn the_rate_and_the_time_that_is_left_are_told_after_a_second_and_not_before() {
-        let of = |done, total, seconds| line(done, total, Duration::from_secs(seconds), &EN.shell);
-        assert_eq!(of(0, Some(100), 0), None);
-        assert_eq!(of(50_000_000, Some(150_000_000), 2).as_deref(), Some("reading: 50.0 MB of 150.0 MB, 25.0 MB/s, 4 s left"));
-        assert_eq!(of(50_000_000, None, 2).as_deref(), Some("reading: 50.0 MB, 25.0 MB/s"));
+    fn rate_and_remaining_time_are_shown_only_after_a_second() {
+        let line_at = |done, total, seconds| line(done, total, Duration::from_secs(seconds), &EN.shell);
+        assert_eq!(line_at(0, Some(100), 0), None);
+        assert_eq!(
+            line_at(50_000_000, Some(150_000_000), 2).as_deref(),
+            Some("reading: 50.0 MB of 150.0 MB, 25.0 MB/s, 4 s left")
+        );
+        assert_eq!(line_at(50_000_000, None, 2).as_deref(), Some("reading: 50.0 MB, 25.0 MB/s"));
     }
 }

@@ -5,14 +5,15 @@ use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 use super::{Exit, output::Output};
 use crate::{
     collect::{
-        Job, Login, Nodes, Options, Plan, Pods, Room, Secret, Site, Stop, is_host, is_name, name_of_host, script, with_login,
+        ByteBudget, Job, Login, Nodes, Options, Plan, Pods, Secret, Site, Stop, is_host, is_kubernetes_name, name_of_host,
+        script, with_login,
     },
     text::escape,
 };
 
 /// Flags for evidence from elsewhere.
 #[derive(Debug, clap::Args)]
-pub(super) struct Elsewhere {
+pub(super) struct RemoteArguments {
     /// Also ask these nodes, separated by commas, by the system's ssh as it is set up here, with the same plan as a shell script: HOST, USER@HOST,
     /// HOST:PORT, or a name of ssh's configuration. No password is asked for. Files named by other flags are theirs. This host is left out where no etcd
     /// runs on it
@@ -49,22 +50,23 @@ fn host(text: &str) -> Result<String, String> {
 }
 
 fn name(text: &str) -> Result<String, String> {
-    if is_name(text) { Ok(text.to_owned()) } else { Err("that is no name of Kubernetes".to_owned()) }
+    if is_kubernetes_name(text) { Ok(text.to_owned()) } else { Err("that is no name of Kubernetes".to_owned()) }
 }
 
 /// Maximum time subtracted from the deadline of remote nodes, so that their bundles arrive in time.
-const ON_THE_WAY: Duration = Duration::from_secs(10);
+const MAX_TRANSFER_MARGIN: Duration = Duration::from_secs(10);
 
-impl Elsewhere {
+impl RemoteArguments {
     /// Whether evidence is collected from other hosts, so that this host need not run etcd.
-    pub(super) fn is_of_others(&self) -> bool {
+    pub(super) fn has_remote_targets(&self) -> bool {
         self.kubectl || !self.ssh.is_empty()
     }
 
     /// Whether local collection is skipped: either this host is reached by ssh like the others, or it was not named and runs no etcd.
-    pub(super) fn leaves_out(&self, site: &Site, options: &Options, nodes: &Nodes) -> bool {
-        let is_named = self.ssh.iter().any(|host| is_this(host, site));
-        nodes.hosts.iter().any(|host| is_this(host, site)) || !is_named && self.is_of_others() && !Plan::is_at_home(site, options)
+    pub(super) fn skips_local_host(&self, site: &Site, options: &Options, nodes: &Nodes) -> bool {
+        let is_named = self.ssh.iter().any(|host| is_local_host(host, site));
+        nodes.hosts.iter().any(|host| is_local_host(host, site))
+            || !is_named && self.has_remote_targets() && !Plan::has_local_etcd(site, options)
     }
 
     /// Returns the names of the user's environment variables that kubectl needs.
@@ -78,20 +80,20 @@ impl Elsewhere {
         site: &Site,
         options: &Options,
         deadline: Duration,
-        room: Room,
+        room: ByteBudget,
         login: Option<&Login>,
         variable: &dyn Fn(&str) -> Option<String>,
     ) -> Nodes {
         if self.ssh.is_empty() {
             return Nodes::default();
         }
-        let less = (deadline / 5).min(ON_THE_WAY);
-        let text = script(options, deadline.saturating_sub(less), room);
+        let margin = (deadline / 5).min(MAX_TRANSFER_MARGIN);
+        let text = script(options, deadline.saturating_sub(margin), room);
         let text = login.map_or_else(|| text.clone(), |login| with_login(&text, login));
         let env = ["SSH_AUTH_SOCK", "KRB5CCNAME"].iter().filter_map(|name| Some(((*name).to_owned(), variable(name)?)));
         // The local host needs no ssh, unless the login may have more permissions than this process.
         let is_root = rustix::process::geteuid().is_root();
-        let is_covered = |host: &str| is_this(host, site) && (is_root || !self.ssh_sudo && !host.contains('@'));
+        let is_covered = |host: &str| is_local_host(host, site) && (is_root || !self.ssh_sudo && !host.contains('@'));
         Nodes {
             hosts: self.ssh.iter().filter(|host| !is_covered(host)).cloned().collect(),
             sudo: self.ssh_sudo,
@@ -104,7 +106,7 @@ impl Elsewhere {
 }
 
 /// Whether an ssh destination names the local host.
-fn is_this(host: &str, site: &Site) -> bool {
+fn is_local_host(host: &str, site: &Site) -> bool {
     let short = |name: &str| name.split('.').next().unwrap_or(name).to_ascii_lowercase();
     let name = name_of_host(host);
     let is_address = name.parse::<std::net::IpAddr>().is_ok();
@@ -114,7 +116,7 @@ fn is_this(host: &str, site: &Site) -> bool {
 /// Adds the pods that kubectl finds to the plan. A dry run does not run kubectl and adds one example pod.
 pub(super) fn with_pods(
     mut plan: Plan,
-    elsewhere: &Elsewhere,
+    elsewhere: &RemoteArguments,
     (site, options, job): (&Site, &Options, &Job),
     dry_run: bool,
     stop: &Stop,
@@ -123,7 +125,7 @@ pub(super) fn with_pods(
         return plan;
     }
     let pods = Pods { namespace: elsewhere.kubectl_namespace.clone(), selector: elsewhere.kubectl_selector.clone() };
-    let (found, told) = if dry_run {
+    let (found, description) = if dry_run {
         let searches: Vec<String> = pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect();
         (
             pods.example(),
@@ -133,13 +135,13 @@ pub(super) fn with_pods(
         let env = job.env.iter().chain(&job.env_of_kubectl).map(|(name, value)| (name.clone(), value.clone())).collect();
         pods.find(site, &env, stop)
     };
-    plan.add_pods(site, &found, told, options);
+    plan.add_pods(site, &found, description, options);
     plan
 }
 
 /// Prints the collection plan as a shell script.
 pub(super) fn print_script(options: &Options, deadline: Duration, output: &Output) -> Result<Exit, Exit> {
-    let text = script(options, deadline, Room::default());
+    let text = script(options, deadline, ByteBudget::default());
     output.data(|out| out.write_all(text.as_bytes()))?;
     Ok(Exit::Ok)
 }
@@ -148,7 +150,7 @@ pub(super) fn print_script(options: &Options, deadline: Duration, output: &Outpu
 pub(super) fn dry_run(nodes: &Nodes) -> String {
     let commands = nodes.hosts.iter().map(|host| {
         let row = crate::bundle::Row { argv: nodes.argv(host), ..Default::default() };
-        format!("\n  {}\n    {}\n", escape(host), escape(&row.typed()))
+        format!("\n  {}\n    {}\n", escape(host), escape(&row.command_line()))
     });
     commands.collect()
 }

@@ -19,16 +19,16 @@ pub(super) fn run(_: &Arguments, output: &Output) -> Result<Exit, Exit> {
     let row = |rule: &Rule| {
         let severity = format!("{:?}", rule.severity).to_ascii_lowercase();
         let alerts = &rule.page().alerts;
-        let told: Vec<&str> = rule.reads.iter().copied().chain(alerts.iter().map(String::as_str)).collect();
-        [rule.code.as_str().to_owned(), severity, told.join("; ")]
+        let sources: Vec<&str> = rule.reads.iter().copied().chain(alerts.iter().map(String::as_str)).collect();
+        [rule.code.as_str().to_owned(), severity, sources.join("; ")]
     };
     let rows: Vec<[String; 3]> = std::iter::once(HEAD.map(str::to_owned)).chain(RULES.iter().map(row)).collect();
     let widest = |at: usize| rows.iter().filter_map(|row| row.get(at)).map(|cell| cell.width()).max().unwrap_or_default();
     let (codes, severities) = (widest(0), widest(1));
     let padded = |cell: &str, width: usize| format!("{cell}{}", " ".repeat(width.saturating_sub(cell.width()) + 2));
     output.data(|out| {
-        rows.iter().try_for_each(|[code, severity, told]| {
-            item(out, output.width(), &format!("{}{}", padded(code, codes), padded(severity, severities)), told)
+        rows.iter().try_for_each(|[code, severity, sources]| {
+            item(out, output.width(), &format!("{}{}", padded(code, codes), padded(severity, severities)), sources)
         })
     })?;
     Ok(Exit::Ok)

@@ -10,22 +10,22 @@ use std::{
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use super::{collect::name_of, output::Output};
+use super::{collect::row_name, output::Output};
 use crate::{
     bundle::{Row, RowState},
-    collect::{Choice, Collected, Sharing, Shown, Stop},
+    collect::{Choice, Collected, PreviewFile, Sharing, Stop},
     redact::{Hide, Masks},
     render::{units, wrap},
-    text::{escape, shown},
+    text::{escape, escape_path},
     words::{Values, Words, fill},
 };
 
 /// What may be shared, and under which names.
 #[derive(Debug, clap::Args)]
-pub(super) struct Shares {
+pub(super) struct SharingArguments {
     /// Replace these by pseudonyms that keep what belongs together; the map is written beside the bundle
     #[arg(long, value_name = "WHAT", value_enum, value_delimiter = ',', help_heading = "What is shared")]
-    redact: Vec<What>,
+    redact: Vec<RedactKind>,
     /// Go on with this map of pseudonyms, so that several bundles have the same ones; it is made if it is not there
     #[arg(long, value_name = "FILE", requires = "redact", help_heading = "What is shared")]
     map: Option<PathBuf>,
@@ -39,7 +39,7 @@ pub(super) struct Shares {
 
 /// What can be replaced.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
-enum What {
+enum RedactKind {
     /// Addresses, but no ports
     Ips,
     /// Names of hosts and domains
@@ -48,7 +48,7 @@ enum What {
     Names,
 }
 
-impl What {
+impl RedactKind {
     fn hide(self) -> Hide {
         match self {
             Self::Ips => Hide::Addresses,
@@ -58,7 +58,7 @@ impl What {
     }
 }
 
-impl Shares {
+impl SharingArguments {
     /// Whether a flag asks to leave files out or to replace names.
     pub(super) fn limits_what_is_shared(&self) -> bool {
         !self.redact.is_empty() || !self.drop.is_empty() || self.preview
@@ -73,11 +73,11 @@ impl Shares {
         }
         let hides = || self.redact.iter().map(|what| what.hide());
         let known = match &self.map {
-            Some(file) if file.exists() => Some(map(file)?.hiding(hides())),
+            Some(file) if file.exists() => Some(read_map(file)?.hiding(hides())),
             Some(file) => {
                 let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
                 if !folder.is_dir() {
-                    return Err(format!("there is no folder {}", shown(folder)));
+                    return Err(format!("there is no folder {}", escape_path(folder)));
                 }
                 None
             }
@@ -89,28 +89,28 @@ impl Shares {
 }
 
 /// Reads a map of pseudonyms.
-pub(super) fn map(file: &Path) -> Result<Masks, String> {
-    let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", shown(file)))?;
-    Masks::read(&text).map_err(|error| format!("{} {}", shown(file), escape(&error.to_string())))
+pub(super) fn read_map(file: &Path) -> Result<Masks, String> {
+    let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", escape_path(file)))?;
+    Masks::read(&text).map_err(|error| format!("{} {}", escape_path(file), escape(&error.to_string())))
 }
 
 /// Lists the files that would be shared. On a terminal, asks the user which to leave out; otherwise returns immediately.
-pub(super) fn ask(files: &[Shown], stop: &Stop, words: &Words, output: &Output) -> Choice {
+pub(super) fn ask(files: &[PreviewFile], stop: &Stop, words: &Words, output: &Output) -> Choice {
     output.progress(words.sharing.preview);
     for (number, file) in files.iter().enumerate() {
         list(number, file, words, output);
     }
     // Do not prompt a user who has already sent a signal to stop.
-    if !io::stdin().is_terminal() || !io::stderr().is_terminal() || stop.is_asked() {
+    if !io::stdin().is_terminal() || !io::stderr().is_terminal() || stop.is_requested() {
         return Choice::Seal;
     }
     loop {
         output.prompt(words.sharing.ask);
-        let Some(line) = answer(stop) else {
+        let Some(line) = read_answer(stop) else {
             output.progress("");
-            return Choice::Leave;
+            return Choice::Cancel;
         };
-        match choice(&line, files) {
+        match parse_choice(&line, files) {
             Some(Choice::Drop(numbers)) if numbers.contains(&0) => output.progress(words.sharing.not_dropped),
             Some(choice) => return choice,
             None => output.progress(words.sharing.not_understood),
@@ -118,25 +118,26 @@ pub(super) fn ask(files: &[Shown], stop: &Stop, words: &Words, output: &Output) 
     }
 }
 
-fn list(number: usize, file: &Shown, words: &Words, output: &Output) {
+fn list(number: usize, file: &PreviewFile, words: &Words, output: &Output) {
     let bytes = file.bytes.map_or_else(|| "-".to_owned(), units::bytes);
     output.progress(&format!("{:4} {bytes:>9}  {}", number + 1, escape(&file.path)));
-    if !file.taken.is_empty() && file.bytes.is_some() {
-        let kinds: Vec<String> = file.taken.iter().map(|(kind, count)| format!("{count} {}", words.taken(kind))).collect();
+    if !file.redactions.is_empty() && file.bytes.is_some() {
+        let kinds: Vec<String> =
+            file.redactions.iter().map(|(kind, count)| format!("{count} {}", words.translate_redaction(kind))).collect();
         output.progress(&format!("{:16}{}", "", fill(words.sharing.taken, &Values::from([("kinds", kinds.join(", "))]))));
     }
     if let Some(why) = &file.why {
-        let why = escape(&words.elsewhere(why)).to_string();
+        let why = escape(&words.translate(why)).to_string();
         output.progress(&format!("{:16}{}", "", fill(words.sharing.withheld, &Values::from([("why", why)]))));
     }
 }
 
 /// Parses the user's answer. Numbers refer to the printed list, which starts at 1.
-fn choice(line: &str, files: &[Shown]) -> Option<Choice> {
+fn parse_choice(line: &str, files: &[PreviewFile]) -> Option<Choice> {
     let words: Vec<&str> = line.split([' ', ',', '\t', '\n', '\r']).filter(|word| !word.is_empty()).collect();
     match *words {
         [] => Some(Choice::Seal),
-        ["q" | "Q" | "quit"] => Some(Choice::Leave),
+        ["q" | "Q" | "quit"] => Some(Choice::Cancel),
         _ => {
             let number = |word: &&str| word.parse::<usize>().ok()?.checked_sub(1).filter(|number| *number < files.len());
             words.iter().map(number).collect::<Option<Vec<_>>>().map(Choice::Drop)
@@ -145,10 +146,10 @@ fn choice(line: &str, files: &[Shown]) -> Option<Choice> {
 }
 
 /// Reads a line from the terminal. Returns `None` at end of input or on a signal, neither of which counts as consent.
-fn answer(stop: &Stop) -> Option<String> {
+fn read_answer(stop: &Stop) -> Option<String> {
     let stdin = io::stdin();
     loop {
-        if stop.is_asked() {
+        if stop.is_requested() {
             return None;
         }
         let wait = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
@@ -162,22 +163,22 @@ fn answer(stop: &Stop) -> Option<String> {
 }
 
 /// Writes the list of withheld files, and explains how to use the pseudonym map.
-pub(super) fn closing(collected: &Collected, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub(super) fn write_summary(collected: &Collected, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let is_withheld = |row: &&Row| {
         row.state == Some(RowState::Withheld) || row.why.as_deref().is_some_and(|why| why.starts_with(".stderr withheld"))
     };
     let withheld: Vec<&Row> = collected.manifest.rows.iter().filter(is_withheld).collect();
-    let mut says = |mark: &str, text: &str| wrap::item(out, width, mark, text);
+    let mut write_item = |mark: &str, text: &str| wrap::item(out, width, mark, text);
     if !withheld.is_empty() {
-        says("", &fill(words.sharing.kept_back, &Values::from([("n", withheld.len().to_string())])))?;
+        write_item("", &fill(words.sharing.kept_back, &Values::from([("n", withheld.len().to_string())])))?;
     }
     for row in withheld {
-        says("  - ", &format!("{}: {}", name_of(row), words.elsewhere(row.why.as_deref().unwrap_or_default())))?;
+        write_item("  - ", &format!("{}: {}", row_name(row), words.translate(row.why.as_deref().unwrap_or_default())))?;
     }
     if let Some(map) = &collected.map {
         let values = Values::from([("path", map.to_string_lossy().into_owned())]);
-        says("", &fill(words.sharing.map, &values))?;
-        says("", &fill(words.sharing.unmask, &values))?;
+        write_item("", &fill(words.sharing.map, &values))?;
+        write_item("", &fill(words.sharing.unmask, &values))?;
     }
     Ok(())
 }
@@ -188,18 +189,18 @@ mod tests {
 
     #[test]
     fn an_answer_is_numbers_of_the_list_or_nothing_or_q() {
-        let file = || Shown { path: "x".into(), bytes: Some(1), taken: Default::default(), why: None };
+        let file = || PreviewFile { path: "x".into(), bytes: Some(1), redactions: Default::default(), why: None };
         let files = [file(), file(), file()];
         for (line, means) in [
             ("\n", Some(Choice::Seal)),
-            ("q\n", Some(Choice::Leave)),
+            ("q\n", Some(Choice::Cancel)),
             ("2 3\n", Some(Choice::Drop(vec![1, 2]))),
             ("3,2", Some(Choice::Drop(vec![2, 1]))),
             ("4\n", None),
             ("0\n", None),
             ("yes\n", None),
         ] {
-            assert_eq!(choice(line, &files), means, "{line:?}");
+            assert_eq!(parse_choice(line, &files), means, "{line:?}");
         }
     }
 }

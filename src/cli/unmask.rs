@@ -12,7 +12,7 @@ use std::{
 };
 
 use super::{Exit, confined, output::Output, progress, sharing};
-use crate::{bundle::Input, redact::Masks, text::shown, words::Words};
+use crate::{bundle::Input, redact::Masks, text::escape_path, words::Words};
 
 /// What to turn back, and by which map.
 #[derive(Debug, clap::Args)]
@@ -31,16 +31,16 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    let masks = sharing::map(&arguments.map).map_err(|words| output.refuse(words))?;
-    let mut report =
-        open(&arguments.report).map_err(|error| output.refuse(format!("cannot read {}: {error}", shown(&arguments.report))))?;
+    let masks = sharing::read_map(&arguments.map).map_err(|words| output.usage_error(words))?;
+    let mut report = open(&arguments.report)
+        .map_err(|error| output.usage_error(format!("cannot read {}: {error}", escape_path(&arguments.report))))?;
     let to = output.open(arguments.output.as_deref(), &[&arguments.report, &arguments.map])?;
     // No paths need to stay readable: the report is already open, and the map, a trusted local file, is loaded.
     arguments.confined.enter(&[], false, output)?;
     if arguments.report == Path::new("-") {
-        progress::invite(&[Input::Stdin], output, &words.shell);
+        progress::prompt_for_paste(&[Input::Stdin], output, &words.shell);
     }
-    output.data_to(to, |out| turn_back(&masks, &mut report, out))?;
+    output.data_to(to, |out| unmask_lines(&masks, &mut report, out))?;
     Ok(Exit::Ok)
 }
 
@@ -55,7 +55,7 @@ fn open(report: &Path) -> io::Result<Box<dyn BufRead>> {
     Ok(Box::new(BufReader::new(file)))
 }
 
-fn turn_back(masks: &Masks, report: &mut dyn BufRead, out: &mut dyn Write) -> io::Result<()> {
+fn unmask_lines(masks: &Masks, report: &mut dyn BufRead, out: &mut dyn Write) -> io::Result<()> {
     let mut line = Vec::new();
     while report.read_until(b'\n', &mut line)? > 0 {
         out.write_all(&masks.unmask(&line))?;

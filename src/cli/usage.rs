@@ -8,7 +8,7 @@ use clap::{
 };
 
 use crate::{
-    platform::word,
+    platform::shell_quote,
     text::escape,
     words::{Values, Words, fill},
 };
@@ -16,9 +16,9 @@ use crate::{
 const NO_COMMAND: &str = "To diagnose {file}, write: etcd-triage analyze {file}";
 
 /// Returns the translated error with the usage line. Returns `None` if there is no translation, or if the user asked for help.
-pub(super) fn told(error: &Error, words: &Words) -> Option<String> {
+pub(super) fn translated_error(error: &Error, words: &Words) -> Option<String> {
     let help = words.help?;
-    let all = |kind| given(error, kind).join(words.marks.item);
+    let all = |kind| context_values(error, kind).join(words.marks.item);
     let (command, other, value) =
         (all(ContextKind::InvalidSubcommand), all(ContextKind::PriorArg), all(ContextKind::InvalidValue));
     let arg = if command.is_empty() { all(ContextKind::InvalidArg) } else { command };
@@ -33,7 +33,7 @@ pub(super) fn told(error: &Error, words: &Words) -> Option<String> {
         _ => return None,
     };
     let mut values = Values::from([("arg", arg), ("other", other), ("value", value)]);
-    values.extend(error.source().map(|why| ("why", words.refused(&escape(&why.to_string()).to_string()))));
+    values.extend(error.source().map(|why| ("why", words.translate_flag_error(&escape(&why.to_string()).to_string()))));
     let mut lines = vec![fill(sentence, &values)];
     let mut add = |template: &str, name: &'static str, value: String| {
         lines.extend((!value.is_empty()).then(|| fill(template, &Values::from([(name, value)]))));
@@ -49,18 +49,18 @@ pub(super) fn told(error: &Error, words: &Words) -> Option<String> {
 }
 
 /// Returns a hint to use `analyze` if a file, or `-` for stdin, was given instead of a command.
-pub(super) fn no_command(error: &Error, words: &Words) -> Option<String> {
+pub(super) fn missing_command_hint(error: &Error, words: &Words) -> Option<String> {
     let given = match error.get(ContextKind::InvalidSubcommand) {
         Some(ContextValue::String(given)) if error.kind() == ErrorKind::InvalidSubcommand => given,
         _ => return None,
     };
     let sentence = words.help.map_or(NO_COMMAND, |help| help.wrong_no_command);
-    let file = if given == "-" { given.clone() } else { word(given).filter(|_| Path::new(given).exists())? };
+    let file = if given == "-" { given.clone() } else { shell_quote(given).filter(|_| Path::new(given).exists())? };
     Some(format!("\n{}", fill(sentence, &Values::from([("file", file)]))))
 }
 
 /// Returns the values of one kind of context in a clap error.
-fn given(error: &Error, kind: ContextKind) -> Vec<String> {
+fn context_values(error: &Error, kind: ContextKind) -> Vec<String> {
     let shown = |words: &str| escape(words).to_string();
     match error.get(kind) {
         Some(ContextValue::String(words)) => vec![shown(words)],
@@ -80,17 +80,17 @@ mod tests {
         words::{EN, LANGUAGES},
     };
 
-    fn complaint(line: &str) -> String {
+    fn chinese_error(line: &str) -> String {
         let zh = LANGUAGES.iter().find(|(name, _)| *name == "zh").unwrap().1;
         let command = help::translated(Arguments::command(), zh.help.unwrap());
         let error = command.try_get_matches_from(line.split(' ')).unwrap_err();
-        assert_eq!(told(&error, &EN), None);
-        told(&error, zh).unwrap_or_else(|| format!("nothing is said of: {error}"))
+        assert_eq!(translated_error(&error, &EN), None);
+        translated_error(&error, zh).unwrap_or_else(|| format!("nothing is said of: {error}"))
     }
 
     #[test]
-    fn what_is_wrong_with_the_arguments_is_said_in_chinese() {
-        for (line, says) in [
+    fn usage_errors_are_translated_to_chinese() {
+        for (line, expected) in [
             (
                 "etcd-triage analyze --fromat json x",
                 "无法识别的参数：--fromat\n是不是想输入 --format？\n\n用法：etcd-triage analyze",
@@ -104,16 +104,16 @@ mod tests {
             ("etcd-triage analyze -v -q x", "--verbose 不能与 --quiet 同时使用\n"),
             ("etcd-triage analyze -v -v x", "--verbose 只能指定一次\n"),
         ] {
-            let told = complaint(line);
-            assert!(told.starts_with(says) && told.ends_with("\n\n用 --help 查看详细说明。"), "{line}:\n{told}");
+            let message = chinese_error(line);
+            assert!(message.starts_with(expected) && message.ends_with("\n\n用 --help 查看详细说明。"), "{line}:\n{message}");
         }
     }
 
     #[test]
-    fn who_forgets_the_command_before_a_file_is_told_it() {
+    fn a_file_without_a_command_gets_a_hint() {
         let hint = |given: &str| {
             let error = Arguments::command().try_get_matches_from(["etcd-triage", given]).unwrap_err();
-            no_command(&error, &EN)
+            missing_command_hint(&error, &EN)
         };
         assert_eq!(hint("Cargo.toml").as_deref(), Some("\nTo diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml"));
         assert!(hint("-").is_some_and(|hint| hint.ends_with("etcd-triage analyze -")));
@@ -121,11 +121,11 @@ mod tests {
     }
 
     #[test]
-    fn help_that_was_asked_for_is_no_complaint() {
+    fn a_request_for_help_is_not_a_usage_error() {
         let zh = LANGUAGES.iter().find(|(name, _)| *name == "zh").unwrap().1;
         for line in ["etcd-triage --help", "etcd-triage", "etcd-triage --version"] {
             let error = Arguments::command().try_get_matches_from(line.split(' ')).unwrap_err();
-            assert_eq!(told(&error, zh), None, "{line}");
+            assert_eq!(translated_error(&error, zh), None, "{line}");
         }
     }
 }

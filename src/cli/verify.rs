@@ -24,7 +24,7 @@ use crate::{
     bundle::{Input, Limits},
     compare::{Difference, differences, expectation, is_same_conclusion},
     render::json,
-    text::shown,
+    text::escape_path,
     words::Words,
 };
 
@@ -45,7 +45,7 @@ pub(super) struct Arguments {
 }
 
 /// The result of verifying one fixture.
-enum Fate {
+enum FixtureResult {
     Same,
     /// The conclusion is as expected, but these details differ.
     Details(Vec<Difference>),
@@ -61,29 +61,29 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let mut fixtures = Vec::new();
     for folder in &arguments.folders {
         let found = find(folder, &mut fixtures);
-        found.map_err(|error| output.refuse(format!("cannot look into {}: {error}", shown(folder))))?;
+        found.map_err(|error| output.usage_error(format!("cannot look into {}: {error}", escape_path(folder))))?;
     }
     if fixtures.is_empty() {
         let what = "no fixture found: a fixture is a folder with expected.json beside its input, input.tar.gz or input.txt";
-        return Err(output.refuse(what));
+        return Err(output.usage_error(what));
     }
     let mut count = Count::default();
     output.data(|out| {
-        let mut told = Ok(());
-        judge(&fixtures, words, arguments, |fixture, fate| {
-            let lines = count.enter(fixture, &fate, arguments.bless);
+        let mut written = Ok(());
+        verify_all(&fixtures, words, arguments, |fixture, result| {
+            let lines = count.record(fixture, &result, arguments.bless);
             // Print each result as it arrives. If the output is closed, carry on: the exit code covers all fixtures.
-            if told.is_ok() {
-                told = out.write_all(lines.as_bytes()).and_then(|()| out.flush());
+            if written.is_ok() {
+                written = out.write_all(lines.as_bytes()).and_then(|()| out.flush());
             }
         });
-        told?;
+        written?;
         let Count { same, details, differ, broken } = count;
         if details > 0 {
             writeln!(out, "Only details changed in {details} of the fixtures: --bless stores them, --strict fails on them.")?;
         }
-        let fate = if arguments.bless { "blessed" } else { "differ" };
-        writeln!(out, "{} fixtures: {same} same, {differ} {fate}, {broken} cannot be read", fixtures.len())
+        let label = if arguments.bless { "blessed" } else { "differ" };
+        writeln!(out, "{} fixtures: {same} same, {differ} {label}, {broken} cannot be read", fixtures.len())
     })?;
     Ok(match (count.broken, count.differ) {
         (1.., _) => Exit::Usage,
@@ -104,25 +104,25 @@ struct Count {
 
 impl Count {
     /// Counts a result and returns the lines that report it.
-    fn enter(&mut self, fixture: &Path, fate: &Fate, bless: bool) -> String {
-        match fate {
-            Fate::Same => {
+    fn record(&mut self, fixture: &Path, result: &FixtureResult, bless: bool) -> String {
+        match result {
+            FixtureResult::Same => {
                 self.same += 1;
-                format!("same     {}\n", shown(fixture))
+                format!("same     {}\n", escape_path(fixture))
             }
-            Fate::Details(found) => {
+            FixtureResult::Details(found) => {
                 self.same += 1;
                 self.details += 1;
-                format!("same     {}\n{}", shown(fixture), found.iter().map(told).collect::<String>())
+                format!("same     {}\n{}", escape_path(fixture), found.iter().map(format_difference).collect::<String>())
             }
-            Fate::Differs(found) => {
+            FixtureResult::Differs(found) => {
                 self.differ += 1;
                 let word = if bless { "blessed " } else { "DIFFERS " };
-                format!("{word} {}\n{}", shown(fixture), found.iter().map(told).collect::<String>())
+                format!("{word} {}\n{}", escape_path(fixture), found.iter().map(format_difference).collect::<String>())
             }
-            Fate::Unreadable(why) => {
+            FixtureResult::Unreadable(why) => {
                 self.broken += 1;
-                format!("BROKEN   {}: {why}\n", shown(fixture))
+                format!("BROKEN   {}: {why}\n", escape_path(fixture))
             }
         }
     }
@@ -145,9 +145,9 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 /// Verifies the fixtures in parallel, since they are independent. Calls `on_result` in fixture order, as soon as all earlier ones are done.
-fn judge(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut tell: impl FnMut(&Path, Fate)) {
+fn verify_all(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut on_result: impl FnMut(&Path, FixtureResult)) {
     let next = AtomicUsize::new(0);
-    let (done, fates) = mpsc::channel();
+    let (done, results) = mpsc::channel();
     thread::scope(|scope| {
         for _ in 0..processors() {
             let (done, next) = (done.clone(), &next);
@@ -162,49 +162,49 @@ fn judge(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut tell: i
         drop(done);
         let mut waiting = BTreeMap::new();
         let mut rest = fixtures.iter().enumerate().peekable();
-        for (at, fate) in fates {
-            waiting.insert(at, fate);
-            while let Some((fixture, fate)) = rest.peek().and_then(|(at, fixture)| Some((*fixture, waiting.remove(at)?))) {
+        for (at, result) in results {
+            waiting.insert(at, result);
+            while let Some((fixture, result)) = rest.peek().and_then(|(at, fixture)| Some((*fixture, waiting.remove(at)?))) {
                 rest.next();
-                tell(fixture, fate);
+                on_result(fixture, result);
             }
         }
     });
 }
 
-fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> Fate {
+fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult {
     let Arguments { bless, strict, .. } = *arguments;
     let diagnosis = match analyze::analyze(&[Input::Path(fixture.to_owned())], &Limits::default(), words) {
         Ok(diagnosis) => diagnosis,
-        Err(error) => return Fate::Unreadable(error.to_string()),
+        Err(error) => return FixtureResult::Unreadable(error.to_string()),
     };
     let got = expectation(&diagnosis);
     let file = fixture.join("expected.json");
     let expected = match fs::read_to_string(&file) {
         Ok(text) => match serde_json::from_str::<Value>(&text) {
             Ok(expected) => expected,
-            Err(error) => return Fate::Unreadable(format!("expected.json: {error}")),
+            Err(error) => return FixtureResult::Unreadable(format!("expected.json: {error}")),
         },
         Err(error) if error.kind() == io::ErrorKind::NotFound && bless => Value::Null,
-        Err(error) => return Fate::Unreadable(format!("expected.json: {error} (--bless writes it)")),
+        Err(error) => return FixtureResult::Unreadable(format!("expected.json: {error} (--bless writes it)")),
     };
     let found = differences(&expected, &got);
     if found.is_empty() {
-        return Fate::Same;
+        return FixtureResult::Same;
     }
     if !bless && !strict && is_same_conclusion(&expected, &got) {
-        return Fate::Details(found);
+        return FixtureResult::Details(found);
     }
     if bless {
         let mut text = Vec::new();
         if let Err(error) = json::write_value(&got, &mut text).and_then(|()| fs::write(&file, text)) {
-            return Fate::Unreadable(format!("expected.json cannot be written: {error}"));
+            return FixtureResult::Unreadable(format!("expected.json cannot be written: {error}"));
         }
     }
-    Fate::Differs(found)
+    FixtureResult::Differs(found)
 }
 
-fn told(difference: &Difference) -> String {
+fn format_difference(difference: &Difference) -> String {
     let or_nothing = |value: &Option<String>| value.clone().unwrap_or_else(|| "nothing".to_owned());
     let at = if difference.at.is_empty() { "all" } else { &difference.at };
     format!("           {at}: expected {}, got {}\n", or_nothing(&difference.expected), or_nothing(&difference.got))

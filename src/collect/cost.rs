@@ -6,9 +6,9 @@ use super::{files::contents, stop::Stop};
 use crate::bundle::{Cost, Manifest};
 
 /// Returns the total cost at the end of a collection.
-pub(super) fn of(manifest: &Manifest, stop: &Stop, waited: Duration) -> Cost {
+pub(super) fn measure(manifest: &Manifest, stop: &Stop, waited: Duration) -> Cost {
     let rows = &manifest.rows;
-    let beside = rows.iter().filter_map(|row| row.stderr.as_ref()).map(|stderr| stderr.bytes);
+    let stderr_bytes = rows.iter().filter_map(|row| row.stderr.as_ref()).map(|stderr| stderr.bytes);
     let read = |file: &str| String::from_utf8_lossy(&contents(&[file.to_owned()], 4096).0).into_owned();
     let times = processor_times(&read("/proc/self/stat"));
     Cost {
@@ -18,7 +18,7 @@ pub(super) fn of(manifest: &Manifest, stop: &Stop, waited: Duration) -> Cost {
         own_cpu_seconds: times.map(|(own, _)| hundredths(own)),
         own_peak_bytes: peak_bytes(&read("/proc/self/status")),
         waited_seconds: (!waited.is_zero()).then_some(waited.as_secs_f64()),
-        bytes: rows.iter().filter_map(|row| row.bytes).chain(beside).sum(),
+        bytes: rows.iter().filter_map(|row| row.bytes).chain(stderr_bytes).sum(),
     }
 }
 
@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_of_this_process_and_of_others_are_told_apart_whatever_its_name() {
+    fn own_and_child_cpu_times_are_parsed_whatever_the_process_name() {
         let per_second = rustix::param::clock_ticks_per_second() as f64;
         let (own, children) = processor_times("7 (a ) b) R 1 7 7 0 -1 4194304 1 0 0 0 30 12 100 50 20 0 1 0 9").unwrap();
         assert_eq!((own * per_second, children * per_second), (42.0, 150.0));

@@ -9,9 +9,9 @@ use std::{
     time::Duration,
 };
 
-const BLOCK: usize = 64 * 1024;
+const BLOCK_BYTES: usize = 64 * 1024;
 
-const WAITING: usize = 4;
+const MAX_QUEUED_BLOCKS: usize = 4;
 
 /// A message from the reader thread.
 pub(super) enum Part {
@@ -24,20 +24,20 @@ pub(super) enum Part {
 }
 
 /// Reads files on a separate thread. A read can hang forever, for example on a dead NFS server; the thread is then abandoned.
-pub(super) struct Reading {
+pub(super) struct BackgroundReader {
     parts: Receiver<Part>,
 }
 
 /// A file and the offset to start reading at.
 #[derive(Debug, PartialEq, Eq)]
-struct Stretch {
+struct FileTail {
     file: String,
     from: u64,
 }
 
 /// Returns the parts of `files`, given oldest first, that contain the last `max_bytes` bytes.
-fn last_of(files: Vec<String>, most: u64, length: impl Fn(&str) -> u64) -> Vec<Stretch> {
-    let (mut left, mut stretches) = (most, Vec::new());
+fn select_tails(files: Vec<String>, max_bytes: u64, length: impl Fn(&str) -> u64) -> Vec<FileTail> {
+    let (mut left, mut stretches) = (max_bytes, Vec::new());
     for file in files.into_iter().rev() {
         if left == 0 {
             break;
@@ -46,23 +46,23 @@ fn last_of(files: Vec<String>, most: u64, length: impl Fn(&str) -> u64) -> Vec<S
         let is_packed = file.ends_with(".gz");
         // Logs compress to a tenth or less. The lower ratio errs on the side of reading one file too many.
         let (bytes, from) =
-            if is_packed { (size.saturating_mul(SHRINKS_AT_LEAST), 0) } else { (size, size.saturating_sub(left)) };
+            if is_packed { (size.saturating_mul(MIN_COMPRESSION_RATIO), 0) } else { (size, size.saturating_sub(left)) };
         left = left.saturating_sub(bytes);
-        stretches.push(Stretch { file, from });
+        stretches.push(FileTail { file, from });
     }
     stretches.reverse();
     stretches
 }
 
 /// A lower bound on the compression ratio of a log.
-const SHRINKS_AT_LEAST: u64 = 4;
+const MIN_COMPRESSION_RATIO: u64 = 4;
 
-impl Reading {
+impl BackgroundReader {
     /// Starts reading small files, up to `max_bytes` of each.
-    pub(super) fn of_host(files: Vec<String>, most: u64) -> Self {
-        let (send, parts) = sync_channel(WAITING);
+    pub(super) fn small_files(files: Vec<String>, max_bytes: u64) -> Self {
+        let (send, parts) = sync_channel(MAX_QUEUED_BLOCKS);
         std::thread::spawn(move || {
-            let (text, error) = contents(&files, most);
+            let (text, error) = contents(&files, max_bytes);
             // The receiver is gone if the read timed out.
             let _ = send.send(Part::Bytes(text));
             let _ = error.map(|error| send.send(Part::Failed(String::new(), error)));
@@ -71,23 +71,23 @@ impl Reading {
     }
 
     /// Starts reading logs: completely, or only the last `last` bytes.
-    pub(super) fn of_logs(files: Vec<String>, last: Option<u64>) -> Self {
-        let (send, parts) = sync_channel(WAITING);
+    pub(super) fn logs(files: Vec<String>, last: Option<u64>) -> Self {
+        let (send, parts) = sync_channel(MAX_QUEUED_BLOCKS);
         std::thread::spawn(move || {
             let length = |file: &str| std::fs::metadata(file).map(|metadata| metadata.len()).unwrap_or_default();
             let count = files.len();
-            let stretches = last_of(files, last.unwrap_or(u64::MAX), length);
+            let stretches = select_tails(files, last.unwrap_or(u64::MAX), length);
             let is_cut = stretches.len() < count || stretches.iter().any(|stretch| stretch.from > 0);
             if is_cut && send.send(Part::OlderLeftOut).is_err() {
                 return;
             }
-            for Stretch { file, from } in stretches {
+            for FileTail { file, from } in stretches {
                 let read = read(&file, from, &mut |bytes| send.send(Part::Bytes(bytes)).is_ok());
-                let is_heard = match read {
-                    Ok(is_heard) => is_heard,
+                let has_receiver = match read {
+                    Ok(has_receiver) => has_receiver,
                     Err(error) => send.send(Part::Failed(format!("{file}: "), error)).is_ok(),
                 };
-                if !is_heard {
+                if !has_receiver {
                     return;
                 }
             }
@@ -143,7 +143,7 @@ fn read(file: &str, from: u64, take: &mut dyn FnMut(Vec<u8>) -> bool) -> io::Res
     };
     let (mut last, mut is_in_line) = (b'\n', from > 0);
     loop {
-        let mut block = vec![0; BLOCK];
+        let mut block = vec![0; BLOCK_BYTES];
         let length = match reader.read(&mut block) {
             Ok(length) => length,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
@@ -174,14 +174,14 @@ mod tests {
     #[test]
     fn of_many_files_those_are_read_that_hold_the_end() {
         let length = |file: &str| if file.ends_with(".gz") { 10 } else { 100 };
-        let told = |most| {
+        let selected = |most| {
             let files = ["a.gz", "b.gz", "c", "d"].map(str::to_owned).to_vec();
-            last_of(files, most, length).into_iter().map(|s| format!("{} {}", s.file, s.from)).collect::<Vec<_>>()
+            select_tails(files, most, length).into_iter().map(|s| format!("{} {}", s.file, s.from)).collect::<Vec<_>>()
         };
-        assert_eq!(told(30), ["d 70"]);
-        assert_eq!(told(130), ["c 70", "d 0"]);
-        assert_eq!(told(230), ["b.gz 0", "c 0", "d 0"]);
-        assert_eq!(told(u64::MAX), ["a.gz 0", "b.gz 0", "c 0", "d 0"]);
+        assert_eq!(selected(30), ["d 70"]);
+        assert_eq!(selected(130), ["c 70", "d 0"]);
+        assert_eq!(selected(230), ["b.gz 0", "c 0", "d 0"]);
+        assert_eq!(selected(u64::MAX), ["a.gz 0", "b.gz 0", "c 0", "d 0"]);
     }
 
     #[test]
@@ -189,7 +189,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("etcd.log");
         std::fs::write(&file, "first\nsecond\nthird").unwrap();
-        let told = |from| {
+        let read_from = |from| {
             let mut out = Vec::new();
             read(&file.to_string_lossy(), from, &mut |bytes| {
                 out.extend(bytes);
@@ -198,8 +198,8 @@ mod tests {
             .unwrap();
             String::from_utf8(out).unwrap()
         };
-        assert_eq!(told(0), "first\nsecond\nthird\n");
-        assert_eq!(told(2), "second\nthird\n");
-        assert_eq!(told(14), "");
+        assert_eq!(read_from(0), "first\nsecond\nthird\n");
+        assert_eq!(read_from(2), "second\nthird\n");
+        assert_eq!(read_from(14), "");
     }
 }

@@ -6,31 +6,32 @@ use std::{
 };
 
 use super::{
-    Runner, clean,
+    Runner,
     plan::file_name,
     process::Sink,
     record::{Keep, Recorded, Recorder},
+    redact_text,
 };
-use crate::bundle::{Beside, Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR};
+use crate::bundle::{Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile};
 
 /// The maximum number of rows in an imported bundle. The largest plan has about two hundred.
-const MOST_ROWS: usize = 2_000;
+const MAX_ROWS: usize = 2_000;
 
 /// The maximum size of a file, equal to the plan's limit for a log.
-const LONGEST_FILE: u64 = 25 << 20;
+const MAX_FILE_BYTES: u64 = 25 << 20;
 
 /// The maximum length of one string in the manifest.
-const LONGEST_WORD: usize = 4_096;
+const MAX_STRING_BYTES: usize = 4_096;
 
 /// The number of path components below a node's folder, as in `etcdctl/member-list.json`.
-const PARTS: usize = 2;
+const PATH_DEPTH: usize = 2;
 
 /// The folder of a bundle that contains the folders of the nodes.
 const NODES: &str = "nodes/";
 
 /// An imported bundle.
 #[derive(Debug, Default)]
-pub(super) struct Taken {
+pub(super) struct ImportedBundle {
     /// The redacted manifest. Its rows describe the files as written to the spool.
     pub manifest: Manifest,
     /// The reason why the bundle is incomplete, if it is.
@@ -41,18 +42,18 @@ pub(super) struct Taken {
 ///
 /// # Errors
 /// The inner error explains why the input is not a bundle. The outer error is a failure to write the output.
-pub(super) fn take_in(
+pub(super) fn import_bundle(
     input: &Input,
-    most: u64,
+    max_bytes: u64,
     runner: &Runner<'_>,
     rename: &dyn Fn(&str) -> String,
-) -> io::Result<Result<Taken, String>> {
+) -> io::Result<Result<ImportedBundle, String>> {
     // Nested archives are not opened: their files could pass for rows of the bundle.
     let limits =
-        Limits { entries: 2 * MOST_ROWS, path_bytes: 512, total_bytes: most, layers: 0, sha256: true, ..Limits::default() };
-    let mut intake = Intake { runner, rename, manifest: None, wrong: None, written: BTreeMap::new(), failed: None };
+        Limits { entries: 2 * MAX_ROWS, path_bytes: 512, total_bytes: max_bytes, layers: 0, sha256: true, ..Limits::default() };
+    let mut intake = Intake { runner, rename, manifest: None, manifest_error: None, written: BTreeMap::new(), write_error: None };
     let read = input.read(&limits, &mut |lines| intake.entry(lines));
-    if let Some(error) = intake.failed {
+    if let Some(error) = intake.write_error {
         return Err(error);
     }
     let contents = match read {
@@ -61,33 +62,33 @@ pub(super) fn take_in(
     };
     let Some(mut manifest) = intake.manifest else {
         return Ok(Err(intake
-            .wrong
+            .manifest_error
             .unwrap_or_else(|| "it has no manifest: it is no bundle, or its beginning is missing".to_owned())));
     };
     let sums: BTreeMap<String, String> = contents
         .entries
         .iter()
-        .filter_map(|entry| Some((place_of(entry.source.path(), rename)?, entry.sha256.clone()?)))
+        .filter_map(|entry| Some((spool_path_of(entry.source.path(), rename)?, entry.sha256.clone()?)))
         .collect();
     let broken = contents.unread.iter().map(|unread| unread.why.clone()).find(|why| why.contains("cut off"));
     for row in &mut manifest.rows {
-        settle(row, &mut intake.written, &sums, broken.is_some());
+        update_row(row, &mut intake.written, &sums, broken.is_some());
     }
-    Ok(Ok(Taken { manifest, broken }))
+    Ok(Ok(ImportedBundle { manifest, broken }))
 }
 
 struct Intake<'a, 'r> {
     runner: &'a Runner<'r>,
     rename: &'a dyn Fn(&str) -> String,
     manifest: Option<Manifest>,
-    wrong: Option<String>,
+    manifest_error: Option<String>,
     written: BTreeMap<String, (Recorded, BTreeMap<String, u64>)>,
-    failed: Option<io::Error>,
+    write_error: Option<io::Error>,
 }
 
 impl Intake<'_, '_> {
     fn entry(&mut self, lines: &mut Lines<'_>) {
-        if self.failed.is_some() {
+        if self.write_error.is_some() {
             return;
         }
         let path = lines.source().path().to_owned();
@@ -98,20 +99,20 @@ impl Intake<'_, '_> {
             return;
         }
         // The manifest comes first. Files that it does not list are ignored.
-        let (Some(place), Some(manifest)) = (place_of(&path, self.rename), &self.manifest) else { return };
+        let (Some(place), Some(manifest)) = (spool_path_of(&path, self.rename), &self.manifest) else { return };
         let body = place.strip_suffix(STDERR).unwrap_or(&place);
         if self.written.contains_key(&place) || !manifest.rows.iter().any(|row| row.path == body) {
             return;
         }
         match self.record(&place, lines) {
             Ok(recorded) => drop(self.written.insert(place, recorded)),
-            Err(error) => self.failed = Some(error),
+            Err(error) => self.write_error = Some(error),
         }
     }
 
     fn record(&self, place: &str, lines: &mut Lines<'_>) -> io::Result<(Recorded, BTreeMap<String, u64>)> {
-        let file = self.runner.spool.place(place)?;
-        let mut out = Recorder::new(file, Keep::Head(LONGEST_FILE), self.runner.redactor, None);
+        let file = self.runner.spool.prepare_path(place)?;
+        let mut out = Recorder::new(file, Keep::Head(MAX_FILE_BYTES), self.runner.redactor, None);
         while let Some(line) = lines.next_line() {
             out.take(line.text().as_bytes())?;
             out.take(b"\n")?;
@@ -129,27 +130,27 @@ impl Intake<'_, '_> {
         while let Some(line) = lines.next_line() {
             text.push_str(line.text());
             text.push('\n');
-            if text.len() > MOST_ROWS * LONGEST_WORD {
+            if text.len() > MAX_ROWS * MAX_STRING_BYTES {
                 break;
             }
         }
         match Manifest::read(&text) {
             Ok(Some(manifest)) => self.manifest = Some(self.cleaned(manifest)),
-            Ok(None) => self.wrong = Some("its manifest is of something else".to_owned()),
-            Err(error) => self.wrong = Some(format!("its manifest {error}")),
+            Ok(None) => self.manifest_error = Some("its manifest is of something else".to_owned()),
+            Err(error) => self.manifest_error = Some(format!("its manifest {error}")),
         }
     }
 
     /// Redacts the manifest and limits its size. Drops rows with an invalid or duplicate path.
     fn cleaned(&self, mut manifest: Manifest) -> Manifest {
         let word = |text: &str| {
-            let end = (0..=LONGEST_WORD.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or_default();
-            clean(self.runner.redactor, text.get(..end).unwrap_or_default())
+            let end = (0..=MAX_STRING_BYTES.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or_default();
+            redact_text(self.runner.redactor, text.get(..end).unwrap_or_default())
         };
         let words = |all: &[String]| all.iter().map(|text| word(text)).collect::<Vec<_>>();
         let (mut rows, mut places) = (Vec::new(), BTreeSet::new());
-        for row in manifest.rows.into_iter().take(MOST_ROWS) {
-            let Some(path) = place_of(&row.path, self.rename) else { continue };
+        for row in manifest.rows.into_iter().take(MAX_ROWS) {
+            let Some(path) = spool_path_of(&row.path, self.rename) else { continue };
             if !places.insert(path.clone()) {
                 continue;
             }
@@ -167,7 +168,7 @@ impl Intake<'_, '_> {
             });
         }
         manifest.rows = rows;
-        manifest.found = words(manifest.found.get(..MOST_ROWS.min(manifest.found.len())).unwrap_or_default());
+        manifest.found = words(manifest.found.get(..MAX_ROWS.min(manifest.found.len())).unwrap_or_default());
         (manifest.host, manifest.started) = (word(&manifest.host), word(&manifest.started));
         (manifest.tool.name, manifest.tool.version) = (word(&manifest.tool.name), word(&manifest.tool.version));
         manifest
@@ -175,36 +176,36 @@ impl Intake<'_, '_> {
 }
 
 /// Returns the spool path of an entry: its node's folder followed by the sanitized path components.
-fn place_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> {
+fn spool_path_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> {
     let at = path.find(NODES).filter(|at| *at == 0 || path.get(..*at).is_some_and(|top| top.ends_with('/')))?;
     let mut parts = path.get(at + NODES.len()..)?.split('/');
     let node = rename(parts.next()?);
     let rest: Vec<String> = parts.map(file_name).collect();
-    let is_plain = rest.len() == PARTS && path.len() < 400 && !node.is_empty();
+    let is_plain = rest.len() == PATH_DEPTH && path.len() < 400 && !node.is_empty();
     is_plain.then(|| format!("{NODES}{node}/{}", rest.join("/")))
 }
 
 /// Updates the size, checksum and state of a row to match the files that were written.
-fn settle(
+fn update_row(
     row: &mut Row,
     written: &mut BTreeMap<String, (Recorded, BTreeMap<String, u64>)>,
     sums: &BTreeMap<String, String>,
     is_cut: bool,
 ) {
-    let beside = format!("{}{STDERR}", row.path);
-    row.stderr = written.remove(&beside).filter(|(out, _)| out.bytes > 0).map(|(out, counts)| {
+    let stderr_path = format!("{}{STDERR}", row.path);
+    row.stderr = written.remove(&stderr_path).filter(|(out, _)| out.bytes > 0).map(|(out, counts)| {
         row.redactions.extend(counts);
-        Beside { bytes: out.bytes, sha256: out.sha256 }
+        SidecarFile { bytes: out.bytes, sha256: out.sha256 }
     });
     let was_there = row.bytes.take().is_some_and(|bytes| bytes > 0);
-    let was = row.sha256.take();
+    let listed_sha256 = row.sha256.take();
     match written.remove(&row.path).filter(|(out, _)| out.bytes > 0) {
         Some((out, counts)) => {
-            let is_other = was.is_some_and(|was| sums.get(&row.path).is_some_and(|sum| *sum != was));
+            let checksum_differs = listed_sha256.is_some_and(|was| sums.get(&row.path).is_some_and(|sum| *sum != was));
             row.redactions.extend(counts);
             row.bytes = Some(out.bytes);
             row.sha256 = Some(out.sha256);
-            let not_whole = is_other.then(|| "it is not as it was written: it came damaged, or in part".to_owned());
+            let not_whole = checksum_differs.then(|| "it is not as it was written: it came damaged, or in part".to_owned());
             let cut = not_whole.or(out.truncated);
             if cut.is_some() && row.state == Some(RowState::Collected) {
                 row.state = Some(RowState::Truncated);
@@ -224,8 +225,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_entry_gets_a_plain_place_below_its_node_or_none() {
-        let place = |path: &str| place_of(path, &|node| file_name(node));
+    fn an_entry_path_is_sanitized_or_rejected() {
+        let place = |path: &str| spool_path_of(path, &|node| file_name(node));
         assert_eq!(place("top/nodes/db-1/etcdctl/a.json").as_deref(), Some("nodes/db-1/etcdctl/a.json"));
         assert_eq!(place("nodes/db 1/host/a\u{1b}[1m").as_deref(), Some("nodes/db_1/host/a__1m"));
         for path in ["manifest.json", "nodes/db-1/a", "nodes/db-1/a/b/c", "other/db-1/a/b", "xnodes/db-1/a/b"] {

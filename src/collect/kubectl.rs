@@ -5,30 +5,30 @@ use std::{collections::BTreeMap, path::Path, time::Duration};
 use serde::Deserialize;
 
 use super::{
-    Does, Options, Plan, Site, Step, Stop, When,
-    plan::{self, file_name, reach::local, table::PlanValues},
+    Options, Plan, Site, Step, StepAction, Stop, When,
+    plan::{self, file_name, reach::wildcard_to_loopback, table::PlanValues},
     process::{Ended, Program, Sink, run},
 };
 
 /// The namespace and label selector of etcd pods in kubeadm and in OpenShift.
-const PLACES: &[(&str, &str)] = &[("kube-system", "component=etcd"), ("openshift-etcd", "app=etcd")];
+const DEFAULT_SELECTORS: &[(&str, &str)] = &[("kube-system", "component=etcd"), ("openshift-etcd", "app=etcd")];
 
 /// Limits the request that lists pods, because the API server may depend on the failing etcd.
-const REQUEST: &str = "--request-timeout=10s";
+const REQUEST_TIMEOUT_FLAG: &str = "--request-timeout=10s";
 
 /// The timeout of the whole kubectl command, including its work before the request.
-const REQUEST_TIME: Duration = Duration::from_secs(15);
+const KUBECTL_TIMEOUT: Duration = Duration::from_secs(15);
 
-const LIST: usize = 16 << 20;
+const MAX_POD_LIST_BYTES: usize = 16 << 20;
 
 /// The maximum number of pods to query. An etcd cluster has about five.
-const MOST_PODS: usize = 20;
+const MAX_PODS: usize = 20;
 
 /// The directory under which RKE2 keeps etcd's configuration file. Its pods have no flag other than `--config-file`.
-const RKE2: &str = "/var/lib/rancher/rke2/";
+const RKE2_DIR: &str = "/var/lib/rancher/rke2/";
 
 /// The settings that RKE2 writes into etcd's configuration file on every host.
-const OF_RKE2: &[(&str, &str)] = &[
+const RKE2_SETTINGS: &[(&str, &str)] = &[
     ("listen-client-urls", "https://127.0.0.1:2379"),
     ("listen-metrics-urls", "http://127.0.0.1:2381"),
     ("trusted-ca-file", "/var/lib/rancher/rke2/server/tls/etcd/server-ca.crt"),
@@ -54,7 +54,7 @@ pub struct Pod {
     /// The container in which etcd runs.
     container: String,
     /// A sidecar container for running etcdctl, as in OpenShift.
-    for_etcdctl: Option<String>,
+    etcdctl_container: Option<String>,
     flags: BTreeMap<String, String>,
     was_restarted: bool,
 }
@@ -80,7 +80,7 @@ const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace
 
 impl Pods {
     fn places(&self) -> Vec<(String, String)> {
-        let usual = || PLACES.iter().map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()));
+        let usual = || DEFAULT_SELECTORS.iter().map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()));
         match (&self.namespace, &self.selector) {
             (None, None) => usual().collect(),
             (Some(own), None) => match usual().find(|(namespace, _)| namespace == own) {
@@ -96,7 +96,9 @@ impl Pods {
     /// Returns the commands that search for pods. They are tried in order until one finds some.
     pub fn searches(&self, program: &str) -> Vec<Vec<String>> {
         let search = |(namespace, selector): (String, String)| {
-            [program, "-n", &namespace, "get", "pods", "-l", &selector, "-o", "json", REQUEST].map(str::to_owned).to_vec()
+            [program, "-n", &namespace, "get", "pods", "-l", &selector, "-o", "json", REQUEST_TIMEOUT_FLAG]
+                .map(str::to_owned)
+                .to_vec()
         };
         self.places().into_iter().map(search).collect()
     }
@@ -115,7 +117,7 @@ impl Pods {
             name: "POD".to_owned(),
             node: "NODE".to_owned(),
             container: "etcd".to_owned(),
-            for_etcdctl: None,
+            etcdctl_container: None,
             flags: flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
             was_restarted: true,
         }]
@@ -127,12 +129,12 @@ impl Pods {
         let Some(file) = site.program(name) else {
             return (Vec::new(), "there is no kubectl in PATH or the usual folders".to_owned());
         };
-        let mut told = NO_POD.to_owned();
+        let mut message = NO_POD.to_owned();
         for search in self.searches(name) {
             let namespace = search.get(2).cloned().unwrap_or_default();
-            match ask(&file, &search, env, stop) {
+            match run_for_output(&file, &search, env, stop) {
                 Ok(list) => {
-                    let pods = of_list(&list, &namespace);
+                    let pods = parse_pod_list(&list, &namespace);
                     if !pods.is_empty() {
                         let names: Vec<String> = pods.iter().map(|pod| format!("{} on {}", pod.name, pod.node)).collect();
                         return (pods, format!("pods of etcd in {namespace}: {}", names.join(", ")));
@@ -141,10 +143,10 @@ impl Pods {
                 Err(why) if API_DOWN.iter().any(|words| why.to_ascii_lowercase().contains(words)) => {
                     return (Vec::new(), format!("{ASK_HOSTS} ({why})"));
                 }
-                Err(why) => told = format!("pods in {namespace} cannot be listed: {why}"),
+                Err(why) => message = format!("pods in {namespace} cannot be listed: {why}"),
             }
         }
-        (Vec::new(), told)
+        (Vec::new(), message)
     }
 }
 
@@ -154,33 +156,35 @@ fn tool(site: &Site) -> &'static str {
 }
 
 /// Converts a time in this host's zone to Unix seconds, using the system's `date`.
-pub fn seconds_of(moment: &str, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> Option<i64> {
+pub fn local_time_to_unix_seconds(moment: &str, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> Option<i64> {
     let argv = ["date", "-d", moment, "+%s"].map(str::to_owned);
-    let said = ask(&site.program("date")?, &argv, env, stop).ok()?;
-    String::from_utf8_lossy(&said).trim().parse().ok()
+    let output = run_for_output(&site.program("date")?, &argv, env, stop).ok()?;
+    String::from_utf8_lossy(&output).trim().parse().ok()
 }
 
-fn ask(file: &Path, argv: &[String], env: &BTreeMap<String, String>, stop: &Stop) -> Result<Vec<u8>, String> {
-    let program = Program { file, args: argv.get(1..).unwrap_or_default(), env, joined: false, input: None, farewell: None };
-    let (mut out, mut err) = (Kept::default(), Kept::default());
-    let ended = run(&program, stop.deadline(REQUEST_TIME), stop, &mut out, &mut err).map_err(|error| error.to_string())?;
+fn run_for_output(file: &Path, argv: &[String], env: &BTreeMap<String, String>, stop: &Stop) -> Result<Vec<u8>, String> {
+    let program =
+        Program { file, args: argv.get(1..).unwrap_or_default(), env, merge_stderr: false, input: None, stop_message: None };
+    let (mut out, mut err) = (CappedBuffer::default(), CappedBuffer::default());
+    let ended = run(&program, stop.deadline(KUBECTL_TIMEOUT), stop, &mut out, &mut err).map_err(|error| error.to_string())?;
     // Use the last line: the client library's log lines (`E1221 02:30:00.123456 …`) come first.
-    let said = String::from_utf8_lossy(&err.0).lines().next_back().unwrap_or_default().chars().take(200).collect::<String>();
+    let last_error_line =
+        String::from_utf8_lossy(&err.0).lines().next_back().unwrap_or_default().chars().take(200).collect::<String>();
     match ended {
-        Ended::Alone(status) if status.success() => Ok(out.0),
-        Ended::Alone(_) => Err(said),
-        Ended::TimedOut => Err(format!("it did not end within {} s", REQUEST_TIME.as_secs())),
+        Ended::Exited(status) if status.success() => Ok(out.0),
+        Ended::Exited(_) => Err(last_error_line),
+        Ended::TimedOut => Err(format!("it did not end within {} s", KUBECTL_TIMEOUT.as_secs())),
         Ended::Stopped => Err("was told to stop".to_owned()),
         Ended::NotStarted(error) => Err(format!("could not be started: {error}")),
     }
 }
 
 #[derive(Default)]
-struct Kept(Vec<u8>);
+struct CappedBuffer(Vec<u8>);
 
-impl Sink for Kept {
+impl Sink for CappedBuffer {
     fn take(&mut self, bytes: &[u8]) -> std::io::Result<()> {
-        let room = LIST.saturating_sub(self.0.len()).min(bytes.len());
+        let room = MAX_POD_LIST_BYTES.saturating_sub(self.0.len()).min(bytes.len());
         self.0.extend_from_slice(bytes.get(..room).unwrap_or_default());
         Ok(())
     }
@@ -210,12 +214,12 @@ struct Metadata {
 #[serde(default, rename_all = "camelCase")]
 struct Spec {
     node_name: String,
-    containers: Vec<Contained>,
+    containers: Vec<ContainerSpec>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Contained {
+struct ContainerSpec {
     name: String,
     command: Vec<String>,
     args: Vec<String>,
@@ -224,22 +228,22 @@ struct Contained {
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct Status {
-    container_statuses: Vec<Ran>,
+    container_statuses: Vec<ContainerStatus>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-struct Ran {
+struct ContainerStatus {
     name: String,
     restart_count: u64,
 }
 
 /// Parses kubectl's JSON list of pods. Pods with invalid names are skipped, because the names are used in command lines.
-fn of_list(list: &[u8], namespace: &str) -> Vec<Pod> {
+fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
     let list: List = serde_json::from_slice(list).unwrap_or_default();
-    let pods = list.items.into_iter().filter(|item| is_name(&item.metadata.name)).filter_map(|item| {
+    let pods = list.items.into_iter().filter(|item| is_kubernetes_name(&item.metadata.name)).filter_map(|item| {
         let runs_etcd =
-            |it: &&Contained| it.name == "etcd" || it.command.first().is_some_and(|program| program.ends_with("etcd"));
+            |it: &&ContainerSpec| it.name == "etcd" || it.command.first().is_some_and(|program| program.ends_with("etcd"));
         let container = item.spec.containers.iter().find(runs_etcd).or_else(|| item.spec.containers.first())?;
         // A command may be a single string for a shell.
         let words = container.command.iter().chain(&container.args).flat_map(|word| word.split_whitespace());
@@ -248,27 +252,28 @@ fn of_list(list: &[u8], namespace: &str) -> Vec<Pod> {
         let flags = words.filter_map(|word| word.strip_prefix("--")?.split_once('=')).map(|(name, value)| (name, known(value)));
         let mut flags: BTreeMap<String, String> =
             flags.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value)).collect();
-        if flags.get("config-file").is_some_and(|file| file.starts_with(RKE2)) {
-            flags.extend(OF_RKE2.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
+        if flags.get("config-file").is_some_and(|file| file.starts_with(RKE2_DIR)) {
+            flags.extend(RKE2_SETTINGS.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
         }
         let has_etcdctl = item.spec.containers.iter().any(|it| it.name == "etcdctl");
-        let node = if is_name(&item.spec.node_name) { item.spec.node_name.clone() } else { item.metadata.name.clone() };
+        let node =
+            if is_kubernetes_name(&item.spec.node_name) { item.spec.node_name.clone() } else { item.metadata.name.clone() };
         let restarted = item.status.container_statuses.iter().any(|ran| ran.name == container.name && ran.restart_count > 0);
         Some(Pod {
             namespace: namespace.to_owned(),
             name: item.metadata.name,
             node,
-            container: Some(container.name.clone()).filter(|name| is_name(name))?,
-            for_etcdctl: has_etcdctl.then(|| "etcdctl".to_owned()),
+            container: Some(container.name.clone()).filter(|name| is_kubernetes_name(name))?,
+            etcdctl_container: has_etcdctl.then(|| "etcdctl".to_owned()),
             flags,
             was_restarted: restarted,
         })
     });
-    pods.take(MOST_PODS).collect()
+    pods.take(MAX_PODS).collect()
 }
 
 /// Whether `name` is a safe Kubernetes object name.
-pub fn is_name(name: &str) -> bool {
+pub fn is_kubernetes_name(name: &str) -> bool {
     let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-._".contains(&b);
     !name.is_empty() && name.len() <= 253 && !name.starts_with('-') && name.bytes().all(is_plain)
 }
@@ -282,7 +287,8 @@ impl Pod {
     /// Returns the client URL to use inside the pod, preferring loopback. Returns `None` if the settings are in a configuration file: etcd could reject a guess and would log that.
     fn url(&self) -> Option<String> {
         let urls = self.flags.get("listen-client-urls").or_else(|| self.flags.get("advertise-client-urls"));
-        let urls = urls.map(|urls| urls.split(',').filter(|url| !url.contains("unix")).map(local).collect::<Vec<_>>());
+        let urls =
+            urls.map(|urls| urls.split(',').filter(|url| !url.contains("unix")).map(wildcard_to_loopback).collect::<Vec<_>>());
         let urls = urls.unwrap_or_default();
         let here = urls.iter().find(|url| url.contains("//127.0.0.1:")).or_else(|| urls.first());
         here.cloned().or_else(|| (!self.flags.contains_key("config-file")).then(|| "http://127.0.0.1:2379".to_owned()))
@@ -296,7 +302,7 @@ impl Pod {
     /// Returns the command that runs etcdctl in the pod. An etcdctl sidecar finds etcd through its own environment.
     fn etcdctl(&self, program: &str, options: &Options, question: &[String]) -> Option<Vec<String>> {
         let mut words = vec!["etcdctl".to_owned()];
-        if self.for_etcdctl.is_none() {
+        if self.etcdctl_container.is_none() {
             let url = self.url()?;
             let tls = if url.starts_with("https://") { self.tls(["--cacert", "--cert", "--key"]) } else { Vec::new() };
             words.push(format!("--endpoints={url}"));
@@ -304,7 +310,7 @@ impl Pod {
         }
         words.push(format!("--command-timeout={}ms", options.command_timeout.as_millis()));
         words.extend(question.iter().cloned());
-        Some(self.exec(program, self.for_etcdctl.as_deref().unwrap_or(&self.container), &words))
+        Some(self.exec(program, self.etcdctl_container.as_deref().unwrap_or(&self.container), &words))
     }
 
     /// Returns the command that runs curl in the pod. Most images lack curl.
@@ -323,16 +329,16 @@ impl Pod {
         let apart =
             self.flags.get("listen-client-http-urls").and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
         let of_file = || self.metrics_url().filter(|_| self.flags.contains_key("config-file"));
-        apart.map(local).or_else(of_file).or_else(|| self.url())
+        apart.map(wildcard_to_loopback).or_else(of_file).or_else(|| self.url())
     }
 
     fn metrics_url(&self) -> Option<String> {
-        self.flags.get("listen-metrics-urls").and_then(|urls| urls.split(',').next()).map(local)
+        self.flags.get("listen-metrics-urls").and_then(|urls| urls.split(',').next()).map(wildcard_to_loopback)
     }
 
     /// Returns a command that fetches metrics from a separate metrics port through `kubectl port-forward` and this host's curl, for images without curl. kubectl exits with the shell.
     fn forwarded(&self, program: &str, options: &Options) -> Option<Vec<String>> {
-        let url = self.metrics_url().filter(|url| url.starts_with("http://") && self.for_etcdctl.is_none())?;
+        let url = self.metrics_url().filter(|url| url.starts_with("http://") && self.etcdctl_container.is_none())?;
         let port =
             url.trim_end_matches('/').rsplit(':').next().filter(|port| port.bytes().all(|b| b.is_ascii_digit()))?.to_owned();
         let curl = curl(options).join(" ");
@@ -348,15 +354,15 @@ impl Pod {
 
 fn curl(options: &Options) -> Vec<String> {
     let mut words: Vec<String> = ["curl", "-q", "-sS", "--max-time"].map(str::to_owned).to_vec();
-    words.push(plan::reach::whole(options.command_timeout));
+    words.push(plan::reach::whole_seconds(options.command_timeout));
     words
 }
 
 /// The reason recorded in place of a query to a pod with unknown settings.
-const UNKNOWN: &str = "where this etcd listens stands in a file of its host: ask that with --ssh";
+const UNKNOWN_SETTINGS_REASON: &str = "where this etcd listens stands in a file of its host: ask that with --ssh";
 
 /// The values of the plan table for pods.
-struct Asked<'a> {
+struct PodValues<'a> {
     pods: &'a [Pod],
     /// The message from the search for pods.
     found: &'a str,
@@ -365,8 +371,8 @@ struct Asked<'a> {
     options: &'a Options,
 }
 
-impl PlanValues for Asked<'_> {
-    fn values(&self, name: &str, it: &str) -> Vec<String> {
+impl PlanValues for PodValues<'_> {
+    fn values(&self, name: &str, item: &str) -> Vec<String> {
         let names =
             |wanted: &dyn Fn(&Pod) -> bool| self.pods.iter().filter(|pod| wanted(pod)).map(|pod| pod.name.clone()).collect();
         match name {
@@ -375,7 +381,7 @@ impl PlanValues for Asked<'_> {
             "pod" => names(&|_| true),
             "first_pod" => self.pods.iter().take(1).map(|pod| pod.name.clone()).collect(),
             "restarted_pod" => names(&|pod| pod.was_restarted),
-            "container" => self.pods.iter().filter(|pod| pod.name == it).map(|pod| pod.container.clone()).collect(),
+            "container" => self.pods.iter().filter(|pod| pod.name == item).map(|pod| pod.container.clone()).collect(),
             "since" => {
                 let since = self.options.window.since_time().map(|time| format!("--since-time={time}"));
                 vec![since.unwrap_or_else(|| "--since=24h".to_owned())]
@@ -384,13 +390,13 @@ impl PlanValues for Asked<'_> {
         }
     }
 
-    fn enter(&self, step: &mut Step, it: &str, does: &str, words: Vec<String>) {
-        let Some(pod) = self.pods.iter().find(|pod| pod.name == it) else {
-            step.does = Does::Nothing { why: words.concat().into(), missed: true };
+    fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>) {
+        let Some(pod) = self.pods.iter().find(|pod| pod.name == item) else {
+            step.action = StepAction::Nothing { why: words.concat().into(), missed: true };
             return;
         };
         step.node = Some(file_name(&pod.node));
-        let argv = match does {
+        let argv = match action {
             "ask" => pod.etcdctl(self.program, self.options, &words),
             "get" => pod.fetch(self.program, self.options, &words.concat()),
             "metrics" => {
@@ -402,15 +408,15 @@ impl PlanValues for Asked<'_> {
                 Some(program.into_iter().chain(words).collect())
             }
         };
-        let unknown = Does::Nothing { why: UNKNOWN.into(), missed: true };
-        step.does = argv.map_or(unknown, |argv| plan::run(self.site, argv));
+        let unknown = StepAction::Nothing { why: UNKNOWN_SETTINGS_REASON.into(), missed: true };
+        step.action = argv.map_or(unknown, |argv| plan::run(self.site, argv));
     }
 }
 
 impl Plan {
     /// Adds the steps for `pods`, and the message from the search for them.
     pub fn add_pods(&mut self, site: &Site, pods: &[Pod], found: String, options: &Options) {
-        let asked = Asked { pods, found: &found, program: tool(site), site, options };
+        let asked = PodValues { pods, found: &found, program: tool(site), site, options };
         self.steps.extend(plan::table::steps(options, &asked));
         // Move all second samples to the end. Otherwise those of the pods would directly follow their first samples.
         self.steps.sort_by_key(|step| step.when == When::AfterInterval);
@@ -428,8 +434,8 @@ mod tests {
       {"metadata":{"name":"etcd-db-2"},"spec":{"nodeName":"db-2","containers":[{"name":"etcdctl"},{"name":"etcd","command":["/bin/sh","-c","exec etcd --cert-file=/x --name=${NAME}"]}]}}]}"#;
 
     #[test]
-    fn pods_are_read_with_their_flags_and_a_name_that_is_none_is_left_out() {
-        let pods = of_list(LISTED.as_bytes(), "kube-system");
+    fn pods_are_parsed_with_their_flags_and_invalid_names_are_skipped() {
+        let pods = parse_pod_list(LISTED.as_bytes(), "kube-system");
         assert_eq!(
             pods.iter().map(|pod| (pod.name.as_str(), pod.was_restarted)).collect::<Vec<_>>(),
             [("etcd-db-1", true), ("etcd-db-2", false)]
@@ -452,7 +458,7 @@ mod tests {
             "oc -n kube-system exec etcd-db-2 -c etcdctl -- etcdctl --command-timeout=5000ms member list"
         );
         assert_eq!(pods[1].flags.keys().map(String::as_str).collect::<Vec<_>>(), ["cert-file"], "a variable is no value");
-        assert_eq!(of_list(b"not json", "x"), []);
+        assert_eq!(parse_pod_list(b"not json", "x"), []);
     }
 
     /// Returns a pod that runs the command line `words`.
@@ -461,7 +467,7 @@ mod tests {
         let list = format!(
             r#"{{"items":[{{"metadata":{{"name":"etcd-a"}},"spec":{{"nodeName":"a","containers":[{{"name":"etcd","command":[{words}]}}]}}}}]}}"#
         );
-        of_list(list.as_bytes(), "x").remove(0)
+        parse_pod_list(list.as_bytes(), "x").remove(0)
     }
 
     #[test]
@@ -496,18 +502,18 @@ mod tests {
     }
 
     #[test]
-    fn pods_are_looked_for_where_distributions_have_them_or_where_they_are_said_to_be() {
-        let told = |pods: &Pods| pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect::<Vec<_>>();
+    fn pods_are_searched_by_default_or_given_namespace_and_selector() {
+        let commands = |pods: &Pods| pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect::<Vec<_>>();
         assert_eq!(
-            told(&Pods::default()),
+            commands(&Pods::default()),
             [
                 "kubectl -n kube-system get pods -l component=etcd -o json --request-timeout=10s",
                 "kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"
             ]
         );
         let given = Pods { namespace: Some("tenant-a".into()), selector: Some("app=etcd-a".into()) };
-        assert_eq!(told(&given), ["kubectl -n tenant-a get pods -l app=etcd-a -o json --request-timeout=10s"]);
+        assert_eq!(commands(&given), ["kubectl -n tenant-a get pods -l app=etcd-a -o json --request-timeout=10s"]);
         let given = Pods { namespace: Some("openshift-etcd".into()), selector: None };
-        assert_eq!(told(&given), ["kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"]);
+        assert_eq!(commands(&given), ["kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"]);
     }
 }

@@ -20,19 +20,19 @@ pub(super) fn voters(list: &str) -> Option<String> {
 }
 
 /// Replaces `--cluster` in an etcdctl command with explicit endpoints.
-pub(super) fn ask_only(endpoints: &str, argv: &mut Vec<String>) {
+pub(super) fn restrict_to_endpoints(endpoints: &str, argv: &mut Vec<String>) {
     argv.retain(|word| !word.starts_with("--endpoints="));
     argv.iter_mut().filter(|word| *word == "--cluster").for_each(|word| *word = format!("--endpoints={endpoints}"));
 }
 
 #[test]
-fn learners_are_told_from_voters() {
+fn learners_are_distinguished_from_voters() {
     let status = r#"[{"Endpoint":"http://a:2379","Status":{"isLearner":true}},{"Endpoint":"http://b:2379","Status":{}}]"#;
     assert!(!are_learners(status) && !are_learners("") && are_learners(&status[..58]));
     let list = r#"{"header":{},"members":[{"ID":1,"name":"a","clientURLs":["http://a:2379","http://a:4001"]},{"ID":2,"clientURLs":["http://b:2379"],"isLearner":true}]}"#;
     assert_eq!(voters(list).as_deref(), Some("http://a:2379,http://a:4001"));
     assert_eq!(voters(&list.replace(",\"isLearner\":true", "")), None);
     let mut argv = ["etcdctl", "--endpoints=http://b:2379", "endpoint", "health", "--cluster"].map(str::to_owned).to_vec();
-    ask_only("http://a:2379", &mut argv);
+    restrict_to_endpoints("http://a:2379", &mut argv);
     assert_eq!(argv, ["etcdctl", "endpoint", "health", "--endpoints=http://a:2379"]);
 }

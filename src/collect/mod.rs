@@ -32,29 +32,29 @@ use std::{
     time::{Duration, Instant},
 };
 
-pub use kubectl::{Pod, Pods, is_name, seconds_of};
-pub use plan::{Does, Options, Plan, Step, When};
+pub use kubectl::{Pod, Pods, is_kubernetes_name, local_time_to_unix_seconds};
+pub use plan::{Options, Plan, Step, StepAction, When};
 pub use record::Keep;
-pub use room::Room;
+pub use room::ByteBudget;
 pub use script::{script, with_login};
-pub use share::{Choice, Sharing, Shown};
+pub use share::{Choice, PreviewFile, Sharing};
 pub use site::{Container, Engine, Found, Process, Site};
 pub use spool::Target;
 pub use ssh::{Nodes, Secret, WITHOUT_SUDO, is_host, name_of_host};
-pub use stop::{Stop, Told};
+pub use stop::{Stop, StopNotice};
 pub use window::Window;
 
 use crate::{
     bundle::{EndedBy, FORMAT, Input, Limits, Manifest, Row, RowState, Writer},
     catalog::messages::Landmarks,
     redact::{Masks, Redactor},
-    text::{hex, shown, without_errno},
+    text::{escape_path, hex, without_errno},
 };
-use others::Others;
+use others::OtherMembers;
 use pace::Pace;
 use row::{Conditions, Runner};
 use share::Shared;
-use silence::Silence;
+use silence::FailedRequests;
 use spool::Spool;
 
 /// The `nice` value of the collector and of every program that it starts.
@@ -85,7 +85,7 @@ pub struct Job {
     /// The login for etcdctl, if etcd has authentication enabled.
     pub login: Option<Login>,
     /// How much may be written.
-    pub room: Room,
+    pub room: ByteBudget,
     /// The path of `ionice`, if installed. It lowers the I/O priority of this process and its children.
     pub ionice: Option<PathBuf>,
     /// Time between the two samples.
@@ -114,7 +114,7 @@ pub enum Event<'a> {
     /// A remote node has made progress, finished or failed.
     Node(&'a str, &'a Progress),
     /// The files that would be shared. The callback sets the choice.
-    Preview(&'a [Shown], &'a mut Choice),
+    Preview(&'a [PreviewFile], &'a mut Choice),
     /// The archive is being written.
     Sealing,
 }
@@ -154,7 +154,7 @@ pub struct Collected {
 
 impl Collected {
     /// Restores the real names in a text from the manifest, so that the operator can run it.
-    pub fn real(&self, text: &str) -> String {
+    pub fn unmask(&self, text: &str) -> String {
         let real = self.masks.as_ref().map(|masks| masks.unmask(text.as_bytes()).into_owned());
         real.map_or_else(|| text.to_owned(), |real| String::from_utf8_lossy(&real).into_owned())
     }
@@ -166,7 +166,7 @@ impl Collected {
 
     /// Marks the archive as final, so that it is kept even if a second signal ends the program before the analysis.
     pub fn keep(&self, stop: &Stop) {
-        stop.has_made(self.path.clone());
+        stop.keep_archive(self.path.clone());
     }
 
     /// Whether every planned row is there or does not apply, and nothing ended the collection early.
@@ -177,7 +177,7 @@ impl Collected {
 
 /// A failure to write the archive.
 #[derive(Debug, thiserror::Error)]
-#[error("cannot write {}: {}", shown(path), without_errno(why))]
+#[error("cannot write {}: {}", escape_path(path), without_errno(why))]
 pub struct CollectError {
     /// The path that could not be written.
     pub path: PathBuf,
@@ -197,7 +197,7 @@ pub fn now() -> jiff::Timestamp {
     jiff::Timestamp::now()
 }
 
-fn stamp() -> String {
+fn timestamp() -> String {
     now().strftime("%Y-%m-%dT%H:%M:%S%.3fZ").to_string()
 }
 
@@ -210,31 +210,31 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
     let unwritable = |path: &Path, why| CollectError { path: path.to_owned(), why };
     // If this is refused, the collection runs at normal priority.
     let _ = rustix::process::setpriority_process(None, NICENESS);
-    process::stand_back_at_the_disk(job.ionice.as_deref(), &job.env);
+    process::lower_io_priority(job.ionice.as_deref(), &job.env);
     let left = spool::leftovers(&target.folder);
     if !left.is_empty() {
         watch(Event::Leftovers(&left));
     }
-    stop.makes([target.spool()]);
+    stop.remove_on_abort([target.spool()]);
     let spool = Spool::new(target).map_err(|why| unwritable(&target.path(), why))?;
     let node = plan::file_name(&job.host);
     let mut manifest = Manifest {
         format: FORMAT.to_owned(),
         tool: writer(),
-        collection: hex(&row::chance(8)),
+        collection: hex(&row::random_bytes(8)),
         host: job.host.clone(),
-        started: stamp(),
+        started: timestamp(),
         found: plan.found.clone(),
         rows: plan.steps.iter().map(|step| row::planned(step, &node)).collect(),
         ..Manifest::default()
     };
-    row::part(&mut manifest.rows);
+    row::make_paths_unique(&mut manifest.rows);
     let at = u64::try_from(now().as_second()).unwrap_or_default();
-    let redactor = RefCell::new(Redactor::new(&row::chance(32)));
-    manifest.found = manifest.found.iter().map(|line| clean(&redactor, line)).collect();
+    let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)));
+    manifest.found = manifest.found.iter().map(|line| redact_text(&redactor, line)).collect();
     for row in &mut manifest.rows {
         let known = row.argv.iter().filter(|word| *word != plan::table::AT_REVISION);
-        row.argv = known.map(|word| clean(&redactor, word)).collect();
+        row.argv = known.map(|word| redact_text(&redactor, word)).collect();
     }
     // The landmarks are built from constants, so this does not fail; without them only the history would be missing.
     let landmarks = Landmarks::new().ok();
@@ -243,11 +243,11 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
         ssh::gather(&job.nodes, &runner, &mut manifest, &node, watch, |manifest, watch| run(plan, &runner, manifest, watch));
     let written = gathered.and_then(|waited| {
         // A signal may have interrupted the last row or the transfer from a remote node.
-        manifest.ended_by = manifest.ended_by.or_else(|| stop.is_asked().then_some(EndedBy::Signal));
+        manifest.ended_by = manifest.ended_by.or_else(|| stop.is_requested().then_some(EndedBy::Signal));
         let shared = share::share(job, &spool, &mut manifest, watch)?;
         watch(Event::Sealing);
-        manifest.finished = Some(stamp());
-        manifest.cost = Some(cost::of(&manifest, stop, waited));
+        manifest.finished = Some(timestamp());
+        manifest.cost = Some(cost::measure(&manifest, stop, waited));
         let path = seal(&spool, &manifest, &shared, job, stop, at)?;
         Ok((path, shared))
     });
@@ -262,10 +262,10 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
 pub enum RepackError {
     /// The input is not a readable bundle, for this reason.
     #[error("{0}")]
-    Unfit(String),
+    InvalidBundle(String),
     /// The new bundle could not be written.
     #[error(transparent)]
-    Unwritten(#[from] CollectError),
+    WriteFailed(#[from] CollectError),
 }
 
 /// Imports a bundle, usually one written by the script, redacts it and writes a new archive.
@@ -275,14 +275,14 @@ pub enum RepackError {
 pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) -> Result<Collected, RepackError> {
     let target = &job.target;
     let unwritable = |why| CollectError { path: target.path(), why };
-    stop.makes([target.spool()]);
+    stop.remove_on_abort([target.spool()]);
     let spool = Spool::new(target).map_err(unwritable)?;
     let at = u64::try_from(now().as_second()).unwrap_or_default();
-    let redactor = RefCell::new(Redactor::new(&row::chance(32)));
+    let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)));
     let runner = Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: None };
-    let most = Limits::default().total_bytes;
-    let taken = intake::take_in(input, most, &runner, &|node| plan::file_name(node)).map_err(unwritable)?;
-    let taken = taken.map_err(RepackError::Unfit)?;
+    let max_bytes = Limits::default().total_bytes;
+    let taken = intake::import_bundle(input, max_bytes, &runner, &|node| plan::file_name(node)).map_err(unwritable)?;
+    let taken = taken.map_err(RepackError::InvalidBundle)?;
     let mut manifest = taken.manifest;
     let by = format!("gathered by {} {}, packed again by this", manifest.tool.name, manifest.tool.version);
     manifest.found.push(by);
@@ -298,9 +298,9 @@ pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event
 /// Writes the archive. If the program has to exit immediately meanwhile, the partial output is removed.
 fn seal(spool: &Spool, manifest: &Manifest, shared: &Shared, job: &Job, stop: &Stop, at: u64) -> io::Result<PathBuf> {
     let target = &shared.target;
-    stop.makes([target.partial(), target.path()]);
+    stop.remove_on_abort([target.partial(), target.path()]);
     // A map file that the operator named may predate this run and be needed by other bundles.
-    stop.makes(shared.map.clone().filter(|_| job.sharing.map.is_none()));
+    stop.remove_on_abort(shared.map.clone().filter(|_| job.sharing.map.is_none()));
     spool.seal(manifest, target, &shared.top, at)
 }
 
@@ -308,7 +308,7 @@ fn writer() -> Writer {
     Writer { name: env!("CARGO_PKG_NAME").to_owned(), version: env!("CARGO_PKG_VERSION").to_owned() }
 }
 
-fn clean(redactor: &RefCell<Redactor>, text: &str) -> String {
+fn redact_text(redactor: &RefCell<Redactor>, text: &str) -> String {
     let mut redactor = redactor.borrow_mut();
     let clean = String::from_utf8_lossy(&redactor.line(text.as_bytes())).into_owned();
     redactor.take_counts();
@@ -320,10 +320,10 @@ fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dy
     let mut steps = plan.steps.clone();
     let first_sample = clock();
     let mut conditions = Conditions::default();
-    let (mut room, mut pace, mut silence) = (runner.job.room, Pace::default(), Silence::default());
+    let (mut room, mut pace, mut silence) = (runner.job.room, Pace::default(), FailedRequests::default());
     for at in 0.. {
-        name_members(at, &mut steps, &mut conditions, &plan.others, runner, manifest);
-        let (Some(step), of) = (steps.get(at), steps.len()) else { break };
+        expand_member_steps(at, &mut steps, &mut conditions, &plan.others, runner, manifest);
+        let (Some(step), total) = (steps.get(at), steps.len()) else { break };
         runner.spool.write_manifest(manifest)?;
         if step.when == When::AfterInterval {
             await_sample(first_sample + runner.job.interval, runner.stop, watch);
@@ -339,48 +339,49 @@ fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dy
             skip_rest(manifest, at, reason);
             break;
         }
-        watch(Event::Begins(at + 1, of, row));
-        if conditions.against(step.when).is_none()
-            && let Some((state, why)) = silence.against(step, row)
+        watch(Event::Begins(at + 1, total, row));
+        if conditions.reason_to_skip(step.when).is_none()
+            && let Some((state, why)) = silence.reason_to_skip(step, row)
         {
-            row::settle(row, state, why);
-            watch(Event::Ended(at + 1, of, row));
+            row::set_state(row, state, why);
+            watch(Event::Ended(at + 1, total, row));
             continue;
         }
-        let step = conditions.known_now(step, row);
-        let heavy = matches!(step.when, When::SmallDatabase | When::AnyDatabase).then(|| pace.against_reading_all()).flatten();
+        let step = conditions.resolve_step(step, row);
+        let heavy =
+            matches!(step.when, When::SmallDatabase | When::AnyDatabase).then(|| pace.reason_to_skip_full_read()).flatten();
         match (room.keep(step.kind, step.keep), heavy) {
-            (_, Some(why)) => row::settle(row, RowState::Skipped, why),
-            (None, _) => row::settle(row, RowState::Skipped, "the collection has written as much as it may".to_owned()),
+            (_, Some(why)) => row::set_state(row, RowState::Skipped, why),
+            (None, _) => row::set_state(row, RowState::Skipped, "the collection has written as much as it may".to_owned()),
             (Some(keep), None) => runner.gather(&Step { keep, ..step.clone() }, &mut conditions, row)?,
         }
-        room.take(step.kind, row.bytes.unwrap_or_default());
-        silence.heed(row, runner.spool);
-        pace.saw(step.kind, row.ms, row.is_obtained());
-        watch(Event::Ended(at + 1, of, row));
+        room.spend(step.kind, row.bytes.unwrap_or_default());
+        silence.record(row, runner.spool);
+        pace.record(step.kind, row.ms, row.is_obtained());
+        watch(Event::Ended(at + 1, total, row));
     }
     Ok(pace.waited)
 }
 
 /// Replaces a placeholder step for the other members, and its row, with steps and rows for the members that were found.
-fn name_members(
+fn expand_member_steps(
     at: usize,
     steps: &mut Vec<Step>,
     conditions: &mut Conditions,
-    others: &Others,
+    others: &OtherMembers,
     runner: &Runner<'_>,
     manifest: &mut Manifest,
 ) {
     let Some(step) = steps.get(at) else { return };
-    let named = conditions.named_now(step, others, manifest, runner.spool);
+    let named = conditions.member_steps(step, others, manifest, runner.spool);
     if named.is_empty() {
         return;
     }
     let node = plan::file_name(&runner.job.host);
     let mut rows: Vec<Row> = named.iter().map(|step| row::planned(step, &node)).collect();
-    rows.iter_mut().flat_map(|row| &mut row.argv).for_each(|word| *word = clean(runner.redactor, word));
+    rows.iter_mut().flat_map(|row| &mut row.argv).for_each(|word| *word = redact_text(runner.redactor, word));
     manifest.rows.splice(at..=at, rows);
-    row::part(&mut manifest.rows);
+    row::make_paths_unique(&mut manifest.rows);
     steps.splice(at..=at, named);
 }
 
@@ -403,20 +404,21 @@ fn await_sample(at: Instant, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) {
 }
 
 /// The reason recorded, by both the program and the script, for a row skipped because of the deadline.
-const BY_DEADLINE: &str = "the deadline of the collection came before";
+const DEADLINE_REASON: &str = "the deadline of the collection came before";
 
 /// The reasons recorded for rows that applied but were skipped because the collection ended early.
-const ENDS: &[&str] = &["the collection was told to stop before", "the collection was told to stop while it ran", BY_DEADLINE];
+const CUT_SHORT_REASONS: &[&str] =
+    &["the collection was told to stop before", "the collection was told to stop while it ran", DEADLINE_REASON];
 
 /// Whether the end of the collection came before a row was obtained.
 pub fn was_cut_short(row: &Row) -> bool {
-    row.state == Some(RowState::Skipped) && row.why.as_deref().is_some_and(|why| ENDS.contains(&why))
+    row.state == Some(RowState::Skipped) && row.why.as_deref().is_some_and(|why| CUT_SHORT_REASONS.contains(&why))
 }
 
 fn skip_rest(manifest: &mut Manifest, from: usize, reason: EndedBy) {
     let why = match reason {
         EndedBy::Signal => "the collection was told to stop before",
-        EndedBy::Deadline | EndedBy::Other => BY_DEADLINE,
+        EndedBy::Deadline | EndedBy::Other => DEADLINE_REASON,
     };
     for row in manifest.rows.iter_mut().skip(from) {
         row.state = Some(RowState::Skipped);

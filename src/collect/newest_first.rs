@@ -2,7 +2,7 @@
 //!
 //! The lines are buffered unredacted: redacting a line can depend on the preceding line, which arrives later.
 
-const BLOCK: usize = 1 << 20;
+const BLOCK_BYTES: usize = 1 << 20;
 
 /// A buffer of lines, newest first.
 #[derive(Debug, Default)]
@@ -28,7 +28,7 @@ impl NewestFirst {
         }
         let needs = line.len() + 1;
         if self.blocks.last().is_none_or(|block| block.len() + needs > block.capacity()) {
-            self.blocks.push(Vec::with_capacity(BLOCK.max(needs)));
+            self.blocks.push(Vec::with_capacity(BLOCK_BYTES.max(needs)));
         }
         if let Some(block) = self.blocks.last_mut() {
             block.extend_from_slice(line);
@@ -37,13 +37,13 @@ impl NewestFirst {
     }
 
     /// Drops the oldest lines up to the end of a PEM block if its `BEGIN` line was cut off.
-    pub(super) fn without_half_a_key(&mut self) {
-        const LONGEST_KEY: usize = 200;
+    pub(super) fn drop_partial_pem(&mut self) {
+        const MAX_PEM_LINES: usize = 200;
         let has = |line: &[u8], mark: &[u8]| memchr::memmem::find(line, mark).is_some();
         let lines =
             self.blocks.iter().rev().flat_map(|block| block.rsplit(|byte| *byte == b'\n')).filter(|line| !line.is_empty());
         let first =
-            lines.take(LONGEST_KEY).take_while(|line| !has(line, b"-----BEGIN ")).position(|line| has(line, b"-----END "));
+            lines.take(MAX_PEM_LINES).take_while(|line| !has(line, b"-----BEGIN ")).position(|line| has(line, b"-----END "));
         let Some(last) = first else { return };
         for _ in 0..=last {
             let Some(block) = self.blocks.last_mut() else { return };
@@ -58,7 +58,7 @@ impl NewestFirst {
     }
 
     /// Calls `take` with each line, oldest entry first. The indented continuation lines of an entry keep their order.
-    pub(super) fn each<E>(mut self, mut take: impl FnMut(&[u8]) -> Result<(), E>) -> Result<(), E> {
+    pub(super) fn for_each_oldest_first<E>(mut self, mut take: impl FnMut(&[u8]) -> Result<(), E>) -> Result<(), E> {
         self.heading.iter().try_for_each(|line| take(line))?;
         // Continuation lines, in reverse order, of an entry whose first line has not been reached yet.
         let mut rest: Vec<Vec<u8>> = Vec::new();
@@ -82,10 +82,10 @@ impl NewestFirst {
 mod tests {
     use super::*;
 
-    fn turned(lines: impl Iterator<Item = String>) -> Vec<String> {
+    fn reversed(lines: impl Iterator<Item = String>) -> Vec<String> {
         let (mut held, mut out) = (NewestFirst::default(), Vec::new());
         lines.for_each(|line| held.push(line.as_bytes()));
-        let done: Result<(), ()> = held.each(|line| {
+        let done: Result<(), ()> = held.for_each_oldest_first(|line| {
             out.push(String::from_utf8_lossy(line).into_owned());
             Ok(())
         });
@@ -94,42 +94,42 @@ mod tests {
     }
 
     #[test]
-    fn entries_are_turned_round_and_the_lines_of_one_are_not() {
+    fn entries_are_reversed_but_continuation_lines_are_not() {
         let lines = ["-- Logs begin at x, end at y. --", "3 panic:", "    goroutine 1", "    main", "2", "", "1"];
         assert_eq!(
-            turned(lines.iter().map(|line| (*line).to_owned())),
+            reversed(lines.iter().map(|line| (*line).to_owned())),
             ["-- Logs begin at x, end at y. --", "1", "", "2", "3 panic:", "    goroutine 1", "    main"]
         );
         // The first line of the oldest entry was not kept.
-        assert_eq!(turned(["2".to_owned(), "1".to_owned()].into_iter()), ["1", "2"]);
-        assert_eq!(turned(std::iter::empty()), Vec::<String>::new());
+        assert_eq!(reversed(["2".to_owned(), "1".to_owned()].into_iter()), ["1", "2"]);
+        assert_eq!(reversed(std::iter::empty()), Vec::<String>::new());
     }
 
     #[test]
     fn the_rest_of_a_key_whose_beginning_was_not_kept_is_left_out() {
-        let told = |lines: &[&str]| {
+        let kept = |lines: &[&str]| {
             let mut held = NewestFirst::default();
             lines.iter().for_each(|line| held.push(line.as_bytes()));
-            held.without_half_a_key();
+            held.drop_partial_pem();
             let (bytes, mut out) = (held.bytes(), Vec::new());
-            let _: Result<(), ()> = held.each(|line| {
+            let _: Result<(), ()> = held.for_each_oldest_first(|line| {
                 out.push(String::from_utf8_lossy(line).into_owned());
                 Ok(())
             });
             assert_eq!(bytes, out.iter().map(|line| line.len() as u64 + 1).sum::<u64>());
             out
         };
-        assert_eq!(told(&["newest", "-----END PRIVATE KEY-----", "MIIE", "MIIF"]), ["newest"]);
+        assert_eq!(kept(&["newest", "-----END PRIVATE KEY-----", "MIIE", "MIIF"]), ["newest"]);
         let whole = ["newest", "-----END PRIVATE KEY-----", "MIIE", "-----BEGIN PRIVATE KEY-----"];
-        assert_eq!(told(&whole).len(), 4, "of a whole one the redactor takes care");
-        assert_eq!(told(&["2", "1"]), ["1", "2"]);
+        assert_eq!(kept(&whole).len(), 4, "of a whole one the redactor takes care");
+        assert_eq!(kept(&["2", "1"]), ["1", "2"]);
     }
 
     #[test]
-    fn they_are_turned_over_the_borders_of_blocks() {
+    fn entries_are_reversed_across_block_boundaries() {
         let lines: Vec<String> = (0..50_000).map(|n| format!("{n} {}", "x".repeat(n % 90))).collect();
         let mut wanted = lines.clone();
         wanted.reverse();
-        assert_eq!(turned(lines.into_iter()), wanted);
+        assert_eq!(reversed(lines.into_iter()), wanted);
     }
 }

@@ -6,26 +6,26 @@ use super::site::Site;
 use crate::text::is_number;
 
 /// The maximum number of other members to query.
-pub(super) const MOST: usize = 8;
+pub(super) const MAX_MEMBERS: usize = 8;
 
 /// The output of `/health` and etcdctl for a healthy member, which implies that the cluster has a leader and a quorum.
 pub(super) const HEALTHY: &[&str] = &["\"health\":\"true\"", "\"health\": \"true\"", " is healthy"];
 
 /// The reason recorded when other members are skipped because a queried member is healthy.
-pub(super) const SERVED: &str = "a member that was asked is healthy";
+pub(super) const HEALTHY_MEMBER_REASON: &str = "a member that was asked is healthy";
 
 /// The reason recorded when no other member is known.
-pub(super) const UNNAMED: &str = "no file, setting or log of this host names another member";
+pub(super) const NO_OTHER_MEMBERS_REASON: &str = "no file, setting or log of this host names another member";
 
 /// The information about other members that is available before the logs are read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Others {
+pub struct OtherMembers {
     /// Lists of client URLs, most reliable first: the client configuration, then the API server's.
     clients: Vec<String>,
     /// `--initial-cluster`.
     initial: Vec<String>,
     /// The names and addresses of this host.
-    own: BTreeSet<String>,
+    local_hosts: BTreeSet<String>,
     /// The scheme and port of the local client URL. They are needed for sources that list only peer URLs.
     scheme: String,
     port: String,
@@ -33,16 +33,21 @@ pub struct Others {
     is_guessed: bool,
 }
 
-impl Others {
+impl OtherMembers {
     pub(super) fn new(site: &Site, endpoints: &[String], is_guessed: bool) -> Self {
         let (scheme, at) = endpoints.first().and_then(|url| url.split_once("://")).unwrap_or_default();
-        let told = ["initial-advertise-peer-urls", "advertise-client-urls", "listen-client-urls"];
-        let told: Vec<String> = told.iter().filter_map(|name| Some(site.setting(name)?.value)).collect();
-        let own = told.iter().flat_map(|list| list.split(',')).chain(endpoints.iter().map(String::as_str));
+        let url_settings = ["initial-advertise-peer-urls", "advertise-client-urls", "listen-client-urls"];
+        let url_lists: Vec<String> = url_settings.iter().filter_map(|name| Some(site.setting(name)?.value)).collect();
+        let own = url_lists.iter().flat_map(|list| list.split(',')).chain(endpoints.iter().map(String::as_str));
         Self {
-            clients: site.client("endpoints").map(|found| found.value).into_iter().chain(site.etcds_of_api_server()).collect(),
+            clients: site
+                .client_setting("endpoints")
+                .map(|found| found.value)
+                .into_iter()
+                .chain(site.api_server_etcd_urls())
+                .collect(),
             initial: site.setting("initial-cluster").map(|found| peers(&found.value)).unwrap_or_default(),
-            own: own.map(|url| host_of(url).to_owned()).chain(site.addresses()).collect(),
+            local_hosts: own.map(|url| host_of(url).to_owned()).chain(site.addresses()).collect(),
             scheme: scheme.to_owned(),
             port: port_of(at).unwrap_or_default().to_owned(),
             is_guessed,
@@ -50,7 +55,7 @@ impl Others {
     }
 
     /// Returns the client URLs of the other members from the first source that lists any. Later sources may list removed members.
-    pub(super) fn named(&self, logged: &Membership) -> Vec<String> {
+    pub(super) fn client_urls(&self, logged: &Membership) -> Vec<String> {
         let at_client_port = |peers: &[String]| {
             let urls = peers
                 .iter()
@@ -60,19 +65,19 @@ impl Others {
             urls.collect::<Vec<_>>().join(",")
         };
         let lists = self.clients.iter().cloned().chain([at_client_port(&logged.peers()), at_client_port(&self.initial)]);
-        lists.map(|list| self.beside(&list)).find(|urls| !urls.is_empty()).unwrap_or_default()
+        lists.map(|list| self.remote_urls(&list)).find(|urls| !urls.is_empty()).unwrap_or_default()
     }
 
     /// Returns the URLs in `list` that do not point to this host's etcd.
-    fn beside(&self, list: &str) -> Vec<String> {
+    fn remote_urls(&self, list: &str) -> Vec<String> {
         let urls = list.split(',').map(|url| url.trim().trim_end_matches('/')).filter(|url| !url.is_empty());
         let urls = urls.map(|url| if url.contains("://") { url.to_owned() } else { format!("{}://{url}", self.scheme) });
         let is_other = |url: &String| {
             let host = host_of(url);
-            let is_here = host == "localhost" || host.starts_with("127.") || host == "[::1]" || self.own.contains(host);
+            let is_here = host == "localhost" || host.starts_with("127.") || host == "[::1]" || self.local_hosts.contains(host);
             !is_here || !url.ends_with(&format!(":{}", self.port))
         };
-        urls.filter(is_other).collect::<BTreeSet<_>>().into_iter().take(MOST).collect()
+        urls.filter(is_other).collect::<BTreeSet<_>>().into_iter().take(MAX_MEMBERS).collect()
     }
 }
 
@@ -97,12 +102,12 @@ pub(super) fn port_of(url: &str) -> Option<&str> {
 #[derive(Debug, Default)]
 pub(super) struct Membership {
     peers: BTreeMap<String, Vec<String>>,
-    gone: BTreeSet<String>,
+    removed: BTreeSet<String>,
 }
 
 impl Membership {
     /// Records a removed member, or an added one: `added member ID [URLS] to cluster …` or `"msg":"added member",…"added-peer-id":"ID","added-peer-peer-urls":["URL"]`.
-    pub(super) fn heed(&mut self, line: &[u8]) {
+    pub(super) fn observe_line(&mut self, line: &[u8]) {
         let has = |words: &[u8]| memchr::memmem::find(line, words).is_some();
         let is_removed = has(b"removed member");
         if !is_removed && !has(b"added member") && !has(b"added local member") {
@@ -115,7 +120,7 @@ impl Membership {
         let id = behind(|word| word.ends_with("-peer-id"), 2).or_else(|| behind(|word| word == "member", 1));
         let Some(id) = id.filter(is_id) else { return };
         if is_removed {
-            self.gone.insert((*id).to_owned());
+            self.removed.insert((*id).to_owned());
             return;
         }
         let urls =
@@ -124,7 +129,7 @@ impl Membership {
     }
 
     fn peers(&self) -> Vec<String> {
-        self.peers.iter().filter(|(id, _)| !self.gone.contains(*id)).flat_map(|(_, urls)| urls.clone()).collect()
+        self.peers.iter().filter(|(id, _)| !self.removed.contains(*id)).flat_map(|(_, urls)| urls.clone()).collect()
     }
 }
 
@@ -147,12 +152,12 @@ mod tests {
         let root = made_up::host(&[], files);
         let own = "https://10.0.0.1:2379".to_owned();
         let mut logged = Membership::default();
-        log.iter().for_each(|line| logged.heed(line.as_bytes()));
-        assert_eq!(Others::new(&Site::look_below(root.path(), None), &[own], false).named(&logged), expected);
+        log.iter().for_each(|line| logged.observe_line(line.as_bytes()));
+        assert_eq!(OtherMembers::new(&Site::inspect_root(root.path(), None), &[own], false).client_urls(&logged), expected);
     }
 
     #[test]
-    fn an_address_is_known_by_its_host_whoever_logs_in_there() {
+    fn the_host_of_a_url_excludes_credentials() {
         assert_eq!(host_of("http://kube:p:w@10.0.0.2:2379/"), "10.0.0.2");
         assert_eq!(host_of("https://[fd00::1]:2379"), "[fd00::1]");
     }
@@ -163,8 +168,8 @@ mod tests {
         let named = |urls: &str| {
             let own = ["http://127.0.0.1:2379".to_owned()];
             let mut logged = Membership::default();
-            logged.heed(format!("added member 3c [{urls}] to cluster 7f53").as_bytes());
-            Others::new(&Site::look_below(root.path(), None), &own, true).named(&logged)
+            logged.observe_line(format!("added member 3c [{urls}] to cluster 7f53").as_bytes());
+            OtherMembers::new(&Site::inspect_root(root.path(), None), &own, true).client_urls(&logged)
         };
         assert_eq!(named("http://10.0.0.3:2380"), ["http://10.0.0.3:2379"]);
         assert!(named("https://10.0.0.3:2380").is_empty());

@@ -26,13 +26,13 @@ use super::stop::Stop;
 const GRACE: Duration = Duration::from_secs(1);
 
 /// How long to wait for a program after SIGKILL. A process in uninterruptible sleep, for example on a dead NFS server, does not exit and is left behind.
-const FAREWELL: Duration = Duration::from_secs(1);
+const KILL_WAIT: Duration = Duration::from_secs(1);
 
 /// How long a pipe may stay open after the program has exited, since one of its children may hold it.
-const AFTERMATH: Duration = Duration::from_millis(500);
+const PIPE_LINGER: Duration = Duration::from_millis(500);
 
 /// The longest sleep between checks for signals. A signal interrupts the sleep; this bounds the delay for one that arrives just before it.
-const SLICE: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A program to run, with its arguments, environment and input.
 #[derive(Clone, Debug)]
@@ -44,18 +44,18 @@ pub(super) struct Program<'a> {
     /// All of its environment.
     pub env: &'a BTreeMap<String, String>,
     /// Whether standard error is merged into standard output.
-    pub joined: bool,
+    pub merge_stderr: bool,
     /// The data for standard input. Without it, standard input is `/dev/null`.
     pub input: Option<&'a [u8]>,
     /// The message written to standard input at the deadline or on a stop request, and the time the program then gets to exit.
-    pub farewell: Option<(&'a [u8], Duration)>,
+    pub stop_message: Option<(&'a [u8], Duration)>,
 }
 
 /// How a program ended.
 #[derive(Debug)]
 pub(super) enum Ended {
     /// The program exited by itself, or by a signal that the collector did not send.
-    Alone(ExitStatus),
+    Exited(ExitStatus),
     /// It did not end in time.
     TimedOut,
     /// The collection was stopped by a signal.
@@ -73,7 +73,7 @@ pub(super) trait Sink {
         false
     }
     /// Whether the program has made enough progress to get a grace period at the deadline.
-    fn is_under_way(&self) -> bool {
+    fn has_progress(&self) -> bool {
         true
     }
 }
@@ -92,11 +92,11 @@ pub(super) fn run(
     let mut command = Command::new(program.file);
     command.args(program.args).env_clear().envs(program.env);
     command.stdin(if program.input.is_some() { Stdio::piped() } else { Stdio::null() }).process_group(0);
-    let (mut child, pipes) = match start(command, program.joined) {
+    let (mut child, pipes) = match start(command, program.merge_stderr) {
         Ok(started) => started,
         Err(error) => return Ok(Ended::NotStarted(error)),
     };
-    let (say, hear) = mpsc::channel::<Vec<u8>>();
+    let (sender, receiver) = mpsc::channel::<Vec<u8>>();
     if let (Some(mut pipe), Some(input)) = (child.stdin.take(), program.input) {
         let input = input.to_vec();
         // Write from a separate thread, because the program may print before it has read its input. The thread ends when the program has read everything or has exited.
@@ -104,20 +104,20 @@ pub(super) fn run(
             let mut words = Ok(input);
             while words.is_ok_and(|words| pipe.write_all(&words).is_ok()) {
                 // Keep the pipe open as long as a stop message may follow.
-                words = hear.recv();
+                words = receiver.recv();
             }
         });
     }
-    let farewell = program.farewell.map(|(words, grace)| Farewell { say, words, grace });
-    let result = attend(&mut child, pipes, deadline, farewell, stop, [out, err]);
-    if !matches!(result, Ok(Ended::Alone(_))) {
-        end(&mut child, stop);
+    let stop_message = program.stop_message.map(|(words, grace)| StopMessage { sender, words, grace });
+    let result = supervise(&mut child, pipes, deadline, stop_message, stop, [out, err]);
+    if !matches!(result, Ok(Ended::Exited(_))) {
+        terminate(&mut child, stop);
     }
     result
 }
 
 /// Puts this process and its children in the idle I/O class with `ionice`. If that fails, they keep their normal priority.
-pub(super) fn stand_back_at_the_disk(ionice: Option<&std::path::Path>, env: &BTreeMap<String, String>) {
+pub(super) fn lower_io_priority(ionice: Option<&std::path::Path>, env: &BTreeMap<String, String>) {
     let Some(ionice) = ionice else { return };
     let mut command = Command::new(ionice);
     command.args(["-c", "3", "-p", &std::process::id().to_string()]).env_clear().envs(env);
@@ -127,7 +127,7 @@ pub(super) fn stand_back_at_the_disk(ionice: Option<&std::path::Path>, env: &BTr
     while !has_ended(&child) && begun.elapsed() < GRACE {
         wait_for(&None::<File>, &None::<File>, Duration::from_millis(5));
     }
-    end_group(&child);
+    kill_group(&child);
     let _ = child.wait();
 }
 
@@ -148,37 +148,37 @@ fn start(mut command: Command, joined: bool) -> io::Result<(Child, Pipes)> {
 }
 
 /// A message that asks a program to exit before it is terminated.
-struct Farewell<'a> {
-    say: mpsc::Sender<Vec<u8>>,
+struct StopMessage<'a> {
+    sender: mpsc::Sender<Vec<u8>>,
     words: &'a [u8],
     grace: Duration,
 }
 
 /// Reads both pipes until they are closed and the program has ended.
-fn attend(
+fn supervise(
     child: &mut Child,
     pipes: Pipes,
     mut deadline: Instant,
-    mut farewell: Option<Farewell<'_>>,
+    mut stop_message: Option<StopMessage<'_>>,
     stop: &Stop,
     sinks: [&mut dyn Sink; 2],
 ) -> io::Result<Ended> {
-    let mut is_told = false;
+    let mut stop_sent = false;
     let [mut out_pipe, mut err_pipe] = pipes;
     let [out, err] = sinks;
     let mut block = vec![0; 64 * 1024];
     let mut ended_at: Option<Instant> = None;
     loop {
         let now = Instant::now();
-        if (stop.is_asked() || now >= deadline)
-            && let Some(Farewell { say, words, grace }) = farewell.take()
-            && err.is_under_way()
+        if (stop.is_requested() || now >= deadline)
+            && let Some(StopMessage { sender: say, words, grace }) = stop_message.take()
+            && err.has_progress()
         {
             // A program that no longer reads its input is terminated after the grace period.
             let _ = say.send(words.to_vec());
-            (is_told, deadline) = (true, stop.deadline(grace));
+            (stop_sent, deadline) = (true, stop.deadline(grace));
         }
-        if stop.is_at_once() || stop.is_asked() && !is_told {
+        if stop.is_immediate() || stop.is_requested() && !stop_sent {
             return Ok(Ended::Stopped);
         }
         if ended_at.is_none() && has_ended(child) {
@@ -186,22 +186,22 @@ fn attend(
         }
         let are_closed = out_pipe.is_none() && err_pipe.is_none();
         if let Some(at) = ended_at
-            && (are_closed || now.duration_since(at) >= AFTERMATH)
+            && (are_closed || now.duration_since(at) >= PIPE_LINGER)
         {
             // The group leader is still a zombie, so the group ID cannot have been reused.
-            end_group(child);
-            return child.wait().map(Ended::Alone);
+            kill_group(child);
+            return child.wait().map(Ended::Exited);
         }
         if now >= deadline {
-            return Ok(if stop.is_asked() { Ended::Stopped } else { Ended::TimedOut });
+            return Ok(if stop.is_requested() { Ended::Stopped } else { Ended::TimedOut });
         }
-        let slice = if are_closed { Duration::from_millis(5) } else { SLICE }.min(deadline.duration_since(now));
+        let slice = if are_closed { Duration::from_millis(5) } else { POLL_INTERVAL }.min(deadline.duration_since(now));
         wait_for(&out_pipe, &err_pipe, slice);
         drain(&mut out_pipe, out, &mut block)?;
         drain(&mut err_pipe, err, &mut block)?;
         if out.is_full() {
-            end(child, stop);
-            return child.wait().map(Ended::Alone);
+            terminate(child, stop);
+            return child.wait().map(Ended::Exited);
         }
     }
 }
@@ -243,7 +243,7 @@ fn pid_of(child: &Child) -> Option<Pid> {
     i32::try_from(child.id()).ok().and_then(Pid::from_raw)
 }
 
-fn end_group(child: &Child) {
+fn kill_group(child: &Child) {
     if let Some(group) = pid_of(child) {
         // It is fine if the group no longer exists.
         let _ = kill_process_group(group, Signal::KILL);
@@ -251,32 +251,32 @@ fn end_group(child: &Child) {
 }
 
 /// Terminates a program and its children with SIGTERM, then SIGKILL. A process that survives both is left behind.
-fn end(child: &mut Child, stop: &Stop) {
+fn terminate(child: &mut Child, stop: &Stop) {
     let asked = Instant::now();
     if let Some(group) = pid_of(child) {
         let _ = kill_process_group(group, Signal::TERM);
     }
     let mut is_killed = false;
-    while !has_ended(child) && asked.elapsed() < GRACE + FAREWELL {
-        if !is_killed && (asked.elapsed() >= GRACE || stop.is_at_once()) {
-            end_group(child);
+    while !has_ended(child) && asked.elapsed() < GRACE + KILL_WAIT {
+        if !is_killed && (asked.elapsed() >= GRACE || stop.is_immediate()) {
+            kill_group(child);
             is_killed = true;
         }
         wait_for(&None::<std::process::ChildStdout>, &None::<std::process::ChildStdout>, Duration::from_millis(5));
     }
-    end_group(child);
+    kill_group(child);
     let _ = child.try_wait();
 }
 
 /// Describes a failure by its exit status and the error message `words`.
 pub(super) fn failure(status: ExitStatus, words: &str) -> String {
-    let how = match told(status) {
+    let how = match exit_code_and_signal(status) {
         (Some(code), _) => format!("ended with {code}"),
         (None, signal) => format!("ended by signal {}", signal.unwrap_or_default()),
     };
     if words.is_empty() { how } else { format!("{how}: {words}") }
 }
 
-pub(super) fn told(status: ExitStatus) -> (Option<i32>, Option<i32>) {
+pub(super) fn exit_code_and_signal(status: ExitStatus) -> (Option<i32>, Option<i32>) {
     (status.code(), status.signal())
 }

@@ -15,12 +15,12 @@ use sha2::{Digest, Sha256};
 use super::{newest_first::NewestFirst, process::Sink};
 use crate::{
     catalog::messages::Landmarks,
-    redact::{Config, Redactor},
+    redact::{ConfigFilter, Redactor},
     text::hex,
 };
 
 /// The maximum length of a stored line. The analysis reads no more of a line than this.
-const LONGEST_LINE: usize = 256 * 1024;
+const MAX_LINE_BYTES: usize = 256 * 1024;
 
 /// The part of an output to keep, with its limit in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,12 +44,12 @@ impl Keep {
     }
 
     /// Lowers the limit to at most `max_bytes`.
-    pub(super) fn within(self, most: u64) -> Self {
+    pub(super) fn within(self, max_bytes: u64) -> Self {
         match self {
-            Self::Head(cap) => Self::Head(cap.min(most)),
-            Self::Tail(cap) => Self::Tail(cap.min(most)),
-            Self::Newest(cap) => Self::Newest(cap.min(most)),
-            Self::Landmarks(cap) => Self::Landmarks(cap.min(most)),
+            Self::Head(cap) => Self::Head(cap.min(max_bytes)),
+            Self::Tail(cap) => Self::Tail(cap.min(max_bytes)),
+            Self::Newest(cap) => Self::Newest(cap.min(max_bytes)),
+            Self::Landmarks(cap) => Self::Landmarks(cap.min(max_bytes)),
         }
     }
 }
@@ -61,18 +61,18 @@ pub(super) struct Recorder<'a> {
     redactor: &'a std::cell::RefCell<Redactor>,
     landmarks: Option<&'a Landmarks>,
     /// Set if the file is etcd's configuration file.
-    config: Option<Config>,
+    config: Option<ConfigFilter>,
     /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
     /// The number of bytes dropped from the current line.
-    over: u64,
+    dropped_bytes: u64,
     file: Option<BufWriter<File>>,
     /// The size of the current file. For `Keep::Tail`, `previous_bytes` is the size of the rotated file.
-    present: u64,
-    before: Option<u64>,
+    current_bytes: u64,
+    previous_bytes: Option<u64>,
     /// The total size, after redaction, of the lines that passed the filter.
-    wanted: u64,
+    matched_bytes: u64,
     /// The buffer for newest-first output.
     newest_first: NewestFirst,
     full: bool,
@@ -95,7 +95,7 @@ pub(super) struct Recorded {
 }
 
 /// The number of bytes at the start of an output that are searched for error messages.
-const HEAD: usize = 4096;
+const HEAD_BYTES: usize = 4096;
 
 impl<'a> Recorder<'a> {
     pub(super) fn new(
@@ -105,18 +105,18 @@ impl<'a> Recorder<'a> {
         landmarks: Option<&'a Landmarks>,
     ) -> Self {
         Self {
-            config: Config::of(&path),
+            config: ConfigFilter::for_path(&path),
             path,
             keep,
             redactor,
             landmarks,
             only: &[],
             line: Vec::new(),
-            over: 0,
+            dropped_bytes: 0,
             file: None,
-            present: 0,
-            before: None,
-            wanted: 0,
+            current_bytes: 0,
+            previous_bytes: None,
+            matched_bytes: 0,
             newest_first: NewestFirst::default(),
             full: false,
             cut_lines: 0,
@@ -133,10 +133,10 @@ impl<'a> Recorder<'a> {
     /// Processes the line that has just been completed.
     fn end_line(&mut self, newline: bool) -> io::Result<()> {
         let mut line = std::mem::take(&mut self.line);
-        if self.over > 0 {
+        if self.dropped_bytes > 0 {
             self.cut_lines += 1;
-            line.extend_from_slice(format!("… [{} more bytes of this line were not kept]", self.over).as_bytes());
-            self.over = 0;
+            line.extend_from_slice(format!("… [{} more bytes of this line were not kept]", self.dropped_bytes).as_bytes());
+            self.dropped_bytes = 0;
         }
         let result = if matches!(self.keep, Keep::Newest(_) | Keep::Landmarks(_)) {
             self.hold_line(&line);
@@ -157,12 +157,12 @@ impl<'a> Recorder<'a> {
         // Keep journalctl's own `-- ` lines: they show the time range of its entries.
         let is_sought = self.only.is_empty() || line.starts_with(b"-- ");
         let has_word = || self.only.iter().any(|word| memchr::memmem::find(line, word.as_bytes()).is_some());
-        let is_landmark = || self.landmarks.is_some_and(|landmarks| landmarks.may_be(line));
+        let is_landmark = || self.landmarks.is_some_and(|landmarks| landmarks.may_be_landmark(line));
         (is_sought || has_word()) && (!matches!(self.keep, Keep::Landmarks(_)) || is_landmark())
     }
 
-    fn note(&mut self, line: &[u8]) {
-        let room = HEAD.saturating_sub(self.head.len());
+    fn append_to_head(&mut self, line: &[u8]) {
+        let room = HEAD_BYTES.saturating_sub(self.head.len());
         self.head.extend_from_slice(line.get(..room.min(line.len())).unwrap_or_default());
         self.head.push(b'\n');
     }
@@ -171,13 +171,13 @@ impl<'a> Recorder<'a> {
     fn hold_line(&mut self, line: &[u8]) {
         if self.newest_first.bytes() == 0 {
             let clean = self.redactor.borrow_mut().line(line).into_owned();
-            self.note(&clean);
+            self.append_to_head(&clean);
         }
         // Once a line does not fit, drop all later ones too, or the log would have a gap.
         if self.full || !self.is_wanted(line) {
             return;
         }
-        self.wanted += line.len() as u64 + 1;
+        self.matched_bytes += line.len() as u64 + 1;
         if self.newest_first.bytes() + line.len() as u64 + 1 > self.keep.cap() {
             self.full = true;
         } else {
@@ -189,23 +189,23 @@ impl<'a> Recorder<'a> {
         if !self.is_wanted(line) {
             return Ok(());
         }
-        self.note(line);
+        self.append_to_head(line);
         let size = line.len() as u64 + u64::from(newline);
         match self.keep {
             // These lines go to `hold_line` and never get here.
             Keep::Newest(_) | Keep::Landmarks(_) => Ok(()),
             Keep::Head(cap) => {
-                self.wanted += size;
-                if self.present + size > cap {
+                self.matched_bytes += size;
+                if self.current_bytes + size > cap {
                     self.full = true;
                     return Ok(());
                 }
                 self.write(line, newline)
             }
             Keep::Tail(cap) => {
-                self.wanted += size;
-                if self.present > 0 && self.present + size > cap / 2 {
-                    self.turn()?;
+                self.matched_bytes += size;
+                if self.current_bytes > 0 && self.current_bytes + size > cap / 2 {
+                    self.rotate()?;
                 }
                 self.write(line, newline)
             }
@@ -213,12 +213,12 @@ impl<'a> Recorder<'a> {
     }
 
     /// Rotates the current file, which holds half of the limit, and discards the previous one.
-    fn turn(&mut self) -> io::Result<()> {
+    fn rotate(&mut self) -> io::Result<()> {
         if let Some(mut file) = self.file.take() {
             file.flush()?;
         }
         fs::rename(&self.path, older(&self.path))?;
-        self.before = Some(std::mem::take(&mut self.present));
+        self.previous_bytes = Some(std::mem::take(&mut self.current_bytes));
         Ok(())
     }
 
@@ -231,45 +231,45 @@ impl<'a> Recorder<'a> {
         if newline {
             file.write_all(b"\n")?;
         }
-        self.present += line.len() as u64 + u64::from(newline);
+        self.current_bytes += line.len() as u64 + u64::from(newline);
         Ok(())
     }
 
     /// Writes the remaining output and returns a summary.
     pub(super) fn finish(mut self) -> io::Result<Recorded> {
-        if !self.line.is_empty() || self.over > 0 {
+        if !self.line.is_empty() || self.dropped_bytes > 0 {
             self.end_line(false)?;
         }
-        self.redactor.borrow_mut().begin();
+        self.redactor.borrow_mut().start_file();
         let bytes = self.newest_first.bytes();
         let mut held = std::mem::take(&mut self.newest_first);
         if self.full {
-            held.without_half_a_key();
+            held.drop_partial_pem();
         }
-        held.each(|line| {
+        held.for_each_oldest_first(|line| {
             let clean = self.redactor.borrow_mut().line(line).into_owned();
             self.write(&clean, true)
         })?;
-        self.redactor.borrow_mut().begin();
+        self.redactor.borrow_mut().start_file();
         // The limit applies to the unredacted size, and a redaction marker can be shorter or longer than the secret.
         if bytes > 0 {
-            self.wanted = self.present + u64::from(self.full);
+            self.matched_bytes = self.current_bytes + u64::from(self.full);
         }
         if let Some(mut file) = self.file.take() {
             file.flush()?;
         }
-        if self.before.is_some() {
+        if self.previous_bytes.is_some() {
             self.join()?;
         }
         let head = String::from_utf8_lossy(&self.head).into_owned();
-        let bytes = self.present;
+        let bytes = self.current_bytes;
         let (sha256, lines) = if bytes > 0 { (sha256_of(&self.path)?, self.cut_lines) } else { (String::new(), 0) };
-        let cut = (bytes < self.wanted).then(|| match self.keep {
+        let cut = (bytes < self.matched_bytes).then(|| match self.keep {
             Keep::Head(_) => format!("the first {bytes} bytes were kept"),
-            Keep::Tail(_) => format!("the last {bytes} of {} bytes were kept", self.wanted),
+            Keep::Tail(_) => format!("the last {bytes} of {} bytes were kept", self.matched_bytes),
             Keep::Newest(_) | Keep::Landmarks(_) => format!("the newest {bytes} bytes were kept"),
         });
-        let long = (lines > 0).then(|| format!("{lines} lines were cut after {LONGEST_LINE} bytes"));
+        let long = (lines > 0).then(|| format!("{lines} lines were cut after {MAX_LINE_BYTES} bytes"));
         let truncated = match (cut, long) {
             (Some(cut), Some(long)) => Some(format!("{cut}; {long}")),
             (cut, long) => cut.or(long),
@@ -284,7 +284,7 @@ impl<'a> Recorder<'a> {
         let mut present = BufReader::new(File::open(&self.path)?);
         io::copy(&mut present, &mut all)?;
         fs::rename(&older, &self.path)?;
-        self.present += self.before.take().unwrap_or_default();
+        self.current_bytes += self.previous_bytes.take().unwrap_or_default();
         Ok(())
     }
 }
@@ -308,9 +308,9 @@ impl Sink for Recorder<'_> {
 
 impl Recorder<'_> {
     fn extend(&mut self, part: &[u8]) {
-        let room = LONGEST_LINE.saturating_sub(self.line.len()).min(part.len());
+        let room = MAX_LINE_BYTES.saturating_sub(self.line.len()).min(part.len());
         self.line.extend_from_slice(part.get(..room).unwrap_or_default());
-        self.over += (part.len() - room) as u64;
+        self.dropped_bytes += (part.len() - room) as u64;
     }
 }
 

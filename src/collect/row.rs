@@ -14,24 +14,24 @@ use sha2::{Digest, Sha256};
 
 use super::{
     Job,
-    files::{Part, Reading, contents},
-    learners::{LEARNER, are_learners, ask_only, voters},
-    others::{HEALTHY, Membership, Others, SERVED, UNNAMED},
-    plan::{Does, Step, When, table::AT_REVISION},
-    process::{Ended, Program, Sink, failure, run, told},
+    files::{BackgroundReader, Part, contents},
+    learners::{LEARNER, are_learners, restrict_to_endpoints, voters},
+    others::{HEALTHY, HEALTHY_MEMBER_REASON, Membership, NO_OTHER_MEMBERS_REASON, OtherMembers},
+    plan::{Step, StepAction, When, table::AT_REVISION},
+    process::{Ended, Program, Sink, exit_code_and_signal, failure, run},
     record::{Keep, Recorded, Recorder},
     spool::Spool,
-    stamp,
     stop::Stop,
+    timestamp,
 };
 use crate::{
-    bundle::{Beside, Manifest, Row, RowState, STDERR},
+    bundle::{Manifest, Row, RowState, STDERR, SidecarFile},
     catalog::messages::Landmarks,
     redact::Redactor,
     text::without_errno,
 };
 
-pub(super) const COMPLAINTS: u64 = 64 * 1024;
+pub(super) const MAX_STDERR_BYTES: u64 = 64 * 1024;
 
 /// Error messages about missing permissions. Some programs print them and still exit with 0.
 pub(super) const DENIED: &[&str] = &[
@@ -48,11 +48,11 @@ pub(super) const DENIED: &[&str] = &[
 pub(super) const NO_JOURNAL: &[&str] = &["no journal files were found", "no journal files were opened"];
 
 /// Error messages which show that a command does not apply here, mostly because systemd is not running.
-pub(super) const NOT_HERE: &[&str] =
+pub(super) const NOT_APPLICABLE: &[&str] =
     &["not been booted with systemd", "failed to connect to bus", "failed to create bus connection", "executable file not found"];
 
 /// The maximum length of an error message in the manifest. The full text is in the row's standard error file.
-pub(super) const LONGEST_WHY: usize = 200;
+pub(super) const MAX_REASON_CHARS: usize = 200;
 
 /// The entire output of journalctl when no entry matches.
 const NO_ENTRIES: &str = "-- No entries --";
@@ -61,16 +61,16 @@ const NO_ENTRIES: &str = "-- No entries --";
 pub(super) fn planned(step: &Step, node: &str) -> Row {
     let node = step.node.as_deref().unwrap_or(node);
     let mut row = Row { path: format!("nodes/{node}/{}", step.path), kind: step.kind.to_owned(), ..Row::default() };
-    match &step.does {
-        Does::Run { argv, env, .. } => (row.argv, row.env) = (argv.clone(), env.clone()),
-        Does::Read(files) | Does::Logs(files) => row.reads.clone_from(files),
-        Does::Nothing { .. } => {}
+    match &step.action {
+        StepAction::Run { argv, env, .. } => (row.argv, row.env) = (argv.clone(), env.clone()),
+        StepAction::Read(files) | StepAction::Logs(files) => row.reads.clone_from(files),
+        StepAction::Nothing { .. } => {}
     }
     row
 }
 
 /// Makes the paths of rows unique. Two URLs can map to the same file name, for example if one of them includes a password.
-pub(super) fn part(rows: &mut [Row]) {
+pub(super) fn make_paths_unique(rows: &mut [Row]) {
     let mut taken = BTreeSet::new();
     for row in rows {
         let name = row.path.rfind('/').map_or(0, |slash| slash + 1);
@@ -107,19 +107,19 @@ pub(super) struct Conditions {
 }
 
 /// The largest in-use size of a database that is hashed. Hashing reads the whole database, and some versions block the next commit meanwhile: for at most a second at this size.
-pub(super) const SMALL_DATABASE: u64 = 256 << 20;
+pub(super) const MAX_HASHED_DB_BYTES: u64 = 256 << 20;
 
 impl Conditions {
     /// Returns the step with the voters and the revision that are now known filled in, and updates its row to match.
-    pub(super) fn known_now(&self, step: &Step, row: &mut Row) -> Step {
+    pub(super) fn resolve_step(&self, step: &Step, row: &mut Row) -> Step {
         let mut step = step.clone();
-        if let Some(voters) = self.voters.as_ref().filter(|_| step.is("voters"))
-            && let Does::Run { argv, .. } = &mut step.does
+        if let Some(voters) = self.voters.as_ref().filter(|_| step.has_option("voters"))
+            && let StepAction::Run { argv, .. } = &mut step.action
         {
-            ask_only(voters, argv);
-            ask_only(voters, &mut row.argv);
+            restrict_to_endpoints(voters, argv);
+            restrict_to_endpoints(voters, &mut row.argv);
         }
-        if let Does::Run { argv, .. } = &mut step.does
+        if let StepAction::Run { argv, .. } = &mut step.action
             && let Some(at) = argv.iter().position(|word| word == AT_REVISION)
         {
             argv.remove(at);
@@ -133,26 +133,26 @@ impl Conditions {
     }
 
     /// Returns the steps that replace a placeholder step for other members. Empty if a member is healthy or no other member is known.
-    pub(super) fn named_now(&mut self, step: &Step, others: &Others, manifest: &Manifest, spool: &Spool) -> Vec<Step> {
-        if step.when != When::Unserved || self.has_healthy {
+    pub(super) fn member_steps(&mut self, step: &Step, others: &OtherMembers, manifest: &Manifest, spool: &Spool) -> Vec<Step> {
+        if step.when != When::NoHealthyMember || self.has_healthy {
             return Vec::new();
         }
         let members = self.members.get_or_insert_with(|| {
             let mut logged = Membership::default();
-            for row in manifest.rows.iter().filter(|row| is_of_journal(&row.kind) && row.bytes.is_some()) {
+            for row in manifest.rows.iter().filter(|row| is_log_kind(&row.kind) && row.bytes.is_some()) {
                 // An unreadable log just contributes no members.
                 let _ = spool.lines(&row.path, |line| {
-                    logged.heed(line);
+                    logged.observe_line(line);
                     ControlFlow::Continue(())
                 });
             }
-            others.named(&logged)
+            others.client_urls(&logged)
         });
         if step.is_for_members() { step.for_members(members) } else { Vec::new() }
     }
 
     /// Returns the reason why a step does not apply, if any.
-    pub(super) fn against(&self, when: When) -> Option<String> {
+    pub(super) fn reason_to_skip(&self, when: When) -> Option<String> {
         let older = |than| self.versions.iter().flatten().any(|version| *version < than);
         let known = self.versions.iter().flatten().count() > 0;
         let name = || match self.versions {
@@ -171,11 +171,11 @@ impl Conditions {
             }
             When::AnyDatabase => None,
             When::Users => (!self.has_users).then(|| "etcd has no users".to_owned()),
-            When::Unserved if self.has_healthy => Some(SERVED.to_owned()),
-            When::Unserved => self.members.as_ref().is_some_and(Vec::is_empty).then(|| UNNAMED.to_owned()),
+            When::NoHealthyMember if self.has_healthy => Some(HEALTHY_MEMBER_REASON.to_owned()),
+            When::NoHealthyMember => self.members.as_ref().is_some_and(Vec::is_empty).then(|| NO_OTHER_MEMBERS_REASON.to_owned()),
             When::NoJournal => self.has_journal.then(|| "the journal has etcd's lines".to_owned()),
             When::SmallDatabase => match self.largest_db {
-                Some(bytes) if bytes <= SMALL_DATABASE => None,
+                Some(bytes) if bytes <= MAX_HASHED_DB_BYTES => None,
                 Some(bytes) => Some(format!("a database with {} MiB in use is too large to be read as a whole", bytes >> 20)),
                 None => Some("the members did not tell how large their databases are".to_owned()),
             },
@@ -200,39 +200,39 @@ pub(super) struct Runner<'a> {
 impl Runner<'_> {
     /// Collects one row. Fails only if the output cannot be written.
     pub(super) fn gather(&self, step: &Step, conditions: &mut Conditions, row: &mut Row) -> io::Result<()> {
-        if let Some(why) = conditions.against(step.when) {
-            settle(row, RowState::Skipped, why);
+        if let Some(why) = conditions.reason_to_skip(step.when) {
+            set_state(row, RowState::Skipped, why);
             return Ok(());
         }
         if let Some(why) = &step.denied {
-            settle(row, RowState::Denied, why.clone());
+            set_state(row, RowState::Denied, why.clone());
             return Ok(());
         }
         let begun = clock();
-        match &step.does {
-            Does::Nothing { why, missed } => {
+        match &step.action {
+            StepAction::Nothing { why, missed } => {
                 let state = if *missed { RowState::NotFound } else { RowState::Skipped };
-                settle(row, state, why.clone().into_owned());
+                set_state(row, state, why.clone().into_owned());
             }
-            Does::Read(files) | Does::Logs(files) => {
-                row.started = Some(stamp());
+            StepAction::Read(files) | StepAction::Logs(files) => {
+                row.started = Some(timestamp());
                 self.read(step, files, row)?;
             }
-            Does::Run { file: None, argv, .. } => {
+            StepAction::Run { file: None, argv, .. } => {
                 let name = argv.first().map_or("the program", String::as_str);
-                settle(row, absent(step), format!("there is no {name} in PATH or the usual folders"));
+                set_state(row, absent(step), format!("there is no {name} in PATH or the usual folders"));
             }
-            Does::Run { file: Some(file), argv, env, login } => {
-                row.started = Some(stamp());
+            StepAction::Run { file: Some(file), argv, env, login } => {
+                row.started = Some(timestamp());
                 self.run(step, file, argv.get(1..).unwrap_or_default(), self.environment(step, env, *login), row)?;
             }
         }
         row.ms = row.started.as_ref().map(|_| u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX));
         let counts = self.redactor.borrow_mut().take_counts();
         row.redactions = counts.into_iter().map(|(kind, count)| (kind.to_owned(), count)).collect();
-        if step.when != When::Unserved && is_of_health(&step.path) {
-            let said = self.spool.read(&row.path).unwrap_or_default();
-            conditions.has_healthy |= HEALTHY.iter().any(|words| said.contains(words));
+        if step.when != When::NoHealthyMember && is_health_check(&step.path) {
+            let output = self.spool.read(&row.path).unwrap_or_default();
+            conditions.has_healthy |= HEALTHY.iter().any(|words| output.contains(words));
         }
         match step.path.as_str() {
             "etcdctl/endpoint-status.json" => {
@@ -250,7 +250,7 @@ impl Runner<'_> {
                 conditions.has_users |= self.spool.read(&row.path).is_some_and(|text| has_users(&text));
             }
             "journal/kernel.log" => {}
-            _ if step.kind == "journal" && step.only().is_empty() => {
+            _ if step.kind == "journal" && step.line_filter().is_empty() => {
                 conditions.has_journal |= matches!(row.state, Some(RowState::Collected | RowState::Truncated));
             }
             _ => {}
@@ -259,9 +259,9 @@ impl Runner<'_> {
     }
 
     /// Returns the complete environment of a step's program.
-    fn environment(&self, step: &Step, own: &Variables, has_login: bool) -> Variables {
+    fn environment(&self, step: &Step, step_env: &Variables, has_login: bool) -> Variables {
         let mut all = self.job.env.clone();
-        all.extend(own.clone());
+        all.extend(step_env.clone());
         if step.node.is_some() {
             all.extend(self.job.env_of_kubectl.clone());
         }
@@ -275,31 +275,31 @@ impl Runner<'_> {
     }
 
     fn run(&self, step: &Step, file: &Path, args: &[String], env: Variables, row: &mut Row) -> io::Result<()> {
-        let place = self.spool.place(&row.path)?;
-        let beside = self.spool.place(&format!("{}{STDERR}", row.path))?;
-        let mut out = Recorder::new(place, step.keep, self.redactor, self.landmarks).only(step.only());
-        let mut err = Recorder::new(beside, Keep::Head(COMPLAINTS), self.redactor, None);
-        let program = Program { file, args, env: &env, joined: step.is("joined"), input: None, farewell: None };
-        let ended = run(&program, self.stop.deadline(step.time), self.stop, &mut out, &mut err)?;
+        let place = self.spool.prepare_path(&row.path)?;
+        let stderr_path = self.spool.prepare_path(&format!("{}{STDERR}", row.path))?;
+        let mut out = Recorder::new(place, step.keep, self.redactor, self.landmarks).only(step.line_filter());
+        let mut err = Recorder::new(stderr_path, Keep::Head(MAX_STDERR_BYTES), self.redactor, None);
+        let program = Program { file, args, env: &env, merge_stderr: step.has_option("joined"), input: None, stop_message: None };
+        let ended = run(&program, self.stop.deadline(step.timeout), self.stop, &mut out, &mut err)?;
         let cut_on_purpose = out.is_full();
         let (out, err) = (out.finish()?, err.finish()?);
-        judge(step, &ended, cut_on_purpose, &out, &err, row);
+        record_outcome(step, &ended, cut_on_purpose, &out, &err, row);
         if err.bytes > 0 {
-            row.stderr = Some(Beside { bytes: err.bytes, sha256: err.sha256 });
+            row.stderr = Some(SidecarFile { bytes: err.bytes, sha256: err.sha256 });
         }
-        enter(out, row);
+        record_output(out, row);
         Ok(())
     }
 
     /// Reads the files of a step in order.
     fn read(&self, step: &Step, files: &[String], row: &mut Row) -> io::Result<()> {
-        let mut out = Recorder::new(self.spool.place(&row.path)?, step.keep, self.redactor, None).only(step.only());
-        let reading = match step.does {
+        let mut out = Recorder::new(self.spool.prepare_path(&row.path)?, step.keep, self.redactor, None).only(step.line_filter());
+        let reading = match step.action {
             // With a line filter, it is unknown how far back the last matching lines are, so everything is read.
-            Does::Logs(_) => Reading::of_logs(files.to_vec(), step.only().is_empty().then(|| step.keep.cap())),
-            _ => Reading::of_host(files.to_vec(), step.keep.cap()),
+            StepAction::Logs(_) => BackgroundReader::logs(files.to_vec(), step.line_filter().is_empty().then(|| step.keep.cap())),
+            _ => BackgroundReader::small_files(files.to_vec(), step.keep.cap()),
         };
-        let deadline = self.stop.deadline(step.time);
+        let deadline = self.stop.deadline(step.timeout);
         let (mut failed, mut ends_early, mut is_cut) = (Vec::new(), None, false);
         loop {
             let left = deadline.saturating_duration_since(clock());
@@ -310,8 +310,8 @@ impl Runner<'_> {
                 Ok(Some(Part::Failed(file, error))) => failed.push((file, error)),
                 Err(_) => {}
             }
-            if self.stop.is_asked() || clock() >= deadline {
-                ends_early = Some(format!("could not be read within {} s", step.time.as_secs()));
+            if self.stop.is_requested() || clock() >= deadline {
+                ends_early = Some(format!("could not be read within {} s", step.timeout.as_secs()));
                 break;
             }
         }
@@ -330,18 +330,18 @@ impl Runner<'_> {
         });
         let whys = failed.iter().map(|(file, error)| format!("{file}{}", without_errno(error)));
         row.why = ends_early.or_else(|| whys.reduce(|all, why| format!("{all}; {why}")));
-        enter(out, row);
+        record_output(out, row);
         Ok(())
     }
 }
 
 /// Whether rows of this kind come from the journal or from the log files that replace it.
-pub(super) fn is_of_journal(kind: &str) -> bool {
+pub(super) fn is_log_kind(kind: &str) -> bool {
     matches!(kind, "journal" | "log")
 }
 
 /// Whether a row checks the health of members.
-fn is_of_health(path: &str) -> bool {
+fn is_health_check(path: &str) -> bool {
     ["http/health", "etcdctl/endpoint-health", "etcdctl/cluster-health"].iter().any(|start| path.starts_with(start))
 }
 
@@ -361,16 +361,16 @@ fn digits(text: &str) -> Option<u64> {
     text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
-pub(super) fn settle(row: &mut Row, state: RowState, why: String) {
+pub(super) fn set_state(row: &mut Row, state: RowState, why: String) {
     row.state = Some(state);
     row.why = Some(why);
 }
 
 fn absent(step: &Step) -> RowState {
-    if step.is("optional") { RowState::Skipped } else { RowState::NotFound }
+    if step.has_option("optional") { RowState::Skipped } else { RowState::NotFound }
 }
 
-fn enter(out: Recorded, row: &mut Row) {
+fn record_output(out: Recorded, row: &mut Row) {
     if out.bytes > 0 {
         row.bytes = Some(out.bytes);
         row.sha256 = Some(out.sha256);
@@ -382,44 +382,44 @@ fn enter(out: Recorded, row: &mut Row) {
 }
 
 /// Sets the state of a row from the program's exit status and output.
-fn judge(step: &Step, ended: &Ended, cut_on_purpose: bool, out: &Recorded, err: &Recorded, row: &mut Row) {
+fn record_outcome(step: &Step, ended: &Ended, cut_on_purpose: bool, out: &Recorded, err: &Recorded, row: &mut Row) {
     let complaint = err.head.to_ascii_lowercase();
     let hints = |words: &[&str]| words.iter().any(|words| complaint.contains(words));
     // etcdctl prints its error last, after the JSON warnings of its client library.
-    let said = || err.head.lines().map(str::trim).filter(|line| !line.is_empty());
+    let error_lines = || err.head.lines().map(str::trim).filter(|line| !line.is_empty());
     let first_words = || {
-        let plain = said().find(|line| !line.starts_with('{')).or_else(|| said().next()).unwrap_or_default();
-        plain.chars().take(LONGEST_WHY).collect::<String>()
+        let plain = error_lines().find(|line| !line.starts_with('{')).or_else(|| error_lines().next()).unwrap_or_default();
+        plain.chars().take(MAX_REASON_CHARS).collect::<String>()
     };
     let status = match ended {
         Ended::NotStarted(error) => {
             let state = if error.kind() == io::ErrorKind::PermissionDenied { RowState::Denied } else { RowState::Failed };
-            return settle(row, state, format!("could not be started: {}", without_errno(error)));
+            return set_state(row, state, format!("could not be started: {}", without_errno(error)));
         }
-        Ended::TimedOut => return settle(row, RowState::TimedOut, format!("did not end within {} s", step.time.as_secs())),
-        Ended::Stopped => return settle(row, RowState::Skipped, "the collection was told to stop while it ran".to_owned()),
-        Ended::Alone(status) => *status,
+        Ended::TimedOut => return set_state(row, RowState::TimedOut, format!("did not end within {} s", step.timeout.as_secs())),
+        Ended::Stopped => return set_state(row, RowState::Skipped, "the collection was told to stop while it ran".to_owned()),
+        Ended::Exited(status) => *status,
     };
-    (row.exit_code, row.signal) = if cut_on_purpose { (None, None) } else { told(status) };
-    let is_answer = cut_on_purpose || is_answer(step, status);
+    (row.exit_code, row.signal) = if cut_on_purpose { (None, None) } else { exit_code_and_signal(status) };
+    let is_answer = cut_on_purpose || is_accepted_exit(step, status);
     let is_empty = out.bytes == 0 || out.head.trim() == NO_ENTRIES;
     // The etcdctl client library logs a refusal even when etcdctl treats it as a valid response, since it proves that the member is reachable.
-    let is_told = step.kind == "etcdctl" && is_answer && !is_empty;
-    if hints(DENIED) && !is_told {
-        settle(row, RowState::Denied, first_words());
+    let has_etcdctl_response = step.kind == "etcdctl" && is_answer && !is_empty;
+    if hints(DENIED) && !has_etcdctl_response {
+        set_state(row, RowState::Denied, first_words());
     } else if hints(NO_JOURNAL) && is_empty {
-        settle(row, absent(step), first_words());
-    } else if step.is("optional") && hints(NOT_HERE) {
-        settle(row, RowState::Skipped, first_words());
+        set_state(row, absent(step), first_words());
+    } else if step.has_option("optional") && hints(NOT_APPLICABLE) {
+        set_state(row, RowState::Skipped, first_words());
     } else if !is_answer {
-        settle(row, RowState::Failed, failure(status, &first_words()));
+        set_state(row, RowState::Failed, failure(status, &first_words()));
     } else {
         row.state = Some(if is_empty && err.bytes == 0 { RowState::Empty } else { RowState::Collected });
     }
 }
 
-fn is_answer(step: &Step, status: ExitStatus) -> bool {
-    status.code().is_some_and(|code| code == 0 || step.listed("exit").iter().any(|known| known.parse() == Ok(code)))
+fn is_accepted_exit(step: &Step, status: ExitStatus) -> bool {
+    status.code().is_some_and(|code| code == 0 || step.option_values("exit").iter().any(|known| known.parse() == Ok(code)))
 }
 
 /// Whether the metrics show that etcd has users. The auth revision starts at 1 and rises with every change to them.
@@ -431,26 +431,26 @@ fn has_users(metrics: &str) -> bool {
 /// Parses `{"etcdserver":"3.5.16","etcdcluster":"3.5.0"}`, or `etcd 2.0.13` from etcd 2.0.
 fn server_version(text: &str) -> Option<(u32, u32)> {
     let behind = text.split_once("\"etcdserver\"").map(|(_, rest)| rest).or_else(|| text.strip_prefix("etcd "))?;
-    number(behind)
+    major_minor(behind)
 }
 
 /// Parses `etcdctl version: 3.5.16` or `etcdctl version 2.3.8`.
 fn client_version(text: &str) -> Option<(u32, u32)> {
-    text.lines().find_map(|line| number(line.trim().strip_prefix("etcdctl version")?))
+    text.lines().find_map(|line| major_minor(line.trim().strip_prefix("etcdctl version")?))
 }
 
 /// Returns the first `major.minor` in `text`.
-fn number(text: &str) -> Option<(u32, u32)> {
+fn major_minor(text: &str) -> Option<(u32, u32)> {
     let text = text.get(text.find(|c: char| c.is_ascii_digit())?..)?;
     let mut parts = text.split(|c: char| !c.is_ascii_digit());
     Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
 }
 
 /// Returns random bytes from `/dev/urandom`, since old kernels lack `getrandom`. Falls back to a hash of the time and process ID.
-pub(super) fn chance(count: usize) -> Vec<u8> {
+pub(super) fn random_bytes(count: usize) -> Vec<u8> {
     let (mut bytes, _) = contents(&["/dev/urandom".to_owned()], count as u64);
     if bytes.len() < count {
-        bytes = Sha256::digest(format!("{} {} {:?}", stamp(), std::process::id(), clock())).to_vec();
+        bytes = Sha256::digest(format!("{} {} {:?}", timestamp(), std::process::id(), clock())).to_vec();
     }
     bytes.truncate(count);
     bytes
@@ -470,7 +470,7 @@ fn the_largest_database_decides_and_an_answer_without_sizes_is_none() {
 }
 
 #[test]
-fn users_are_known_by_the_revision_of_their_changes() {
+fn users_are_detected_by_the_auth_revision() {
     let metrics = |revision| format!("# TYPE etcd_debugging_auth_revision gauge\netcd_debugging_auth_revision {revision}\n");
     assert!(has_users(&metrics("4")) && has_users(&metrics("1.000004e+06")));
     assert!(!has_users(&metrics("1")) && !has_users(&metrics("0")) && !has_users(""));
@@ -488,8 +488,8 @@ fn two_rows_of_one_name_have_a_file_each() {
     let row = |path: &str| Row { path: path.to_owned(), ..Row::default() };
     let mut rows =
         ["nodes/a.b/http/health.json", "nodes/a.b/http/health.json", "nodes/a.b/host/df", "nodes/a.b/host/df"].map(row);
-    part(&mut rows);
-    part(&mut rows);
+    make_paths_unique(&mut rows);
+    make_paths_unique(&mut rows);
     let paths = rows.map(|row| row.path);
     assert_eq!(paths, ["nodes/a.b/http/health.json", "nodes/a.b/http/health-2.json", "nodes/a.b/host/df", "nodes/a.b/host/df-2"]);
 }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use super::{
-    Login, Options, Room, Stop, learners, others, pace,
+    ByteBudget, Login, Options, Stop, learners, others, pace,
     plan::{self, reach, table},
     room, row, silence,
     site::{self, places},
@@ -30,7 +30,7 @@ const TEMPLATES: &[&str] = &[
 const WIDTH: usize = 125;
 
 /// Returns the script with `options` built in; it detects everything else by itself. The script ends within `deadline` and keeps no more than `room` allows.
-pub fn script(options: &Options, deadline: Duration, room: Room) -> String {
+pub fn script(options: &Options, deadline: Duration, room: ByteBudget) -> String {
     let mut text = TEMPLATES.concat();
     for (name, value) in values(options, deadline, room) {
         text = text.replace(&format!("@{name}@"), &value);
@@ -38,8 +38,8 @@ pub fn script(options: &Options, deadline: Duration, room: Room) -> String {
     text
 }
 
-fn values(options: &Options, deadline: Duration, room: Room) -> Vec<(&'static str, String)> {
-    let mut values = vec![("ROWS", table::of_hosts().to_owned())];
+fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'static str, String)> {
+    let mut values = vec![("ROWS", table::host_rows().to_owned())];
     values.extend(given(options, deadline));
     values.extend(caps(room));
     values.extend(times(options));
@@ -48,11 +48,11 @@ fn values(options: &Options, deadline: Duration, room: Room) -> Vec<(&'static st
         ("VERSION", env!("CARGO_PKG_VERSION").to_owned()),
         ("FORMAT", FORMAT.to_owned()),
         ("ABOUT_ETCD", patterns(table::ABOUT_ETCD)),
-        ("OF_SYSTEM", patterns(table::OF_SYSTEM)),
+        ("OF_SYSTEM", patterns(table::SYSLOG_KEYWORDS)),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
-        ("NOT_HERE", format!("-F {}", patterns(row::NOT_HERE))),
-        ("LONGEST_WHY", row::LONGEST_WHY.to_string()),
+        ("NOT_HERE", format!("-F {}", patterns(row::NOT_APPLICABLE))),
+        ("LONGEST_WHY", row::MAX_REASON_CHARS.to_string()),
         ("ANSWERS", format!("-F {}", patterns(silence::ANSWERS))),
         ("CERTIFICATE_REFUSED", format!("-F {}", patterns(silence::CERTIFICATE_REFUSED))),
         ("LOGIN_REFUSED", format!("-F {}", patterns(silence::LOGIN_REFUSED))),
@@ -61,21 +61,21 @@ fn values(options: &Options, deadline: Duration, room: Room) -> Vec<(&'static st
         ("CERTIFICATE_WHY", quoted(silence::CERTIFICATE_WHY)),
         ("LOGIN_WHY", quoted(silence::LOGIN_WHY)),
         ("HEALTHY", format!("-F {}", patterns(others::HEALTHY))),
-        ("SERVED", quoted(others::SERVED)),
+        ("SERVED", quoted(others::HEALTHY_MEMBER_REASON)),
         ("LEARNER", quoted(learners::LEARNER)),
-        ("UNNAMED", quoted(others::UNNAMED)),
-        ("MOST_MEMBERS", others::MOST.to_string()),
+        ("UNNAMED", quoted(others::NO_OTHER_MEMBERS_REASON)),
+        ("MOST_MEMBERS", others::MAX_MEMBERS.to_string()),
         ("NO_DATA_DIR", quoted(plan::NO_DATA_DIR)),
         ("NO_PROCESS", quoted(plan::NO_PROCESS)),
         ("NO_OWN_PROCESS", quoted(plan::NO_OWN_PROCESS)),
         ("NO_CERTIFICATE", quoted(reach::NO_CERTIFICATE)),
-        ("FOR_SERVERS", quoted(reach::FOR_SERVERS)),
+        ("FOR_SERVERS", quoted(reach::SERVER_CERTIFICATE_REASON)),
         ("NO_SCHEME", quoted(reach::NO_SCHEME)),
         ("SLOW_MS", pace::SLOW_MS.to_string()),
-        ("SLOW_TIMES", pace::TIMES.to_string()),
+        ("SLOW_TIMES", pace::SLOWDOWN_FACTOR.to_string()),
         ("COMMANDS", COMMANDS.split_ascii_whitespace().collect::<Vec<_>>().join("|")),
         ("SETTINGS", SETTINGS.trim_end().replace('\n', " ")),
-        ("LANDMARKS", side_by_side(&Landmarks::words())),
+        ("LANDMARKS", pack_words(&Landmarks::words())),
     ]);
     values
 }
@@ -101,31 +101,31 @@ fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
         ("MOMENT", quoted(moment)),
         ("DEEP", is(options.deep)),
         ("INTERVAL", (options.interval.as_millis() / 10).to_string()),
-        ("WORK", whole(Stop::work_of(deadline))),
+        ("WORK", ceil_seconds(Stop::time_for_commands(deadline))),
     ]
 }
 
-fn caps(room: Room) -> Vec<(&'static str, String)> {
-    let (all, journal) = room.parts();
+fn caps(room: ByteBudget) -> Vec<(&'static str, String)> {
+    let (all, journal) = room.limits();
     let bytes = [
         ("ROOM", all),
         ("LOG_ROOM", journal),
-        ("FREE", room::FREE),
-        ("LEAST", room::LEAST),
-        ("SMALL_DATABASE", row::SMALL_DATABASE),
-        ("COMPLAINTS", row::COMPLAINTS),
+        ("FREE", room::RESERVED_BYTES),
+        ("LEAST", room::MIN_BUDGET_BYTES),
+        ("SMALL_DATABASE", row::MAX_HASHED_DB_BYTES),
+        ("COMPLAINTS", row::MAX_STDERR_BYTES),
     ];
     bytes.map(|(name, bytes)| (name, bytes.to_string())).to_vec()
 }
 
 fn times(options: &Options) -> Vec<(&'static str, String)> {
     let (dial, command) = (options.dial_timeout, options.command_timeout);
-    let [one_answer, all_answers] = table::answer_times(options);
+    let [one_answer, all_answers] = table::request_timeouts(options);
     vec![
-        ("GET", whole(one_answer)),
-        ("ASK", whole(all_answers)),
-        ("DIAL_WHOLE", reach::whole(dial)),
-        ("COMMAND_WHOLE", reach::whole(command)),
+        ("GET", ceil_seconds(one_answer)),
+        ("ASK", ceil_seconds(all_answers)),
+        ("DIAL_WHOLE", reach::whole_seconds(dial)),
+        ("COMMAND_WHOLE", reach::whole_seconds(command)),
         ("DIAL_MS", format!("{}ms", dial.as_millis())),
         ("COMMAND_MS", format!("{}ms", command.as_millis())),
     ]
@@ -136,18 +136,18 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
     vec![
         ("USUAL_FOLDERS", quoted(&site::USUAL_FOLDERS.join(":"))),
         ("MORE_FOLDERS", quoted(&site::MORE_FOLDERS.join(":"))),
-        ("PATHS", site::PATHS.join(" ")),
-        ("FOR_CLIENTS", site::FOR_CLIENTS.join(" ")),
-        ("OF_CLIENTS", site::OF_CLIENTS.to_owned()),
-        ("NO_MEMBERS", site::NO_MEMBERS.join(" | ")),
-        ("ON_DISKS", site::ON_DISKS.join(" ")),
-        ("TOPS", site::TOPS.iter().map(|top| top.trim_end_matches('/')).collect::<Vec<_>>().join(" ")),
-        ("LOG_SAYS", patterns(site::SAYS)),
+        ("PATHS", site::PATH_SETTINGS.join(" ")),
+        ("FOR_CLIENTS", site::CLIENT_SETTINGS.join(" ")),
+        ("OF_CLIENTS", site::CLIENT_SETTING_MARKER.to_owned()),
+        ("NO_MEMBERS", site::NON_MEMBER_SUBCOMMANDS.join(" | ")),
+        ("ON_DISKS", site::LOCAL_FILE_SYSTEMS.join(" ")),
+        ("TOPS", site::SEARCH_ROOTS.iter().map(|top| top.trim_end_matches('/')).collect::<Vec<_>>().join(" ")),
+        ("LOG_SAYS", patterns(site::ETCD_LOG_MARKERS)),
         ("UNIT_FOLDERS", places::UNIT_FOLDERS.join(" ")),
-        ("VARIABLES", places::VARIABLES.join(" ")),
-        ("YAML", places::YAML.join(" ")),
+        ("VARIABLES", places::ENV_FILES.join(" ")),
+        ("YAML", places::YAML_FILES.join(" ")),
         ("MANIFESTS", places::MANIFESTS.join(" ")),
-        ("API_SERVERS", places::API_SERVERS.join(" ")),
+        ("API_SERVERS", places::API_SERVER_ENV_FILES.join(" ")),
         ("PATRONI", places::PATRONI.join(" ")),
         ("CLIENT_FILES", lines(places::CLIENT_FILES.iter().map(|files| files.join(" ")).collect())),
         ("SUPERVISORS", lines(site::SUPERVISORS.iter().map(|(folder, unit)| format!("{folder} {unit}")).collect())),
@@ -155,9 +155,9 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("CLIENTS", plan::CLIENTS.join(" ")),
         ("RKE2_CRICTL", reach::RKE2_CRICTL.to_owned()),
         ("PODS", site::logs::PODS.to_owned()),
-        ("SYSTEM", site::logs::SYSTEM.join(" ")),
-        ("OWN", site::logs::OWN.join(" ")),
-        ("MOST_FILES", site::logs::MOST.to_string()),
+        ("SYSTEM", site::logs::SYSLOG_NAMES.join(" ")),
+        ("OWN", site::logs::USUAL_ETCD_LOGS.join(" ")),
+        ("MOST_FILES", site::logs::MAX_FILES.to_string()),
     ]
 }
 
@@ -177,7 +177,7 @@ fn patterns(words: &[&str]) -> String {
 }
 
 /// Packs words into long lines, each word followed by `~`, which none contains. One word per line would bury the script under hundreds of lines.
-fn side_by_side(words: &[&str]) -> String {
+fn pack_words(words: &[&str]) -> String {
     let mut lines = vec![String::new()];
     for word in words {
         let is_full = lines.last().is_none_or(|line| line.len() + word.len() > WIDTH);
@@ -194,7 +194,7 @@ fn side_by_side(words: &[&str]) -> String {
 }
 
 /// Rounds up to whole seconds, the unit of the script's watchdog.
-fn whole(time: Duration) -> String {
+fn ceil_seconds(time: Duration) -> String {
     let rest = u64::from(time.subsec_nanos() > 0);
     (time.as_secs() + rest).to_string()
 }

@@ -9,11 +9,11 @@ use std::{
 
 use super::{
     Event, Job, Target,
-    spool::{self, Spool, write_whole},
+    spool::{self, Spool, write_atomically},
 };
 use crate::{
-    bundle::{Beside, MANIFEST, Manifest, Row, RowState, STDERR},
-    redact::{Masks, recognise},
+    bundle::{MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
+    redact::{Masks, detect_secret},
 };
 
 /// The reason recorded for a file that the operator dropped.
@@ -34,13 +34,13 @@ pub struct Sharing {
 
 /// A file in the preview, either shared or withheld.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shown {
+pub struct PreviewFile {
     /// The path in the archive.
     pub path: String,
     /// The size, or `None` if the file is withheld.
     pub bytes: Option<u64>,
     /// The number of redactions and pseudonyms, by kind.
-    pub taken: BTreeMap<String, u64>,
+    pub redactions: BTreeMap<String, u64>,
     /// The reason why the file is withheld.
     pub why: Option<String>,
 }
@@ -54,7 +54,7 @@ pub enum Choice {
     /// Drop the files with these zero-based indexes and show the preview again.
     Drop(Vec<usize>),
     /// Write no archive.
-    Leave,
+    Cancel,
 }
 
 /// The final names of the archive, and the pseudonyms used in it.
@@ -69,8 +69,8 @@ pub(super) struct Shared {
 /// Drops, masks and scans the collected files. Fails if the output cannot be written or the operator cancels the preview.
 pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<Shared> {
     for row in &mut manifest.rows {
-        let files = [row.path.clone(), beside(&row.path)];
-        for path in files.iter().filter(|path| job.sharing.drop.iter().any(|pattern| is_meant(pattern, path))) {
+        let files = [row.path.clone(), stderr_path(&row.path)];
+        for path in files.iter().filter(|path| job.sharing.drop.iter().any(|pattern| matches_path(pattern, path))) {
             withhold(spool, row, path, DROPPED)?;
         }
     }
@@ -84,10 +84,10 @@ pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &m
         let made = target.name.strip_prefix(spool::PREFIX).and_then(|rest| rest.strip_prefix(&*host));
         top = match made {
             Some(rest) => format!("{}{}{rest}", spool::PREFIX, masks.host(&host)),
-            None => word(masks, &top),
+            None => mask_text(masks, &top),
         };
         if made.is_some() {
-            target = Target::free(&target.folder, &top, target.form);
+            target = Target::with_unused_name(&target.folder, &top, target.form);
             top.clone_from(&target.name);
         }
     }
@@ -111,26 +111,26 @@ fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Mas
             ControlFlow::Continue(())
         })?;
     }
-    texts(&mut manifest.clone(), |text| {
+    replace_texts(&mut manifest.clone(), |text| {
         masks.learn(text.as_bytes());
         None
     });
-    masks.settle();
+    masks.assign_pseudonyms();
     Ok(Some(masks))
 }
 
 /// Returns the files of a row: its output and its standard error.
 pub(super) fn files(row: &Row) -> Vec<String> {
     let output = row.bytes.map(|_| row.path.clone());
-    output.into_iter().chain(row.stderr.as_ref().map(|_| beside(&row.path))).collect()
+    output.into_iter().chain(row.stderr.as_ref().map(|_| stderr_path(&row.path))).collect()
 }
 
-fn beside(path: &str) -> String {
+fn stderr_path(path: &str) -> String {
     format!("{path}{STDERR}")
 }
 
 /// Calls `with` on each string of the manifest that may contain site data, and replaces the string if it returns one.
-fn texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) {
+fn replace_texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) {
     let found = manifest.found.iter_mut();
     let rows = manifest.rows.iter_mut().flat_map(|row| {
         let words = row.argv.iter_mut().chain(row.env.values_mut()).chain(row.reads.iter_mut());
@@ -143,7 +143,7 @@ fn texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) 
     }
 }
 
-fn word(masks: &Masks, text: &str) -> String {
+fn mask_text(masks: &Masks, text: &str) -> String {
     String::from_utf8_lossy(&masks.mask(text.as_bytes(), &mut BTreeMap::new())).into_owned()
 }
 
@@ -158,12 +158,12 @@ fn destination(masks: &Masks, word: &str) -> String {
 /// Replaces names in each file and in the manifest.
 fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     manifest.host = masks.host(&manifest.host);
-    texts(manifest, |text| Some(word(masks, text)));
+    replace_texts(manifest, |text| Some(mask_text(masks, text)));
     for row in &mut manifest.rows {
         if row.kind == "ssh" {
             row.argv.iter_mut().for_each(|word| *word = destination(masks, word));
         }
-        let to = word(masks, &row.path);
+        let to = mask_text(masks, &row.path);
         let from = std::mem::replace(&mut row.path, to);
         let counts = &mut row.redactions;
         if row.bytes.is_some() {
@@ -171,8 +171,8 @@ fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()>
             (row.bytes, row.sha256) = (Some(bytes), Some(sha256));
         }
         if row.stderr.is_some() {
-            let (bytes, sha256) = spool.rewrite(&beside(&from), &beside(&row.path), |line| masks.mask(line, counts))?;
-            row.stderr = Some(Beside { bytes, sha256 });
+            let (bytes, sha256) = spool.rewrite(&stderr_path(&from), &stderr_path(&row.path), |line| masks.mask(line, counts))?;
+            row.stderr = Some(SidecarFile { bytes, sha256 });
         }
     }
     Ok(())
@@ -185,7 +185,7 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
             let (mut number, mut found) = (0_u64, None);
             spool.lines(&path, |line| {
                 number += 1;
-                found = recognise(line);
+                found = detect_secret(line);
                 if found.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
             if let Some(detector) = found {
@@ -193,7 +193,7 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
             }
         }
     }
-    texts(manifest, |text| recognise(text.as_bytes()).map(|detector| format!("[withheld: {detector}]")));
+    replace_texts(manifest, |text| detect_secret(text.as_bytes()).map(|detector| format!("[withheld: {detector}]")));
     Ok(())
 }
 
@@ -218,16 +218,16 @@ fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<(
 /// Shows the preview repeatedly until the operator has nothing more to drop.
 fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<()> {
     loop {
-        let shown = shown(manifest)?;
+        let shown = preview_files(manifest)?;
         let mut choice = Choice::default();
         watch(Event::Preview(&shown, &mut choice));
         let numbers = match choice {
             Choice::Seal => return Ok(()),
-            Choice::Leave => return Err(io::Error::new(io::ErrorKind::Interrupted, "nothing was shared")),
+            Choice::Cancel => return Err(io::Error::new(io::ErrorKind::Interrupted, "nothing was shared")),
             Choice::Drop(numbers) => numbers,
         };
         for path in numbers.iter().filter_map(|number| shown.get(*number)).map(|file| &file.path) {
-            let is_its = |row: &&mut Row| row.path == *path || beside(&row.path) == *path;
+            let is_its = |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
             if let Some(row) = manifest.rows.iter_mut().find(is_its) {
                 withhold(spool, row, path, DROPPED)?;
             }
@@ -235,18 +235,19 @@ fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'
     }
 }
 
-fn shown(manifest: &Manifest) -> io::Result<Vec<Shown>> {
+fn preview_files(manifest: &Manifest) -> io::Result<Vec<PreviewFile>> {
     let text = manifest.to_text()?;
-    let mut all = vec![Shown { path: MANIFEST.to_owned(), bytes: Some(text.len() as u64), taken: BTreeMap::new(), why: None }];
+    let mut all =
+        vec![PreviewFile { path: MANIFEST.to_owned(), bytes: Some(text.len() as u64), redactions: BTreeMap::new(), why: None }];
     for row in &manifest.rows {
         let is_withheld = row.state == Some(RowState::Withheld);
         if row.bytes.is_some() || is_withheld {
             let why = row.why.clone().filter(|_| is_withheld);
-            all.push(Shown { path: row.path.clone(), bytes: row.bytes, taken: row.redactions.clone(), why });
+            all.push(PreviewFile { path: row.path.clone(), bytes: row.bytes, redactions: row.redactions.clone(), why });
         }
         if let Some(stderr) = &row.stderr {
-            let path = beside(&row.path);
-            all.push(Shown { path, bytes: Some(stderr.bytes), taken: BTreeMap::new(), why: None });
+            let path = stderr_path(&row.path);
+            all.push(PreviewFile { path, bytes: Some(stderr.bytes), redactions: BTreeMap::new(), why: None });
         }
     }
     Ok(all)
@@ -256,19 +257,19 @@ fn shown(manifest: &Manifest) -> io::Result<Vec<Shown>> {
 fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
     let beside = || target.folder.join(format!("{}.map.json", target.name));
     let path = job.sharing.map.clone().unwrap_or_else(beside);
-    write_whole(&path, &masks.to_text()?)?;
+    write_atomically(&path, &masks.to_text()?)?;
     Ok(path)
 }
 
 /// Whether a pattern matches a bundle path: in full, relative to its node's folder, or by file name.
-fn is_meant(pattern: &str, path: &str) -> bool {
+fn matches_path(pattern: &str, path: &str) -> bool {
     let below = path.splitn(3, '/').nth(2).unwrap_or(path);
     let last = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
-    [path, below, &last].iter().any(|path| fits(pattern.as_bytes(), path.as_bytes()))
+    [path, below, &last].iter().any(|path| matches_glob(pattern.as_bytes(), path.as_bytes()))
 }
 
 /// Whether `text` matches a pattern in which `*` matches anything and `?` one byte.
-fn fits(pattern: &[u8], text: &[u8]) -> bool {
+fn matches_glob(pattern: &[u8], text: &[u8]) -> bool {
     // `star` is the backtracking point: on a mismatch, the last `*` consumes one more byte.
     let (mut p, mut t, mut star) = (0, 0, None);
     while t < text.len() {
@@ -289,13 +290,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pattern_means_a_path_below_its_node_or_a_file_s_name() {
+    fn a_pattern_matches_a_full_path_a_relative_path_or_a_file_name() {
         let path = "nodes/db-1/journal/etcd.log";
         for pattern in ["journal/etcd.log", "etcd.log", "journal/*", "*.log", path, "nodes/*", "e?cd.l*g"] {
-            assert!(is_meant(pattern, path), "{pattern}");
+            assert!(matches_path(pattern, path), "{pattern}");
         }
         for pattern in ["etcd", "journal", "", "*.logs", "host/*", "etcd.log.stderr"] {
-            assert!(!is_meant(pattern, path), "{pattern}");
+            assert!(!matches_path(pattern, path), "{pattern}");
         }
     }
 }

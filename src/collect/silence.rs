@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{
     pace::SLOW_MS,
-    plan::{Does, Step},
+    plan::{Step, StepAction},
     spool::Spool,
 };
 use crate::bundle::{Row, RowState, STDERR};
@@ -32,7 +32,7 @@ pub(super) const NO_USER: &[&str] = &["user name not found", "auth: user not fou
 
 /// Tracks the rows that got no response and the credentials that were rejected.
 #[derive(Debug, Default)]
-pub(super) struct Silence {
+pub(super) struct FailedRequests {
     rows: BTreeSet<String>,
     /// The number of endpoints queried for their version; `refused` counts those that rejected the certificate.
     asked: usize,
@@ -40,31 +40,32 @@ pub(super) struct Silence {
     /// Whether etcd rejected the user name and password.
     is_login_refused: bool,
     /// Whether etcd requires a login.
-    is_login_wanted: bool,
+    is_login_required: bool,
 }
 
-impl Silence {
+impl FailedRequests {
     /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a missing response.
-    pub(super) fn heed(&mut self, row: &Row, spool: &Spool) {
+    pub(super) fn record(&mut self, row: &Row, spool: &Spool) {
         let is_version = is_version(&row.path);
         self.asked += usize::from(is_version);
         let is_of_login = row.path.ends_with("/etcdctl/login.txt");
         if !is_of_login && !matches!(row.state, Some(RowState::Failed | RowState::TimedOut)) {
             return;
         }
-        let said = [row.path.clone(), format!("{}{STDERR}", row.path)].map(|path| spool.read(&path).unwrap_or_default());
-        let says = |words: &[&str]| words.iter().any(|words| said.iter().any(|said| said.to_ascii_lowercase().contains(words)));
-        self.refused += usize::from(is_version && says(CERTIFICATE_REFUSED));
-        self.is_login_wanted |= is_of_login && says(NO_USER);
-        self.is_login_refused |= row.kind == "etcdctl" && says(LOGIN_REFUSED);
-        if row.ms.unwrap_or_default() >= SLOW_MS && !ANSWERS.iter().any(|words| said.iter().any(|said| said.contains(words))) {
+        let outputs = [row.path.clone(), format!("{}{STDERR}", row.path)].map(|path| spool.read(&path).unwrap_or_default());
+        let contains_any =
+            |words: &[&str]| words.iter().any(|words| outputs.iter().any(|said| said.to_ascii_lowercase().contains(words)));
+        self.refused += usize::from(is_version && contains_any(CERTIFICATE_REFUSED));
+        self.is_login_required |= is_of_login && contains_any(NO_USER);
+        self.is_login_refused |= row.kind == "etcdctl" && contains_any(LOGIN_REFUSED);
+        if row.ms.unwrap_or_default() >= SLOW_MS && !ANSWERS.iter().any(|words| outputs.iter().any(|said| said.contains(words))) {
             self.rows.insert(row.path.clone());
         }
     }
 
     /// Returns the state and the reason to record for a row that is certain to fail, or `None` if it should run.
-    pub(super) fn against(&mut self, step: &Step, row: &Row) -> Option<(RowState, String)> {
-        if let Does::Run { argv, login, .. } = &step.does {
+    pub(super) fn reason_to_skip(&mut self, step: &Step, row: &Row) -> Option<(RowState, String)> {
+        if let StepAction::Run { argv, login, .. } = &step.action {
             let has_tls = || argv.iter().any(|word| word.contains("https://"));
             if step.node.is_none() && self.refused > 0 && self.refused == self.asked && has_tls() {
                 return Some((RowState::Failed, CERTIFICATE_WHY.to_owned()));
@@ -73,7 +74,7 @@ impl Silence {
                 return Some((RowState::Failed, LOGIN_WHY.to_owned()));
             }
             // A health check reads a key, and etcd logs the refusal as an error.
-            if step.node.is_none() && self.is_login_wanted && argv.iter().any(|word| word == "health") {
+            if step.node.is_none() && self.is_login_required && argv.iter().any(|word| word == "health") {
                 return Some((RowState::Failed, NO_USER_WHY.to_owned()));
             }
         }
@@ -82,7 +83,7 @@ impl Silence {
             let mut rows = self.rows.iter().filter_map(|row| row.strip_prefix(node));
             rows.find(|row| row.contains(&format!("/{need}."))).map(str::to_owned)
         };
-        let needs: Vec<String> = step.listed("needs").into_iter().map(silent).collect::<Option<_>>()?;
+        let needs: Vec<String> = step.option_values("needs").into_iter().map(silent).collect::<Option<_>>()?;
         if needs.is_empty() {
             return None;
         }

@@ -17,7 +17,7 @@ use super::{
     record::{create, sha256_of},
     share::files,
 };
-use crate::bundle::{Form, MANIFEST, Manifest, Sealed, seal};
+use crate::bundle::{ArchiveFormat, FileToSeal, MANIFEST, Manifest, seal};
 
 /// The suffix of a spool folder.
 const UNFINISHED: &str = ".unfinished";
@@ -44,12 +44,12 @@ pub struct Target {
     /// The file name without its extension; also the name of the top folder in the archive.
     pub name: String,
     /// The archive format.
-    pub form: Form,
+    pub form: ArchiveFormat,
 }
 
 impl Target {
     /// Returns a target in `folder` with an unused name. A second collection in the same second gets the suffix `-2`.
-    pub fn free(folder: &Path, name: &str, form: Form) -> Self {
+    pub fn with_unused_name(folder: &Path, name: &str, form: ArchiveFormat) -> Self {
         let numbered = (2..).map(|n| format!("{name}-{n}"));
         let targets = std::iter::once(name.to_owned()).chain(numbered).map(|name| Self { folder: folder.to_owned(), name, form });
         let is_free = |target: &Self| !target.path().exists() && !target.spool().exists();
@@ -70,7 +70,7 @@ impl Target {
 
     /// Returns the final path of the archive.
     pub fn path(&self) -> PathBuf {
-        self.folder.join(format!("{}{}", self.name, self.form.ending()))
+        self.folder.join(format!("{}{}", self.name, self.form.extension()))
     }
 }
 
@@ -97,7 +97,7 @@ impl Spool {
     }
 
     /// Returns the path on disk of a bundle entry and creates its parent folder.
-    pub(super) fn place(&self, path: &str) -> io::Result<PathBuf> {
+    pub(super) fn prepare_path(&self, path: &str) -> io::Result<PathBuf> {
         let place = self.folder.join(path);
         if let Some(folder) = place.parent() {
             DirBuilder::new().mode(0o700).recursive(true).create(folder)?;
@@ -142,7 +142,7 @@ impl Spool {
         to: &str,
         mut with: impl FnMut(&[u8]) -> Cow<'_, [u8]>,
     ) -> io::Result<(u64, String)> {
-        let place = self.place(to)?;
+        let place = self.prepare_path(to)?;
         let next = place.with_file_name("next.rewritten");
         let (mut out, mut bytes) = (BufWriter::new(create(&next)?), 0);
         let mut file = BufReader::new(File::open(self.folder.join(path))?);
@@ -183,7 +183,7 @@ impl Spool {
         packed.map(|()| path)
     }
 
-    fn pack(&self, paths: &[String], form: Form, top: &str, at: u64, partial: &Path) -> io::Result<()> {
+    fn pack(&self, paths: &[String], form: ArchiveFormat, top: &str, at: u64, partial: &Path) -> io::Result<()> {
         type Opener = Box<dyn Fn() -> io::Result<Box<dyn Read>>>;
         let mut openers: Vec<(&str, u64, Opener)> = Vec::new();
         for path in paths {
@@ -192,8 +192,8 @@ impl Spool {
             let open = move || Ok(Box::new(BufReader::new(File::open(&file)?)) as Box<dyn Read>);
             openers.push((path, length, Box::new(open)));
         }
-        let entries: Vec<Sealed<'_>> =
-            openers.iter().map(|(path, length, open)| Sealed { path, length: *length, open: &**open }).collect();
+        let entries: Vec<FileToSeal<'_>> =
+            openers.iter().map(|(path, length, open)| FileToSeal { path, length: *length, open: &**open }).collect();
         let out = seal(form, top, at, &entries, BufWriter::new(create(partial)?))?;
         let file = out.into_inner().map_err(io::IntoInnerError::into_error)?;
         // Only a successful fsync proves that everything was written.
@@ -202,7 +202,7 @@ impl Spool {
 }
 
 /// Atomically writes or replaces a file that only its owner can read.
-pub(super) fn write_whole(path: &Path, text: &str) -> io::Result<()> {
+pub(super) fn write_atomically(path: &Path, text: &str) -> io::Result<()> {
     let mut next = path.as_os_str().to_owned();
     next.push(".next");
     let next = PathBuf::from(next);

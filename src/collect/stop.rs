@@ -22,25 +22,25 @@ use crate::bundle::EndedBy;
 const INTERRUPTED: i32 = 130;
 
 /// The time allowed for writing the archive after a second signal.
-const MOMENT: Duration = Duration::from_secs(1);
+const FINAL_GRACE: Duration = Duration::from_secs(1);
 
 /// Signals within this time count as one: `timeout` sends its signal twice, to the program and to its group.
-const ONE_WISH: Duration = Duration::from_millis(300);
+const SIGNAL_DEBOUNCE: Duration = Duration::from_millis(300);
 
-const LOOK: Duration = Duration::from_millis(20);
+const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The notice shown to the user after a signal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Told {
+pub enum StopNotice {
     /// The collection ends soon, with an archive.
     Finishing,
     /// The program exits now, after a second signal. Contains the archive, if one was finished.
-    Left(Option<PathBuf>),
+    Aborted(Option<PathBuf>),
 }
 
 /// The files and folders that the collection has created.
 #[derive(Debug, Default)]
-struct Traces {
+struct CreatedPaths {
     /// The paths to remove if the program exits now.
     unfinished: Vec<PathBuf>,
     archive: Option<PathBuf>,
@@ -54,25 +54,25 @@ pub struct Stop {
     at_once: Arc<AtomicBool>,
     /// Whether a thread is already ending the program after the second signal.
     is_ending: Arc<AtomicBool>,
-    traces: Arc<Mutex<Traces>>,
+    created: Arc<Mutex<CreatedPaths>>,
     began: Instant,
     /// When the last command must have ended.
-    work: Instant,
+    work_deadline: Instant,
 }
 
 /// The time needed to finish up on a busy host, however short the deadline is.
-const SHORTEST: Duration = Duration::from_secs(3);
+const MIN_WIND_DOWN: Duration = Duration::from_secs(3);
 
 impl Stop {
     /// Starts the clock for a collection that must end within `whole`. Part of that time is reserved for packing and analysis.
     pub fn within(whole: Duration) -> Self {
         let began = Instant::now();
         let [signal, at_once, is_ending] = [(); 3].map(|()| Arc::new(AtomicBool::new(false)));
-        Self { signal, at_once, is_ending, traces: Arc::default(), began, work: began + Self::work_of(whole) }
+        Self { signal, at_once, is_ending, created: Arc::default(), began, work_deadline: began + Self::time_for_commands(whole) }
     }
 
     /// Returns the part of the total time that is available for commands.
-    pub(super) fn work_of(whole: Duration) -> Duration {
+    pub(super) fn time_for_commands(whole: Duration) -> Duration {
         whole.saturating_sub((whole / 5).min(Duration::from_secs(10)))
     }
 
@@ -80,7 +80,7 @@ impl Stop {
     ///
     /// # Errors
     /// Fails if the handlers cannot be installed.
-    pub fn heed_signals(&self, tell: impl Fn(&Told) + Send + 'static) -> io::Result<()> {
+    pub fn handle_signals(&self, notify: impl Fn(&StopNotice) + Send + 'static) -> io::Result<()> {
         let [came, is_late] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
         for signal in [SIGINT, SIGTERM, SIGHUP] {
             signal_hook::flag::register_conditional_shutdown(signal, INTERRUPTED, Arc::clone(&is_late))?;
@@ -91,70 +91,74 @@ impl Stop {
         thread::Builder::new().name("signals".to_owned()).spawn(move || {
             let await_signal = || {
                 while !came.swap(false, Ordering::Relaxed) {
-                    thread::sleep(LOOK);
+                    thread::sleep(SIGNAL_POLL_INTERVAL);
                 }
             };
             await_signal();
-            tell(&Told::Finishing);
-            thread::sleep(ONE_WISH);
+            notify(&StopNotice::Finishing);
+            thread::sleep(SIGNAL_DEBOUNCE);
             came.store(false, Ordering::Relaxed);
             await_signal();
             stop.at_once.store(true, Ordering::Relaxed);
-            thread::sleep(MOMENT);
+            thread::sleep(FINAL_GRACE);
             // Cleanup can hang on an unresponsive disk, so from now on a signal exits directly.
             is_late.store(true, Ordering::Relaxed);
-            tell(&stop.leave());
+            notify(&stop.clean_up());
             signal_hook::low_level::exit(INTERRUPTED);
         })?;
         Ok(())
     }
 
     /// Whether a second signal asked to stop at once.
-    pub fn is_at_once(&self) -> bool {
+    pub fn is_immediate(&self) -> bool {
         self.at_once.load(Ordering::Relaxed)
     }
 
     /// Removes unfinished files before the program exits on a second signal, and returns the notice for the user. Never returns if another thread is already doing so.
-    pub fn leave(&self) -> Told {
+    pub fn clean_up(&self) -> StopNotice {
         while self.is_ending.swap(true, Ordering::Relaxed) {
             thread::park();
         }
-        let traces = self.traces.lock().unwrap_or_else(PoisonError::into_inner);
+        let traces = self.created.lock().unwrap_or_else(PoisonError::into_inner);
         traces.unfinished.iter().for_each(|path| discard(path));
-        Told::Left(traces.archive.clone())
+        StopNotice::Aborted(traces.archive.clone())
     }
 
     /// Registers paths to remove if the program has to exit immediately.
-    pub(super) fn makes(&self, paths: impl IntoIterator<Item = PathBuf>) {
-        self.traces.lock().unwrap_or_else(PoisonError::into_inner).unfinished.extend(paths);
+    pub(super) fn remove_on_abort(&self, paths: impl IntoIterator<Item = PathBuf>) {
+        self.created.lock().unwrap_or_else(PoisonError::into_inner).unfinished.extend(paths);
     }
 
     /// Registers the finished archive, which is kept however the program ends.
-    pub(super) fn has_made(&self, archive: PathBuf) {
-        let mut traces = self.traces.lock().unwrap_or_else(PoisonError::into_inner);
+    pub(super) fn keep_archive(&self, archive: PathBuf) {
+        let mut traces = self.created.lock().unwrap_or_else(PoisonError::into_inner);
         traces.unfinished.clear();
         traces.archive = Some(archive);
     }
 
     /// Whether a signal asked to stop.
-    pub fn is_asked(&self) -> bool {
+    pub fn is_requested(&self) -> bool {
         self.signal.load(Ordering::Relaxed)
     }
 
     /// Returns the reason to stop now, if any.
     pub(super) fn reason(&self) -> Option<EndedBy> {
-        if self.is_asked() { Some(EndedBy::Signal) } else { (Instant::now() >= self.work).then_some(EndedBy::Deadline) }
+        if self.is_requested() {
+            Some(EndedBy::Signal)
+        } else {
+            (Instant::now() >= self.work_deadline).then_some(EndedBy::Deadline)
+        }
     }
 
     /// Returns the deadline for a task with the timeout `longest`, no later than the deadline for all commands.
     pub(super) fn deadline(&self, longest: Duration) -> Instant {
-        (Instant::now() + longest).min(self.work)
+        (Instant::now() + longest).min(self.work_deadline)
     }
 
     /// Returns the time at which a task must start to wind down. Part of the remaining time, at most `longest`, is reserved for that.
-    pub(super) fn last_call(&self, longest: Duration) -> Instant {
-        let left = self.work.saturating_duration_since(Instant::now());
-        self.work - (left / 4).max(SHORTEST.min(left / 2)).min(longest)
+    pub(super) fn wind_down_deadline(&self, longest: Duration) -> Instant {
+        let left = self.work_deadline.saturating_duration_since(Instant::now());
+        self.work_deadline - (left / 4).max(MIN_WIND_DOWN.min(left / 2)).min(longest)
     }
 
     /// Returns the time since the collection started.

@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Span, Timestamp, civil};
 /// The hours collected before and after a given moment.
 const AROUND_HOURS: i64 = 1;
 
-const DAY: i64 = 24 * 3600;
+const SECONDS_PER_DAY: i64 = 24 * 3600;
 
 /// A time range of the logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,7 +23,7 @@ impl Window {
         let plain = |time: String| time.trim().parse::<Timestamp>().map_or(time, |at| format!("@{}", at.as_second()));
         match (since.map(plain), until.map(plain)) {
             // Not `-24h`: the lines before the window are requested later and must end exactly where the window starts.
-            (None, None) => Self { since: Some(format!("@{}", now.as_second() - DAY)), ..Self::default() },
+            (None, None) => Self { since: Some(format!("@{}", now.as_second() - SECONDS_PER_DAY)), ..Self::default() },
             (since, until) => Self { since, until, moment: None },
         }
     }
@@ -50,7 +50,7 @@ impl Window {
 
     /// Converts local dates and times to Unix seconds with `seconds_of`, for use on hosts in other zones. Relative times like `-2h` are unchanged.
     #[must_use]
-    pub fn anywhere(self, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Self {
+    pub fn zone_independent(self, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Self {
         let is_of_day = |part: &str| {
             part.parse::<civil::DateTime>().is_ok() || part.parse::<civil::Date>().is_ok() || part.parse::<civil::Time>().is_ok()
         };
@@ -102,26 +102,26 @@ mod tests {
     }
 
     #[test]
-    fn for_hosts_in_other_zones_a_time_of_day_is_a_moment() {
+    fn local_times_become_unix_seconds_for_hosts_in_other_zones() {
         let tokyo = |text: &str| text.parse::<civil::DateTime>().ok()?.to_zoned(jiff::tz::TimeZone::UTC).ok();
         let seconds = |text: &str| Some(tokyo(text)?.timestamp().as_second() - 9 * 3600);
-        let around = Window::around("2018-08-28 18:36:01").unwrap().anywhere(&seconds);
+        let around = Window::around("2018-08-28 18:36:01").unwrap().zone_independent(&seconds);
         assert_eq!(flags(around), "--since=@1535445361 --until=@1535452561");
         let now = Timestamp::UNIX_EPOCH;
-        let hours = Window::between(Some("-2h".into()), Some("@7".into()), now).anywhere(&seconds);
+        let hours = Window::between(Some("-2h".into()), Some("@7".into()), now).zone_independent(&seconds);
         assert_eq!(flags(hours), "--since=-2h --until=@7");
         let asked = std::cell::RefCell::new(Vec::new());
         let note = |text: &str| {
             asked.borrow_mut().push(text.to_owned());
             Some(7)
         };
-        let named = Window::between(Some("yesterday".into()), Some("11:30".into()), now).anywhere(&note);
+        let named = Window::between(Some("yesterday".into()), Some("11:30".into()), now).zone_independent(&note);
         assert_eq!(flags(named), "--since=@7 --until=@7");
         assert_eq!(*asked.borrow(), ["yesterday 00:00:00", "11:30"]);
     }
 
     #[test]
-    fn without_a_word_about_time_it_is_the_last_day() {
+    fn the_default_window_is_the_last_day() {
         let now = Timestamp::from_second(1_535_448_961).unwrap();
         let day = Window::between(None, None, now);
         assert_eq!(flags(day), "--since=@1535362561");

@@ -47,7 +47,7 @@ pub trait Kinship {
 
 /// Ranks the findings and derives the verdict.
 pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship) -> Ranked {
-    account(&mut findings, kin);
+    link_causes(&mut findings, kin);
     findings.sort_by(|a, b| order(a, b, kin));
     let impact = impact_of(&findings, wellbeing);
     let causes: Vec<&Finding> = findings.iter().filter(|f| f.is_cause()).collect();
@@ -59,8 +59,8 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
                 && f.explained_by.is_none()
                 && kin.concerns_all(f.code)
         };
-        let is_light = first.impact == Impact::None && first.severity == Severity::Warning;
-        let past = findings.iter().filter(|f| is_light && is_past_outage(f)).map(|f| f.code);
+        let is_minor = first.impact == Impact::None && first.severity == Severity::Warning;
+        let past = findings.iter().filter(|f| is_minor && is_past_outage(f)).map(|f| f.code);
         let also = distinct(causes.iter().skip(1).map(|f| f.code).chain(past).filter(|code| *code != first.code));
         let because =
             distinct(findings.iter().filter(|f| f.code == first.code || f.explained_by == Some(first.code)).map(|f| f.code));
@@ -83,7 +83,7 @@ impl Finding {
 }
 
 /// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the same members, and not begin later.
-fn account(findings: &mut [Finding], kin: &dyn Kinship) {
+fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
     let explained_by: Vec<Option<Code>> = findings
         .iter()
         .map(|symptom| {
@@ -95,7 +95,7 @@ fn account(findings: &mut [Finding], kin: &dyn Kinship) {
     for (finding, by) in findings.iter_mut().zip(explained_by) {
         finding.explained_by = by;
     }
-    part_with_reason(findings, kin);
+    unlink_unexplained_members(findings, kin);
     let pairs: Vec<(Code, Code)> = findings.iter().filter_map(|f| f.explained_by.map(|by| (by, f.code))).collect();
     for finding in findings {
         finding.explains = distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
@@ -103,17 +103,17 @@ fn account(findings: &mut [Finding], kin: &dyn Kinship) {
 }
 
 /// Unlinks members from a lost quorum that is explained by a fault of another member. That fault does not explain why they are down, and restoring them would bring back the quorum just as well.
-fn part_with_reason(findings: &mut [Finding], kin: &dyn Kinship) {
+fn unlink_unexplained_members(findings: &mut [Finding], kin: &dyn Kinship) {
     let reason_of = |code: Code| findings.iter().find(|f| f.code == code && f.impact == Impact::Outage)?.explained_by;
     let is_apart = |finding: &Finding| {
         let reason = finding.explained_by.filter(|by| kin.concerns_all(*by)).and_then(reason_of);
         // A member that has a fault of its own is already explained by it.
-        let has_own = |reason: Code| {
+        let has_own_fault = |reason: Code| {
             let others =
                 findings.iter().filter(|f| f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning);
             others.into_iter().any(|f| (f.code == reason || !kin.concerns_all(f.code)) && share_members(f, finding))
         };
-        reason.is_some_and(|reason| !kin.concerns_all(reason) && !has_own(reason))
+        reason.is_some_and(|reason| !kin.concerns_all(reason) && !has_own_fault(reason))
     };
     let apart: Vec<bool> = findings.iter().map(is_apart).collect();
     for (finding, _) in findings.iter_mut().zip(apart).filter(|(_, is_apart)| *is_apart) {
@@ -128,14 +128,14 @@ fn accounts_for(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
         && kin.explains(cause.code).contains(&symptom.code)
         && cause.state >= symptom.state
         && (share_members(cause, symptom) || kin.concerns_all(symptom.code) || kin.concerns_all(cause.code))
-        && !is_beside_an_outage(cause, symptom, kin)
+        && !is_unrelated_to_outage(cause, symptom, kin)
         // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause may be older than the cause.
         && (symptom.state == State::Active && kin.concerns_all(cause.code)
             || !is_later(cause.first_seen.as_ref(), symptom.last_seen.as_ref()))
 }
 
 /// Whether `cause` is unrelated to the outage in `symptom`. Only the missing members explain a lost quorum, not a harmless finding or a fault of a surviving member.
-fn is_beside_an_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
+fn is_unrelated_to_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
     // A past outage has no impact any more, but an active finding without impact still cannot have caused it.
     let is_over = kin.concerns_all(symptom.code) && symptom.state < State::Active;
     if is_over && cause.state == State::Active && cause.impact == Impact::None {
@@ -150,11 +150,11 @@ fn share_members(a: &Finding, b: &Finding) -> bool {
 }
 
 /// Timestamps of one host that are closer than this do not show the order of events. Many have whole seconds only, the kernel's clock drifts (`dmesg(1)`: "the timestamp could be inaccurate"), and a unit's exit has been seen a second before the kernel's line about it.
-const TOGETHER: SignedDuration = SignedDuration::from_secs(5);
+const TIMESTAMP_TOLERANCE: SignedDuration = SignedDuration::from_secs(5);
 
 fn is_later(cause: Option<&Moment>, symptom: Option<&Moment>) -> bool {
     let at = |moment: Option<&Moment>| moment.and_then(|m| m.at);
-    at(cause).zip(at(symptom)).is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TOGETHER)
+    at(cause).zip(at(symptom)).is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TIMESTAMP_TOLERANCE)
 }
 
 /// A criterion by which one cause ranks above another. The first one in which they differ decides.
@@ -199,8 +199,8 @@ pub fn measure(first: &Finding, other: &Finding, kin: &dyn Kinship) -> Measure {
 
 /// Returns the urgency of a finding. A critical finding with unknown impact counts as degraded, so that it does not rank below a slowdown merely because the other members were not asked. A member that cannot start costs at least fault tolerance.
 fn weight(f: &Finding) -> usize {
-    let is_untold = f.impact == Impact::Unknown && f.severity == Severity::Critical;
-    urgency(if is_untold { Impact::Degraded } else { f.impact })
+    let is_critical_with_unknown_impact = f.impact == Impact::Unknown && f.severity == Severity::Critical;
+    urgency(if is_critical_with_unknown_impact { Impact::Degraded } else { f.impact })
 }
 
 /// Returns the rank of an impact. An unknown impact ranks above none, but below every known harm.
@@ -304,19 +304,19 @@ pub(super) mod tests {
         }
     }
 
-    fn well(healthy: Option<Confidence>) -> Wellbeing {
+    fn wellbeing(healthy: Option<Confidence>) -> Wellbeing {
         Wellbeing { healthy, all_known: healthy.is_some_and(|c| c > Confidence::Low), is_answered: true, ..Wellbeing::default() }
     }
 
     #[test]
-    fn a_reason_on_the_dead_members_accounts_for_the_outage_that_it_makes() {
+    fn a_fault_on_a_down_member_explains_the_outage() {
         let ranked = rank(
             vec![
                 finding(DOWN, Impact::Degraded, &["a", "b"]),
                 finding(LOST, Impact::Outage, &["a", "b"]),
                 finding(FULL, Impact::Degraded, &["a"]),
             ],
-            &well(None),
+            &wellbeing(None),
             &Kin,
         );
         assert_eq!((ranked.primary, ranked.impact), (Some(FULL), Impact::Outage));
@@ -326,7 +326,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_reason_of_one_dead_member_says_nothing_of_the_other() {
+    fn a_fault_on_one_down_member_does_not_explain_the_other() {
         let ranked = rank(
             vec![
                 finding(DOWN, Impact::Degraded, &["a"]),
@@ -334,7 +334,7 @@ pub(super) mod tests {
                 finding(LOST, Impact::Outage, &["a", "b"]),
                 finding(FULL, Impact::Degraded, &["a"]),
             ],
-            &well(None),
+            &wellbeing(None),
             &Kin,
         );
         assert_eq!((ranked.primary, ranked.also, ranked.impact), (Some(FULL), vec![DOWN], Impact::Outage));
@@ -343,7 +343,7 @@ pub(super) mod tests {
     #[test]
     fn without_a_reason_the_lost_quorum_is_the_verdict_and_not_the_dead_members() {
         let ranked =
-            rank(vec![finding(DOWN, Impact::Degraded, &["a"]), finding(LOST, Impact::Outage, &["a"])], &well(None), &Kin);
+            rank(vec![finding(DOWN, Impact::Degraded, &["a"]), finding(LOST, Impact::Outage, &["a"])], &wellbeing(None), &Kin);
         assert_eq!((ranked.primary, ranked.also.len()), (Some(LOST), 0));
     }
 
@@ -355,18 +355,18 @@ pub(super) mod tests {
             full.first_seen = moment(first_seen);
             let mut down = finding(DOWN, Impact::Degraded, &["a"]);
             down.last_seen = moment("2026-11-22T16:05:01Z");
-            rank(vec![full, down], &well(None), &Kin).also
+            rank(vec![full, down], &wellbeing(None), &Kin).also
         };
         assert_eq!(by("2026-11-22T16:05:02Z"), vec![]);
         assert_eq!(by("2026-11-22T16:06:02Z"), vec![DOWN]);
     }
 
     #[test]
-    fn what_is_critical_stands_first_though_nobody_asked_the_other_members() {
+    fn a_critical_finding_ranks_first_even_if_its_impact_is_unknown() {
         let missing = finding(FULL, Impact::Unknown, &["a"]);
         let mut slow = finding(Code::DISK_SLOW_FSYNC, Impact::Degraded, &["b"]);
         slow.severity = Severity::Warning;
-        let primary = |findings| rank(findings, &well(None), &Kin).primary;
+        let primary = |findings| rank(findings, &wellbeing(None), &Kin).primary;
         assert_eq!(primary(vec![slow.clone(), missing.clone()]), Some(FULL));
         assert_eq!(primary(vec![Finding { severity: Severity::Warning, ..missing }, slow.clone()]), Some(slow.code));
     }
@@ -382,25 +382,25 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_hurts_nobody_and_what_ails_the_survivor_account_for_no_lost_quorum() {
+    fn a_harmless_finding_or_a_fault_of_the_survivor_does_not_explain_a_lost_quorum() {
         let lost = || finding(LOST, Impact::Outage, &["a", "b"]);
-        for beside in [finding(FULL, Impact::None, &[]), finding(FULL, Impact::Degraded, &["c"])] {
-            let ranked = rank(vec![beside, lost()], &well(None), &Kin);
+        for unrelated in [finding(FULL, Impact::None, &[]), finding(FULL, Impact::Degraded, &["c"])] {
+            let ranked = rank(vec![unrelated, lost()], &wellbeing(None), &Kin);
             assert_eq!((ranked.primary, ranked.also, ranked.impact), (Some(LOST), vec![FULL], Impact::Outage));
         }
     }
 
     #[test]
-    fn that_no_client_is_hurt_is_said_only_where_somebody_answered() {
+    fn the_impact_is_none_only_if_a_member_answered() {
         let calm = || vec![finding(FULL, Impact::None, &[])];
-        assert_eq!(rank(calm(), &well(None), &Kin).impact, Impact::None);
+        assert_eq!(rank(calm(), &wellbeing(None), &Kin).impact, Impact::None);
         assert_eq!(rank(calm(), &Wellbeing::default(), &Kin).impact, Impact::Unknown);
     }
 
     #[test]
     fn a_cause_on_another_member_accounts_for_nothing() {
         let ranked =
-            rank(vec![finding(FULL, Impact::Degraded, &["a"]), finding(DOWN, Impact::Degraded, &["b"])], &well(None), &Kin);
+            rank(vec![finding(FULL, Impact::Degraded, &["a"]), finding(DOWN, Impact::Degraded, &["b"])], &wellbeing(None), &Kin);
         assert_eq!((ranked.primary, ranked.also), (Some(FULL), vec![DOWN]));
     }
 
@@ -408,13 +408,13 @@ pub(super) mod tests {
     fn notes_never_become_the_verdict_and_past_faults_make_it_transient() {
         let mut past = finding(FULL, Impact::Degraded, &["a"]);
         past.state = State::Recovered;
-        let ranked = rank(vec![finding(NOTE, Impact::None, &[]), past.clone()], &well(Some(Confidence::Medium)), &Kin);
+        let ranked = rank(vec![finding(NOTE, Impact::None, &[]), past.clone()], &wellbeing(Some(Confidence::Medium)), &Kin);
         assert_eq!((ranked.primary, ranked.impact, ranked.because), (Some(Code::TRANSIENT), Impact::None, vec![FULL]));
-        let ranked = rank(vec![past], &well(None), &Kin);
+        let ranked = rank(vec![past], &wellbeing(None), &Kin);
         assert_eq!((ranked.primary, ranked.impact), (None, Impact::Unknown));
-        let ranked = rank(vec![], &Wellbeing { is_short: true, ..well(None) }, &Kin);
+        let ranked = rank(vec![], &Wellbeing { is_short: true, ..wellbeing(None) }, &Kin);
         assert_eq!((ranked.primary, ranked.impact), (None, Impact::Degraded));
-        let ranked = rank(vec![], &well(Some(Confidence::Low)), &Kin);
+        let ranked = rank(vec![], &wellbeing(Some(Confidence::Low)), &Kin);
         assert_eq!((ranked.primary, ranked.impact, ranked.confidence), (Some(Code::HEALTHY), Impact::Unknown, Confidence::Low));
         assert!(Weight::Support < Weight::Proof);
     }

@@ -39,31 +39,31 @@ impl Branch {
 
 /// Builds the tree of findings, keeping their order. Notes (severity `Info`) only warn of future problems, so they are always roots.
 pub fn tree(findings: &[Finding]) -> Vec<Branch> {
-    let above: Vec<Option<usize>> = findings.iter().map(|finding| above(finding, findings)).collect();
+    let above: Vec<Option<usize>> = findings.iter().map(|finding| parent_index(finding, findings)).collect();
     // Findings that explain each other in a cycle all become roots.
-    let by = above.iter().enumerate().map(|(at, by)| by.filter(|_| !is_in_circle(at, &above))).collect::<Vec<_>>();
+    let by = above.iter().enumerate().map(|(at, by)| by.filter(|_| !is_in_cycle(at, &above))).collect::<Vec<_>>();
     branches(None, &by, findings)
 }
 
 /// Whether following parents from `at` leads back to `at`. No cycle is longer than the list.
-fn is_in_circle(at: usize, above: &[Option<usize>]) -> bool {
+fn is_in_cycle(at: usize, above: &[Option<usize>]) -> bool {
     let up = |place: &usize| above.get(*place).copied().flatten();
     successors(up(&at), up).take(above.len()).any(|place| place == at)
 }
 
 fn branches(below: Option<usize>, above: &[Option<usize>], findings: &[Finding]) -> Vec<Branch> {
-    let its = findings.iter().enumerate().zip(above).filter(|(_, by)| **by == below);
+    let children = findings.iter().enumerate().zip(above).filter(|(_, by)| **by == below);
     let branch = |(at, finding): (usize, &Finding)| Branch {
         finding: at,
         code: finding.code,
         members: finding.members.clone(),
         follows: branches(Some(at), above, findings),
     };
-    its.map(|(found, _)| branch(found)).collect()
+    children.map(|(found, _)| branch(found)).collect()
 }
 
 /// Returns the index of the finding that explains this one. Among several with that code, prefers one that shares a member.
-fn above(finding: &Finding, findings: &[Finding]) -> Option<usize> {
+fn parent_index(finding: &Finding, findings: &[Finding]) -> Option<usize> {
     let by = finding.explained_by.filter(|_| finding.severity > Severity::Info)?;
     let is_near = |other: &Finding| other.members.iter().any(|member| finding.members.contains(member));
     let of_code = || findings.iter().enumerate().filter(|(_, other)| other.code == by && other.severity > Severity::Info);
@@ -80,7 +80,7 @@ mod tests {
     const LOST: Code = Code::new("quorum.lost");
     const NOTE: Code = Code::new("cluster.fragile");
 
-    fn of(code: Code, members: &[&str], by: Option<Code>) -> Finding {
+    fn explained(code: Code, members: &[&str], by: Option<Code>) -> Finding {
         Finding { explained_by: by, ..finding(code, Impact::Degraded, members) }
     }
 
@@ -93,14 +93,14 @@ mod tests {
     }
 
     #[test]
-    fn each_finding_stands_once_below_the_one_of_its_members_that_accounts_for_it() {
+    fn each_finding_appears_once_below_the_cause_on_the_same_member() {
         let findings = [
-            of(FULL, &["a"], None),
-            of(FULL, &["b"], None),
-            of(LOST, &["a", "b"], Some(FULL)),
-            of(DOWN, &["b"], Some(FULL)),
-            of(DOWN, &["a"], Some(LOST)),
-            of(NOTE, &["a"], Some(FULL)),
+            explained(FULL, &["a"], None),
+            explained(FULL, &["b"], None),
+            explained(LOST, &["a", "b"], Some(FULL)),
+            explained(DOWN, &["b"], Some(FULL)),
+            explained(DOWN, &["a"], Some(LOST)),
+            explained(NOTE, &["a"], Some(FULL)),
         ];
         let tree = tree(&findings);
         assert_eq!(
@@ -112,9 +112,13 @@ mod tests {
     }
 
     #[test]
-    fn findings_that_account_for_each_other_are_lost_in_no_circle() {
-        let findings =
-            [of(LOST, &[], Some(DOWN)), of(DOWN, &[], Some(LOST)), of(FULL, &[], Some(DOWN)), of(NOTE, &[], Some(NOTE))];
+    fn findings_that_explain_each_other_become_roots() {
+        let findings = [
+            explained(LOST, &[], Some(DOWN)),
+            explained(DOWN, &[], Some(LOST)),
+            explained(FULL, &[], Some(DOWN)),
+            explained(NOTE, &[], Some(NOTE)),
+        ];
         assert_eq!(shown(&tree(&findings)), "quorum.lost [], member.down [disk.full []], cluster.fragile []");
     }
 }

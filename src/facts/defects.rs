@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use jiff::SignedDuration;
 
-use super::{Facts, MemberAt};
+use super::{Facts, MemberIndex};
 use crate::{
     bundle::Quote,
     catalog::{Defect, Release, msg, release},
@@ -16,11 +16,11 @@ pub struct DefectLine {
     /// The index of the bug in [`Defects::all`].
     pub defect: usize,
     /// Whether only this bug prints these lines.
-    pub is_its_own: bool,
+    pub is_unique: bool,
     /// Whether the line is a panic that indicates no other cause on any release.
-    pub is_unlike_others: bool,
+    pub is_unique_panic: bool,
     /// Whether the lines are the user's description of the bug rather than program output.
-    pub is_told: bool,
+    pub is_from_prose: bool,
     /// The first matching lines.
     pub quotes: Vec<Quote>,
 }
@@ -37,17 +37,19 @@ pub struct Defects {
 }
 
 /// How long after a start etcd may still be replaying earlier member additions.
-const READING: SignedDuration = SignedDuration::from_secs(30);
+const REPLAY_WINDOW: SignedDuration = SignedDuration::from_secs(30);
 
 impl Facts {
     /// Returns the members (learners or voters) that are still listed but not healthy after another member ran `--force-new-cluster`, each with its row in the member list.
-    pub fn left_by_force(&self, learners: bool) -> Vec<(MemberAt, &Quote)> {
+    pub fn left_by_force(&self, learners: bool) -> Vec<(MemberIndex, &Quote)> {
         let Some((log, forced)) = self.sightings(msg::MEMBER_FORCED_RESTART).last() else { return Vec::new() };
         // Members added later belong to the new cluster.
-        let is_grown =
-            self.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| seen.last.since(&forced.last)).any(|gap| gap > READING);
+        let is_grown = self
+            .sightings(msg::MEMBER_ADDED)
+            .filter_map(|(_, seen)| seen.last.since(&forced.last))
+            .any(|gap| gap > REPLAY_WINDOW);
         let list = self.lists.last().filter(|_| !is_grown);
-        let left = |at: MemberAt| {
+        let left = |at: MemberIndex| {
             let member = self.member(at)?;
             let is_left = log.member != Some(at)
                 && member.learner.as_ref().is_some_and(|known| known.value) == learners
@@ -58,14 +60,14 @@ impl Facts {
     }
 
     /// Returns the release and member of each log in the file that contains `line`, as of its latest start.
-    pub fn releases_at(&self, line: &Quote) -> Vec<(Release, Option<MemberAt>)> {
+    pub fn releases_at(&self, line: &Quote) -> Vec<(Release, Option<MemberIndex>)> {
         let is_its = |path: &str| path == line.citation().path();
         let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));
         logs.filter_map(|log| Some((release(log.log.start.version.as_ref()?.raw())?, log.member))).collect()
     }
 
     /// Returns the member that wrote the file containing `line`, if there is exactly one.
-    pub fn writer_of(&self, line: &Quote) -> Option<MemberAt> {
+    pub fn writer_of(&self, line: &Quote) -> Option<MemberIndex> {
         let is_its = |path: &str| path == line.citation().path();
         let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));
         let mut members = logs.filter_map(|log| log.member);

@@ -5,7 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use super::{MemberAt, MemberLog};
+use super::{MemberIndex, MemberLog};
 use crate::{
     catalog::MessageId,
     parse::{
@@ -16,15 +16,15 @@ use crate::{
 };
 
 /// Maximum number of logs per writer that others are compared against, longest first.
-const MOST_WHOLE: usize = 64;
+const MAX_COMPARED_LOGS: usize = 64;
 
 /// Drops each log contained in a longer log of the same member and writer. A log of an unknown member is only dropped if its lines match exactly. An excerpt with better timestamps is kept, even though some lines then count twice.
 pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
     let is_log = |log: &MemberLog| log.log.lines > 1 && !log.is_prose;
     let mut longest: Vec<(usize, &MemberLog)> = logs.iter().enumerate().filter(|(_, log)| is_log(log)).collect();
     longest.sort_by_key(|(_, log)| Reverse(log.log.lines));
-    let mut whole: Vec<Whole<'_>> = Vec::new();
-    let mut by_member: BTreeMap<(MemberAt, &Writer), Vec<usize>> = BTreeMap::new();
+    let mut whole: Vec<IndexedLog<'_>> = Vec::new();
+    let mut by_member: BTreeMap<(MemberIndex, &Writer), Vec<usize>> = BTreeMap::new();
     let mut by_line: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     let mut parts = BTreeSet::new();
     for (at, MemberLog { member, writer, log, .. }) in longest {
@@ -40,14 +40,14 @@ pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
             parts.insert(at);
             continue;
         }
-        let enter = |list: &mut Vec<usize>| list.extend((list.len() < MOST_WHOLE).then_some(whole.len()));
+        let enter = |list: &mut Vec<usize>| list.extend((list.len() < MAX_COMPARED_LOGS).then_some(whole.len()));
         if let Some(member) = member {
             enter(by_member.entry((*member, writer)).or_default());
         }
         for sighting in log.sightings() {
             enter(by_line.entry(line(&sighting.first)).or_default());
         }
-        whole.push(Whole::of(log));
+        whole.push(IndexedLog::new(log));
     }
     let mut at = 0..;
     logs.retain(|_| at.next().is_none_or(|at| !parts.contains(&at)));
@@ -59,13 +59,13 @@ fn line(mark: &Mark) -> &str {
 }
 
 /// A log with its sightings indexed by message and peer.
-struct Whole<'l> {
+struct IndexedLog<'l> {
     log: &'l Log,
     seen: BTreeMap<(MessageId, Option<&'l Untrusted>), &'l Sighting>,
 }
 
-impl<'l> Whole<'l> {
-    fn of(log: &'l Log) -> Self {
+impl<'l> IndexedLog<'l> {
+    fn new(log: &'l Log) -> Self {
         Self { log, seen: log.sightings().map(|sighting| ((sighting.message.id, sighting.peer.as_ref()), sighting)).collect() }
     }
 

@@ -8,7 +8,8 @@ use std::{
 use jiff::SignedDuration;
 
 use super::{
-    Facts, Health, HealthAnswer, Member, MemberAt, MemberLog, address_of, host_of, measured::Measured, members::identity::Ref,
+    Facts, Health, HealthAnswer, Member, MemberIndex, MemberLog, address_of, host_of, measured::SampledMetrics,
+    members::identity::MemberRef,
 };
 use crate::{
     bundle::Quote,
@@ -25,11 +26,11 @@ use crate::{
 /// Endpoints that were only queried count if there are at least two, since one endpoint reveals nothing about the others. If at least three were queried and all are healthy or all are down, the verdict also holds for a cluster of five.
 pub(super) fn note_membership(
     facts: &mut Facts,
-    listed: [Vec<(Ref, Quote)>; 4],
-    asked: &[(Ref, Quote, bool)],
-    place: &impl Fn(Ref) -> usize,
+    listed: [Vec<(MemberRef, Quote)>; 4],
+    asked: &[(MemberRef, Quote, bool)],
+    place: &impl Fn(MemberRef) -> usize,
 ) {
-    let of = |wanted: bool| -> Vec<(Ref, Quote)> {
+    let of = |wanted: bool| -> Vec<(MemberRef, Quote)> {
         let rows = asked.iter().filter(|(_, _, of_cluster)| *of_cluster == wanted);
         rows.map(|(member, quote, _)| (*member, quote.clone())).collect()
     };
@@ -40,7 +41,7 @@ pub(super) fn note_membership(
     let merely = if distinct.len() < 2 { Vec::new() } else { merely };
     let lists = listed.into_iter().chain([of(true), merely]);
     let Some((rank, list)) = lists.enumerate().find(|(_, list)| !list.is_empty()) else { return };
-    facts.membership_by_asking = rank == 5;
+    facts.is_membership_inferred = rank == 5;
     for (member, quote) in list {
         facts.membership.get_or_insert(quote);
         if let Some(member) = facts.members.get_mut(place(member)) {
@@ -52,7 +53,7 @@ pub(super) fn note_membership(
 /// Keeps only the health answers that agree with the latest one for each member, querying host and text. Returns the bad answers that a good one replaced.
 pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
     let key = |a: &HealthAnswer| (a.member, a.asked_by, a.quote.citation().path().to_owned());
-    let mut last: BTreeMap<(MemberAt, Option<MemberAt>, String), (u64, bool)> = BTreeMap::new();
+    let mut last: BTreeMap<(MemberIndex, Option<MemberIndex>, String), (u64, bool)> = BTreeMap::new();
     for answer in health.iter() {
         let newest = (answer.quote.citation().line(), answer.health == Health::Healthy);
         last.entry(key(answer)).and_modify(|old| *old = (*old).max(newest)).or_insert(newest);
@@ -62,7 +63,7 @@ pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
     let mut replaced: Vec<HealthAnswer> = health.extract_if(.., |answer| !is_latest(answer)).collect();
     // A member can finish restarting during collection, which its answer to a later command shows. The reverse is less certain, because the later command may use the wrong certificate.
     let key = |a: &HealthAnswer| (a.member, a.asked_by);
-    let mut good: BTreeMap<(MemberAt, Option<MemberAt>), When> = BTreeMap::new();
+    let mut good: BTreeMap<(MemberIndex, Option<MemberIndex>), When> = BTreeMap::new();
     for answer in health.iter().filter(|answer| answer.health == Health::Healthy) {
         if let Some(when) = answer.when {
             good.entry(key(answer)).and_modify(|old| *old = later(*old, when)).or_insert(when);
@@ -112,11 +113,11 @@ pub(super) fn drop_shared(facts: &mut Facts) {
     let is_shared = |answer: &mut HealthAnswer| {
         answer.quote.excerpt().raw().contains(&shared) && (answer.asked_by.is_none() || answer.asked_by != Some(answer.member))
     };
-    facts.of_whoever.extend(facts.health.extract_if(.., is_shared).map(|answer| answer.quote));
+    facts.unattributed_answers.extend(facts.health.extract_if(.., is_shared).map(|answer| answer.quote));
 }
 
 /// Drops failed checks that used TLS against a plaintext endpoint, since they only show a client error.
-pub(super) fn drop_misasked(facts: &mut Facts) {
+pub(super) fn drop_tls_mismatches(facts: &mut Facts) {
     let is_misasked = |answer: &HealthAnswer| {
         answer.health != Health::Healthy && !answer.is_refused() && facts.serves_plainly(answer).is_some()
     };
@@ -129,8 +130,8 @@ pub(super) fn drop_misasked(facts: &mut Facts) {
 const CLOSED: &str = "error reading server preface: EOF";
 
 /// Drops all health answers if each failed because etcdctl ran without certificates, and no command names any.
-pub(super) fn drop_bare(facts: &mut Facts) {
-    if facts.asked.files().iter().any(Option::is_some) {
+pub(super) fn drop_answers_without_certs(facts: &mut Facts) {
+    if facts.connection.files().iter().any(Option::is_some) {
         return;
     }
     let is_closed = |path: &str| {
@@ -141,17 +142,17 @@ pub(super) fn drop_bare(facts: &mut Facts) {
         answer.health != Health::Healthy && !answer.is_refused() && is_closed(answer.quote.citation().path())
     };
     if facts.health.iter().all(is_bare) {
-        facts.asked_bare = facts.health.drain(..).next().map(|answer| answer.quote);
+        facts.asked_without_certs = facts.health.drain(..).next().map(|answer| answer.quote);
     }
 }
 
 /// Adds the successful `/health` probes that members logged (3.2 to 3.4), which require a quorum read. The probe must come after all of a member's errors and within the last minute of all logs. Every member needs an answer; one log alone does not cover the cluster.
-pub(super) fn add_own_answers(facts: &mut Facts) {
-    const ASKED_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+pub(super) fn add_logged_health(facts: &mut Facts) {
+    const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_mins(1);
     let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
     let told = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
         let (member, last) = (log.member?, log.log.sightings().find(|s| s.message.id == msg::HEALTH_OK).map(|s| &s.last)?);
-        let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > ASKED_AGAIN);
+        let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > MAX_PROBE_AGE);
         let is_fine = |class| matches!(class, Class::Serving | Class::PeerUp | Class::Harmless | Class::Context);
         let trouble = log.log.sightings().filter(|s| !is_fine(s.message.class)).map(|s| &s.last);
         // Only the first unrecognized lines are kept.
@@ -171,14 +172,14 @@ pub(super) fn add_own_answers(facts: &mut Facts) {
     let told: Vec<HealthAnswer> = told.collect();
     let is_heard = |at| facts.answers_of(at).next().is_some() || told.iter().any(|answer| answer.member == at);
     // A failed query, whatever its reason, means that the member is not known to be healthy.
-    if facts.asked_bare.is_none() && facts.expected().all(is_heard) {
+    if facts.asked_without_certs.is_none() && facts.expected().all(is_heard) {
         facts.health.extend(told);
     }
 }
 
 /// Attributes `df` output without a host to the only known host.
 pub(super) fn place_file_systems(facts: &mut Facts) {
-    let known = facts.echoes.iter().map(|echo| &echo.host).chain(facts.logs.iter().map(|log| &log.writer.host));
+    let known = facts.typed_commands.iter().map(|echo| &echo.host).chain(facts.logs.iter().map(|log| &log.writer.host));
     let known: BTreeSet<Untrusted> = known.chain(facts.members.iter().map(|member| &member.host)).flatten().cloned().collect();
     if let Some(host) = known.first().filter(|_| known.len() == 1 && facts.members.len() < 2) {
         facts.file_systems.iter_mut().for_each(|(of, _)| *of = of.take().or_else(|| Some(host.clone())));
@@ -186,22 +187,22 @@ pub(super) fn place_file_systems(facts: &mut Facts) {
 }
 
 /// Drops healthy answers of members that were stopped by a signal and failed a later check, which means they stopped during collection.
-pub(super) fn drop_last_words(facts: &mut Facts) {
-    let newest = |at: MemberAt, is_good: bool| {
+pub(super) fn drop_answers_before_halt(facts: &mut Facts) {
+    let newest = |at: MemberIndex, is_good: bool| {
         let answers = facts.health.iter().filter(|answer| answer.member == at && (answer.health == Health::Healthy) == is_good);
         answers.filter_map(|answer| answer.when).reduce(later)
     };
-    let fell_silent = |(at, member): (MemberAt, &Member)| {
+    let fell_silent = |(at, member): (MemberIndex, &Member)| {
         let (good, bad) = (newest(at, true)?, newest(at, false)?);
         (member.halted.is_some() && bad.difference(&good)? > SignedDuration::ZERO).then_some(at)
     };
-    let silent: Vec<MemberAt> = facts.members.iter().enumerate().filter_map(fell_silent).collect();
+    let silent: Vec<MemberIndex> = facts.members.iter().enumerate().filter_map(fell_silent).collect();
     facts.health.retain(|answer| answer.health != Health::Healthy || !silent.contains(&answer.member));
 }
 
 /// Drops the evidence that a member was running if a peer later lost it for good and a later check failed. A member can exit while hosts are collected one after another.
-pub(super) fn drop_before_end(facts: &mut Facts) {
-    let has_ended = |at: &MemberAt| {
+pub(super) fn drop_answers_before_exit(facts: &mut Facts) {
+    let has_ended = |at: &MemberIndex| {
         let newest = |is_good: bool| {
             let answers = facts.answers_of(*at).filter(|answer| (answer.health == Health::Healthy) == is_good);
             answers.filter_map(|answer| answer.when).reduce(later)
@@ -214,7 +215,7 @@ pub(super) fn drop_before_end(facts: &mut Facts) {
         let is_lost = |log: &MemberLog| absent_since(log, id).is_some_and(|since| since.is_surely_after(&alive));
         bad.is_surely_after(&alive) && facts.logs.iter().any(|log| log.member != Some(*at) && is_lost(log))
     };
-    let ended: Vec<MemberAt> = (0..facts.members.len()).filter(has_ended).collect();
+    let ended: Vec<MemberIndex> = (0..facts.members.len()).filter(has_ended).collect();
     facts.health.retain(|answer| answer.health != Health::Healthy || !ended.contains(&answer.member));
     facts.statuses.retain(|(member, _)| !ended.contains(member));
     for at in ended {
@@ -231,7 +232,7 @@ fn absent_since(log: &MemberLog, peer: u64) -> Option<When> {
     let back = of_peer().filter(|s| s.message.class == Class::PeerUp).filter_map(|s| s.last.when).reduce(later);
     let is_before = |when: &When| back.is_some_and(|back| back.is_surely_after(when));
     let beats: Vec<When> = lost.pace.recent().map(|beat| beat.when).collect();
-    let is_whole = beats.first().is_some_and(is_before) || lost.pace.moments == beats.len() as u64;
+    let is_whole = beats.first().is_some_and(is_before) || lost.pace.occurrences == beats.len() as u64;
     beats.into_iter().find(|when| !is_before(when)).filter(|_| is_whole)
 }
 
@@ -241,9 +242,9 @@ fn later(a: When, b: When) -> When {
 
 /// Groups metric samples by member, in time order. Undated samples are ordered by a monotonic counter.
 pub(super) fn measured(
-    mut samples: Vec<(Option<Ref>, Option<When>, Exposition)>,
-    place: &impl Fn(Ref) -> usize,
-) -> Vec<Measured> {
+    mut samples: Vec<(Option<MemberRef>, Option<When>, Exposition)>,
+    place: &impl Fn(MemberRef) -> usize,
+) -> Vec<SampledMetrics> {
     let risen = |sample: &Exposition| {
         let gauge = |metric| sample.gauge(metric).map_or(0, |(value, _)| value as u64);
         (gauge(Metric::ProcessStartTime), gauge(Metric::Applied))
@@ -252,10 +253,10 @@ pub(super) fn measured(
     samples.sort_by_key(|(_, when, sample)| {
         (when.is_none(), when.map(|when| when.sort_key()), when.is_none().then(|| risen(sample)))
     });
-    let mut rows: BTreeMap<Option<MemberAt>, (Option<When>, Measured)> = BTreeMap::new();
+    let mut rows: BTreeMap<Option<MemberIndex>, (Option<When>, SampledMetrics)> = BTreeMap::new();
     for (member, when, sample) in samples {
         let member = member.map(place);
-        let new = || (when, Measured { member, samples: Vec::new(), between: None, until: None });
+        let new = || (when, SampledMetrics { member, samples: Vec::new(), between: None, until: None });
         let (first, row) = rows.entry(member).or_insert_with(new);
         row.samples.push(sample);
         row.until = when;
@@ -288,7 +289,7 @@ pub(super) fn drop_copies(logs: &mut Vec<MemberLog>) {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Owner {
     Container(Option<Untrusted>, Box<str>),
-    Member(MemberAt),
+    Member(MemberIndex),
 }
 
 impl Owner {
@@ -299,7 +300,7 @@ impl Owner {
 }
 
 /// Sets `until` on each log to the end of all logs of the same owner.
-pub(super) fn note_reach(logs: &mut [MemberLog]) {
+pub(super) fn set_log_ends(logs: &mut [MemberLog]) {
     let end = |log: &MemberLog| log.log.last.as_ref().and_then(|mark| mark.when);
     let mut ends: BTreeMap<Owner, When> = BTreeMap::new();
     for (owner, end) in logs.iter().filter_map(|log| Some((Owner::of(log)?, end(log)?))) {
@@ -313,7 +314,7 @@ pub(super) fn note_reach(logs: &mut [MemberLog]) {
 }
 
 /// Adds the port to the key of unnamed members that share a host address with other members.
-pub(super) fn part_by_ports(members: &mut [Member]) {
+pub(super) fn disambiguate_by_port(members: &mut [Member]) {
     let addresses = |member: &Member| -> Vec<String> {
         member.endpoints.iter().chain(&member.peers).map(|url| address_of(url.raw()).to_owned()).collect()
     };
@@ -328,7 +329,7 @@ pub(super) fn part_by_ports(members: &mut [Member]) {
 }
 
 /// Links hosts without a name or id to listed members without a host, since they may be the same member.
-pub(super) fn note_maybe(members: &mut [Member]) {
+pub(super) fn link_possible_matches(members: &mut [Member]) {
     let is_host_only = |m: &Member| m.host.is_some() && !m.expected && m.id.is_none() && m.name.is_none();
     let is_without_host = |m: &Member| m.expected && m.host.is_none();
     let at = |wanted: &dyn Fn(&Member) -> bool| -> Vec<usize> {
@@ -338,7 +339,7 @@ pub(super) fn note_maybe(members: &mut [Member]) {
     for (these, those) in [(&hosts, &listed), (&listed, &hosts)] {
         for at in these {
             if let Some(member) = members.get_mut(*at) {
-                member.maybe.clone_from(those);
+                member.possible_matches.clone_from(those);
             }
         }
     }

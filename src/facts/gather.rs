@@ -14,28 +14,28 @@ mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hosts::Called;
+use hosts::KnownNames;
 use order::put_in_order;
-use other_clusters::Listed;
-use present::Times;
+use other_clusters::ListedMembers;
+use present::QueryTimes;
 
 use super::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Echo, Facts, HashOf, HealthAnswer, Known, MemberList,
-    MemberSetup, Way,
+    AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash, Known, MemberList,
+    MemberSetup, OptionSource, TypedCommand,
     host::{
         machine::Readings,
-        platform::{Sign, Signs},
+        platform::{BestHint, HintSource},
     },
     members::{
-        copied_data::is_meant_otherwise,
-        identity::{Claim, Ref, Registry},
+        copied_data::peers_expect_other_id,
+        identity::{Claim, MemberRef, Registry},
     },
     raft::timing::Timings,
     requests::{
-        pipe_filter::hides,
+        pipe_filter::may_hide_output,
         wrong_endpoints::{wrong_ports, wrong_urls},
     },
-    times::times_of,
+    times::collection_rounds,
 };
 use crate::{
     bundle::{Quote, Row, RowState, STDERR},
@@ -48,7 +48,7 @@ use crate::{
         http::Body,
         log::When,
         logbook::{Log, Writer, is_etcd},
-        manifest::Planned,
+        manifest::ParsedManifest,
         metrics::{Exposition, Instance, Metric},
     },
     text::Untrusted,
@@ -56,44 +56,44 @@ use crate::{
 
 /// Builds [`Facts`] from the extracts of all texts.
 #[derive(Default)]
-pub struct Gathering {
+pub struct FactsBuilder {
     registry: Registry,
     facts: Facts,
     /// Members by the evidence that names them, the strongest first: member lists, health checks of all members, a member's log, `--initial-cluster`.
-    listed: [Vec<(Ref, Quote)>; 4],
+    listed: [Vec<(MemberRef, Quote)>; 4],
     /// The queried endpoints, and whether `--cluster` took them from the member list.
-    endpoints_asked: Vec<(Ref, Quote, bool)>,
-    logs: Vec<(Option<Ref>, Writer, Log)>,
+    endpoints_asked: Vec<(MemberRef, Quote, bool)>,
+    logs: Vec<(Option<MemberRef>, Writer, Log)>,
     /// The messages quoted in prose, one log per text.
     quoted: Vec<Log>,
-    samples: Vec<(Option<Ref>, Option<When>, Exposition)>,
+    samples: Vec<(Option<MemberRef>, Option<When>, Exposition)>,
     /// Health answers with the querying host, which a later text may link to a member.
-    health: Vec<(Ref, HealthAnswer, Option<Untrusted>)>,
-    statuses: Vec<(Ref, Known<Status>)>,
-    alarms: Vec<(Option<Ref>, AlarmSeen)>,
+    health: Vec<(MemberRef, HealthAnswer, Option<Untrusted>)>,
+    statuses: Vec<(MemberRef, Known<Status>)>,
+    alarms: Vec<(Option<MemberRef>, AlarmSeen)>,
     errors: Vec<(Option<Untrusted>, ClientError)>,
-    hashes: Vec<(Ref, HashOf)>,
-    bare_hashes: Vec<(Ref, BareHash)>,
-    warnings: Vec<(Option<Ref>, ClientWarning)>,
-    about: Vec<(Ref, About)>,
+    hashes: Vec<(MemberRef, KeyspaceHash)>,
+    bare_hashes: Vec<(MemberRef, BareHash)>,
+    warnings: Vec<(Option<MemberRef>, ClientWarning)>,
+    about: Vec<(MemberRef, MemberFact)>,
     /// The names of members, which pods may share.
-    called: Called,
+    called: KnownNames,
     /// The members named in member lists.
-    members: Listed,
+    members: ListedMembers,
     /// Members whose container is down or in a restart loop.
-    ended_pods: Vec<(Ref, ())>,
+    ended_pods: Vec<(MemberRef, ())>,
     /// The cluster configuration of each member.
-    setups: Vec<(Option<Ref>, MemberSetup)>,
+    setups: Vec<(Option<MemberRef>, MemberSetup)>,
     /// Command lines of etcd.
-    flags: Vec<(Option<Ref>, Known<EtcdFlags>)>,
-    times: Times,
+    flags: Vec<(Option<MemberRef>, Known<EtcdFlags>)>,
+    times: QueryTimes,
     /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so that a member's own log takes precedence.
     peers: BTreeSet<(u64, Option<Untrusted>)>,
     /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
     readings: Readings,
     timings: Timings,
-    signs: Signs,
+    signs: BestHint,
     /// Commands of a table, by folder and file name.
     table: BTreeMap<(String, String), commands::Row>,
     /// Host files listed in a manifest. They count as recognized even if no rule reads them.
@@ -108,35 +108,35 @@ fn dialled(error: &Untrusted) -> Option<Untrusted> {
 }
 
 /// A fact about one member, applied once member identities are resolved.
-enum About {
+enum MemberFact {
     Started(Known<bool>),
     Learner(Known<bool>),
     Leader(Known<bool>),
     Version(Untrusted),
     Runs(Quote),
     Halted(Quote),
-    StandsStill(Quote),
+    NotRunning(Quote),
 }
 
 /// The host, command and time that a passage came from.
 #[derive(Clone, Default)]
-struct Setting {
+struct PassageContext {
     host: Option<Untrusted>,
     command: Option<Untrusted>,
     exit_code: Option<i64>,
     started: Option<When>,
     /// The loopback address and id of the local member, if the host is unknown.
-    here: Option<(Untrusted, u64)>,
+    local_member: Option<(Untrusted, u64)>,
 }
 
-impl Setting {
-    fn types(&self, words: &str) -> bool {
+impl PassageContext {
+    fn command_contains(&self, words: &str) -> bool {
         self.command.as_ref().is_some_and(|command| command.raw().contains(words))
     }
 
     /// Whether the command queried all members of the member list and its output is unfiltered.
     fn is_of_cluster(&self) -> bool {
-        self.types("--cluster") && !self.is_filtered()
+        self.command_contains("--cluster") && !self.is_filtered()
     }
 
     /// Returns the `--rev` of a `hashkv` command. Up to 3.5 the answer does not include it.
@@ -149,19 +149,19 @@ impl Setting {
 
     /// Whether a pipe or redirection may have hidden part of the output.
     fn is_filtered(&self) -> bool {
-        self.command.as_ref().is_some_and(|command| hides(command.raw()))
+        self.command.as_ref().is_some_and(|command| may_hide_output(command.raw()))
     }
 }
 
-impl Gathering {
+impl FactsBuilder {
     /// Builds the facts from each text's path, node and extract. If texts disagree the first one wins, so they are sorted by content rather than by folder: see [`put_in_order`].
     pub fn gather(mut texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
         put_in_order(&mut texts);
         let mut all = Self::default();
-        all.times.began = times_of(&texts).iter().skip(1).map(|time| time.began).collect();
+        all.times.began = collection_rounds(&texts).iter().skip(1).map(|time| time.began).collect();
         all.facts.wrong_ports = wrong_ports(&texts);
         all.facts.wrong_urls = wrong_urls(&texts);
-        all.facts.asked.leave_out(all.facts.wrong_ports.iter().map(|wrong| wrong.asked));
+        all.facts.connection.ignore_ports(all.facts.wrong_ports.iter().map(|wrong| wrong.asked));
         let mut listed: BTreeMap<&Untrusted, BTreeSet<(u64, Option<&Untrusted>)>> = BTreeMap::new();
         for (path, node, extract) in &texts {
             all.called.take_in(extract, node.as_deref());
@@ -171,13 +171,13 @@ impl Gathering {
                 all.enter_plan(path, planned);
             }
             for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-                if let Answer::Member { id, name, client_urls, peer_urls, .. } = &said.what {
+                if let Answer::Member { id, name, client_urls, peer_urls, .. } = &said.value {
                     for url in client_urls.iter().chain(peer_urls) {
                         listed.entry(url).or_default().insert((*id, name.as_ref()));
                     }
                 }
             }
-            all.registry.allow_local(&logged_members::local_places(extract));
+            all.registry.allow_local(&logged_members::identifying_loopback_urls(extract));
         }
         // A URL that several members advertise, such as `localhost` from a copied example, identifies none of them.
         all.registry.allow_local(listed.iter().filter(|(_, members)| members.len() == 1).map(|(url, _)| *url));
@@ -190,13 +190,13 @@ impl Gathering {
         }
         all.join_ended_pod();
         all.join_hosts();
-        all.enter_told_members();
+        all.enter_logged_members();
         all.enter_hosts_without_etcd();
         all.close()
     }
 
     /// Records a bundle's manifest: the planned items and their outcomes.
-    fn enter_plan(&mut self, path: &str, planned: &Planned) {
+    fn enter_plan(&mut self, path: &str, planned: &ParsedManifest) {
         self.enter_table(path, &planned.commands);
         let manifest = &planned.manifest;
         let top = path.rsplit_once('/').map_or(String::new(), |(folder, _)| format!("{folder}/"));
@@ -206,16 +206,16 @@ impl Gathering {
             let path = row.path.splitn(3, '/').nth(2).unwrap_or(&row.path);
             Some((path.into(), row.state?, row.why.as_deref().map(Untrusted::from)))
         });
-        let is_told = |words: &str| manifest.rows.iter().any(|row| row.why.as_ref().is_some_and(|why| why.contains(words)));
+        let has_reason = |words: &str| manifest.rows.iter().any(|row| row.why.as_ref().is_some_and(|why| why.contains(words)));
         self.facts.collections.push(Collection {
             host: manifest.host.as_str().into(),
             missing: missing.collect(),
             finished: manifest.finished.is_some(),
             ended_by: manifest.ended_by,
             log_files: log_files(&manifest.rows),
-            has_no_journal: is_told(NO_JOURNAL),
+            has_no_journal: has_reason(NO_JOURNAL),
             // Inside a container, `systemctl` reports this even if the host has systemd; a journal shows that it does.
-            has_no_systemd: is_told(NO_SYSTEMD) && with_journal(&manifest.rows).next().is_none(),
+            has_no_systemd: has_reason(NO_SYSTEMD) && with_journal(&manifest.rows).next().is_none(),
         });
     }
 
@@ -225,14 +225,16 @@ impl Gathering {
             // A manifest names files in folders below its own.
             let (below, name) = row.file.raw().rsplit_once('/').unwrap_or(("", row.file.raw()));
             let folder = [top, below].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/");
-            self.facts.asked.take_command(&row.command, if row.exit_code == Some(0) { Way::Answered } else { Way::Tried });
+            self.facts
+                .connection
+                .take_command(&row.command, if row.exit_code == Some(0) { OptionSource::Answered } else { OptionSource::Tried });
             // The shell exits with 126 or 127 if the program is not executable or not found.
             if row.exit_code.is_some_and(|code| !matches!(code, 126 | 127)) {
-                self.facts.asked.take_program(&row.command);
+                self.facts.connection.take_program(&row.command);
             }
             // A failed command is no evidence of the platform.
             if row.exit_code == Some(0) {
-                self.signs.take(Sign::Command, row.command.raw(), &row.quote);
+                self.signs.take(HintSource::Command, row.command.raw(), &row.quote);
             }
             let started = row.started.clone();
             if started.as_ref().is_some_and(|(at, _)| {
@@ -256,16 +258,16 @@ impl Gathering {
             self.facts.not_understood.push(shown.to_owned());
         }
         if let Some(mark) = extract.logbook.logs().find_map(|(_, log)| log.first.as_ref()) {
-            self.signs.take(Sign::Path, path, &mark.quote);
+            self.signs.take(HintSource::Path, path, &mark.quote);
         }
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
         let row = self.table.get(&(folder.to_owned(), name.to_owned())).cloned();
-        let row_setting = Setting {
+        let row_setting = PassageContext {
             host: node.map(Untrusted::from),
             command: row.as_ref().map(|row| row.command.clone()),
             exit_code: row.as_ref().and_then(|row| row.exit_code),
             started: row.as_ref().and_then(|row| row.started.as_ref()).map(|(at, _)| *at),
-            here: None,
+            local_member: None,
         };
         if let Some(row) =
             row.filter(|row| row.exit_code == Some(0) && row.command.raw().contains("alarm list") && extract.lines == 0)
@@ -277,7 +279,7 @@ impl Gathering {
         // Events describe the past, not the current state.
         let is_history = name.starts_with("events");
         for mut passage in extract.passages {
-            passage.http.retain(|said| !is_history || !matches!(said.what, Body::Missed { .. }));
+            passage.http.retain(|said| !is_history || !matches!(said.value, Body::UnavailableMember { .. }));
             let mut setting = row_setting.clone();
             if passage.host.is_some() {
                 setting.host.clone_from(&passage.host);
@@ -285,19 +287,19 @@ impl Gathering {
             if passage.typed.is_some() {
                 setting.command.clone_from(&passage.typed);
             }
-            setting.here = logged_members::answers_here(&passage.answers).filter(|_| setting.host.is_none());
+            setting.local_member = logged_members::local_member(&passage.answers).filter(|_| setting.host.is_none());
             self.enter_passage(passage, &setting);
         }
         self.quoted.extend(extract.prose.quoted().cloned());
         let mut logs: Vec<_> = extract.logbook.into_logs().collect();
-        other_programs::leave_out(&mut logs, extract.lines);
+        other_programs::drop_generic_errors(&mut logs, extract.lines);
         let mut of_etcd = logs.iter().filter(|(writer, _)| is_etcd(writer)).peekable();
-        let is_strange = is_log_alone && of_etcd.peek().is_some() && of_etcd.all(|(_, log)| self.members.lacks(node, log));
+        let is_strange = is_log_alone && of_etcd.peek().is_some() && of_etcd.all(|(_, log)| self.members.is_foreign(node, log));
         for (mut writer, log) in logs {
             if let Some(first) = log.first.as_ref().filter(|_| is_strange && is_etcd(&writer)) {
                 // The foreign log still shows how etcd is run on this host.
-                self.signs.take(Sign::Log, first.quote.excerpt().raw(), &first.quote);
-                self.facts.strange_logs.insert(path.to_owned(), first.quote.citation().path().to_owned());
+                self.signs.take(HintSource::Log, first.quote.excerpt().raw(), &first.quote);
+                self.facts.foreign_logs.insert(path.to_owned(), first.quote.citation().path().to_owned());
                 continue;
             }
             writer.host = writer.host.or_else(|| node.map(Untrusted::from));
@@ -315,14 +317,14 @@ impl Gathering {
             let claim = Claim {
                 name: one(&log.names),
                 // If peers address the writer by another id, it may run on copied data, and the logged id is the original's.
-                id: one(&log.ids).filter(|id| !is_meant_otherwise(&log, id)).and_then(|id| hex_id(id.raw())),
+                id: one(&log.ids).filter(|id| !peers_expect_other_id(&log, id)).and_then(|id| hex_id(id.raw())),
                 host: writer.host.clone(),
                 peers: log.peer_urls.iter().filter(|_| !is_of_many).cloned().collect(),
                 ..Claim::default()
             };
             member = self.registry.claim(claim);
             if let (Some(member), Some(version)) = (member, &log.start.version) {
-                self.about.push((member, About::Version(version.clone())));
+                self.about.push((member, MemberFact::Version(version.clone())));
             }
             if let Some((cluster, quote)) = &log.start.initial_cluster {
                 let pairs = cluster.raw().split(',').filter_map(|pair| pair.split_once('='));
@@ -335,33 +337,33 @@ impl Gathering {
             }
         }
         for sighting in log.sightings() {
-            self.signs.take(Sign::Log, sighting.first.quote.excerpt().raw(), &sighting.first.quote);
+            self.signs.take(HintSource::Log, sighting.first.quote.excerpt().raw(), &sighting.first.quote);
             if let Some(id) = sighting.peer_id() {
                 // The address that could not be dialled belongs to the peer.
                 let dialled = sighting.error.as_ref().filter(|_| sighting.message.class == Class::PeerDown).and_then(dialled);
-                self.peers.insert((id, dialled.filter(|url| self.registry.is_place(url.raw()))));
+                self.peers.insert((id, dialled.filter(|url| self.registry.identifies_member(url.raw()))));
             }
         }
         self.enter_setup(member, writer.host.clone(), true, log.start.setup.clone());
         self.logs.push((member, writer, log));
     }
 
-    fn enter_passage(&mut self, passage: Passage, setting: &Setting) {
+    fn enter_passage(&mut self, passage: Passage, setting: &PassageContext) {
         if let (Some(quote), Some(command)) = (passage.command.clone(), passage.typed.clone()) {
             let host = setting.host.clone();
-            self.facts.asked.take_command(&command, Way::Tried);
+            self.facts.connection.take_command(&command, OptionSource::Tried);
             if !passage.answers.is_empty() {
-                self.facts.asked.take_program(&command);
+                self.facts.connection.take_program(&command);
             }
-            self.signs.take(Sign::Command, command.raw(), &quote);
-            self.facts.echoes.push(Echo { command, host, output_lines: passage.output_lines, quote });
+            self.signs.take(HintSource::Command, command.raw(), &quote);
+            self.facts.typed_commands.push(TypedCommand { command, host, output_lines: passage.output_lines, quote });
         }
-        let is_about_alarms = setting.types("alarm list") || setting.types("alarm disarm");
+        let is_about_alarms = setting.command_contains("alarm list") || setting.command_contains("alarm disarm");
         if is_about_alarms && passage.output_lines == 0 && passage.is_closed && !setting.is_filtered() {
             self.facts.no_alarms = passage.command.clone().or(self.facts.no_alarms.take());
         }
         self.facts.lists.extend(MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()));
-        let told = answers::told_endpoints(&passage.answers);
+        let told = answers::shown_endpoints(&passage.answers);
         for said in passage.answers {
             self.enter_answer(said, setting);
         }
@@ -389,13 +391,13 @@ impl Gathering {
         self.enter_settings(&passage.settings, setting);
         self.readings.push(setting.host.clone(), setting.started, setting.command.clone(), passage.kernel);
         self.facts.unread_metrics.extend(passage.metrics.unread().cloned());
-        self.facts.client_metrics = self.facts.client_metrics.take().or_else(|| passage.metrics.of_client().cloned());
+        self.facts.client_metrics = self.facts.client_metrics.take().or_else(|| passage.metrics.apiserver_sample().cloned());
         self.enter_metrics(passage.metrics, passage.instance.as_ref(), passage.measured, setting);
         self.note_times(setting.started);
     }
 
-    fn enter_metrics(&mut self, metrics: Exposition, instance: Option<&Instance>, taken: Option<When>, setting: &Setting) {
-        self.facts.torn_metrics.0 += metrics.mended();
+    fn enter_metrics(&mut self, metrics: Exposition, instance: Option<&Instance>, taken: Option<When>, setting: &PassageContext) {
+        self.facts.torn_metrics.0 += metrics.repaired();
         self.facts.torn_metrics.1 += metrics.broken_count();
         self.facts.dropped += metrics.dropped();
         if metrics.is_empty() || setting.exit_code.is_some_and(|code| code != 0) {
@@ -403,18 +405,18 @@ impl Gathering {
         }
         let id = metrics.label(Metric::ServerId, "server_id").and_then(|(id, _)| hex_id(id.raw()));
         let member = match instance {
-            Some(instance) => self.instance(instance, setting, id),
-            None => self.subject(setting, id),
+            Some(instance) => self.member_of_instance(instance, setting, id),
+            None => self.queried_member(setting, id),
         };
         if let Some(member) = member {
             if let Some(quote) = metrics.first_quote() {
-                self.about.push((member, About::Runs(quote)));
+                self.about.push((member, MemberFact::Runs(quote)));
             }
             if let Some((version, _)) = metrics.label(Metric::ServerVersion, "server_version") {
-                self.about.push((member, About::Version(version.clone())));
+                self.about.push((member, MemberFact::Version(version.clone())));
             }
             if let Some((leads, quote)) = metrics.gauge(Metric::IsLeader) {
-                self.about.push((member, About::Leader(Known { value: leads > 0.0, quote: quote.clone() })));
+                self.about.push((member, MemberFact::Leader(Known { value: leads > 0.0, quote: quote.clone() })));
             }
         }
         self.samples.push((member, taken.or(setting.started), metrics));

@@ -2,7 +2,7 @@
 
 use jiff::SignedDuration;
 
-use super::{Facts, MemberAt};
+use super::{Facts, MemberIndex};
 use crate::parse::{
     etcdctl::hex_id,
     log::When,
@@ -13,11 +13,11 @@ use crate::parse::{
 };
 
 /// Minimum number of operations between two samples for them to describe the present (`docs/contracts.md`).
-const FEWEST_RECENT: u64 = 100;
+const MIN_RECENT_OPERATIONS: u64 = 100;
 
 /// As few as this many fsyncs between two samples count if their median exceeds `SLOW_MEDIAN_SECS`.
-const FEWEST_SLOW: u64 = 5;
-const SLOW_MEDIAN: f64 = 0.128;
+const MIN_SLOW_FSYNCS: u64 = 5;
+const SLOW_MEDIAN_SECS: f64 = 0.128;
 
 /// The period that a measurement covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,9 +40,9 @@ impl Window {
 
 /// The metrics of one member.
 #[derive(Clone, Debug)]
-pub struct Measured {
+pub struct SampledMetrics {
     /// The member, if known.
-    pub member: Option<MemberAt>,
+    pub member: Option<MemberIndex>,
     /// Samples in order of time.
     pub samples: Vec<Exposition>,
     /// The time from the first sample to the last, if both are dated.
@@ -51,14 +51,14 @@ pub struct Measured {
     pub until: Option<When>,
 }
 
-impl Measured {
+impl SampledMetrics {
     /// The newest sample.
     pub fn last(&self) -> Option<&Exposition> {
         self.samples.last()
     }
 
     /// Whether the two sampling periods overlap.
-    pub fn is_beside(&self, other: &Self) -> bool {
+    pub fn overlaps(&self, other: &Self) -> bool {
         let apart = self.until.zip(other.until).and_then(|(own, theirs)| own.difference(&theirs));
         let (Some(apart), Some(own), Some(theirs)) = (apart, self.between, other.between) else { return false };
         if apart.is_negative() { apart.abs() < theirs } else { apart < own }
@@ -91,14 +91,14 @@ impl Measured {
         let last = self.last()?.histogram(metric, &[])?;
         match window {
             Window::SinceStart => Some(last),
-            Window::BetweenSamples => self.difference(metric).filter(|recent| recent.count() >= FEWEST_RECENT),
+            Window::BetweenSamples => self.difference(metric).filter(|recent| recent.count() >= MIN_RECENT_OPERATIONS),
         }
     }
 
     /// Returns the WAL fsyncs between samples. A few are enough if they are slow, since a slow disk completes few.
     pub fn recent_syncs(&self) -> Option<Histogram> {
         let are_slow = |recent: &Histogram| {
-            recent.count() >= FEWEST_SLOW && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN)
+            recent.count() >= MIN_SLOW_FSYNCS && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN_SECS)
         };
         let recent = self.histogram(Metric::WalFsync, Window::BetweenSamples);
         recent.or_else(|| self.difference(Metric::WalFsync).filter(are_slow))
@@ -128,33 +128,34 @@ fn total(sample: &Exposition, metric: Metric, passes: &dyn Fn(&Sample) -> bool) 
 }
 
 /// Minimum time between samples for counting peers by their stream heartbeats: one every 1.7 s on each of two streams (`ConnReadTimeout`, `rafthttp` of 2.1 to 3.7).
-const BEATS: SignedDuration = SignedDuration::from_secs(10);
+const MIN_HEARTBEAT_WINDOW: SignedDuration = SignedDuration::from_secs(10);
 
 /// The share of expected heartbeats that shows every peer is sending. With seven members, one silent peer removes a sixth.
-const ALL_HEARD: f64 = 0.9;
+const MIN_HEARTBEAT_SHARE: f64 = 0.9;
 
 /// Whether a member receives traffic from all its peers, including `id`.
 ///
 /// Streams carry heartbeats at a fixed rate, counted under `From="0"`, and followers exchange nothing else. So all peers are sending if the bytes received per peer match the bytes sent to `id`. `etcd_network_active_peers` cannot show this, because streams to a hung process stay open.
-fn hears_all(measured: &Measured, id: u64) -> bool {
+fn receives_from_all_peers(measured: &SampledMetrics, id: u64) -> bool {
     let is = |sample: &Sample, label: &str, id: u64| sample.label(label).and_then(|word| hex_id(word.raw())) == Some(id);
     let peers = measured.last().map_or(0, |last| last.label_values(Metric::PeerSentBytes, "To").len());
     let sent = measured.rise(Metric::PeerSentBytes, &|sample| is(sample, "To", id)).filter(|sent| *sent > 0.0);
     let heard = measured.rise(Metric::PeerReceivedBytes, &|sample| is(sample, "From", 0));
-    let is_long = measured.between.is_some_and(|between| between >= BEATS);
+    let is_long = measured.between.is_some_and(|between| between >= MIN_HEARTBEAT_WINDOW);
     // A member that died in between was sent less than each of the others sent.
-    let is_equal = |sent: f64, heard: f64| heard >= sent * ALL_HEARD && sent >= heard * ALL_HEARD;
+    let is_equal = |sent: f64, heard: f64| heard >= sent * MIN_HEARTBEAT_SHARE && sent >= heard * MIN_HEARTBEAT_SHARE;
     is_long && sent.zip(heard).is_some_and(|(sent, heard)| is_equal(sent * peers as f64, heard))
 }
 
 impl Facts {
     /// Whether a member is taking part in raft: another member received its messages between two samples. Followers send each other almost nothing, so stream heartbeats count too.
-    pub fn takes_part(&self, at: MemberAt) -> bool {
+    pub fn takes_part(&self, at: MemberIndex) -> bool {
         let Some(id) = self.member(at).and_then(|member| member.id) else { return false };
         let is_it = |sample: &Sample| sample.label("From").and_then(|from| hex_id(from.raw())) == Some(id);
         let mut others = self.measured.iter().filter(|measured| measured.member != Some(at));
         others.any(|measured| {
-            measured.rise(Metric::PeerReceivedBytes, &is_it).is_some_and(|rise| rise > 0.0) || hears_all(measured, id)
+            measured.rise(Metric::PeerReceivedBytes, &is_it).is_some_and(|rise| rise > 0.0)
+                || receives_from_all_peers(measured, id)
         })
     }
 }
@@ -164,7 +165,7 @@ mod tests {
     use super::*;
     use crate::bundle::Source;
 
-    fn measured(texts: &[&str]) -> Measured {
+    fn measured(texts: &[&str]) -> SampledMetrics {
         let read = |text: &&str| {
             let (mut sample, source) = (Exposition::default(), Source::new("metrics.txt"));
             for (number, line) in (1..).zip(text.lines()) {
@@ -172,11 +173,11 @@ mod tests {
             }
             sample
         };
-        Measured { member: None, samples: texts.iter().map(read).collect(), between: None, until: None }
+        SampledMetrics { member: None, samples: texts.iter().map(read).collect(), between: None, until: None }
     }
 
     #[test]
-    fn a_counter_is_told_since_the_start_and_between_samples() {
+    fn counters_are_read_since_the_start_and_between_samples() {
         let both = measured(&[
             "process_start_time_seconds 5\netcd_mvcc_put_total 100",
             "process_start_time_seconds 5\netcd_mvcc_put_total 130",
@@ -187,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_was_started_anew_has_risen_by_nothing_that_is_known() {
+    fn the_increase_is_unknown_after_a_restart() {
         let anew = measured(&[
             "process_start_time_seconds 5\netcd_mvcc_put_total 100",
             "process_start_time_seconds 9\netcd_mvcc_put_total 130",

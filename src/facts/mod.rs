@@ -34,29 +34,29 @@ use crate::{
 
 pub use crate::address::{address_of, host_of, is_local};
 pub use defects::{DefectLine, Defects};
-pub use gather::Gathering;
+pub use gather::FactsBuilder;
 pub use host::crashes::Crash;
-pub use host::machine::{Machine, Retransmission, Steal, Throttling, Waited};
-pub use host::platform_hints::Mentions;
-pub use host::tool_output::Shown;
-pub use measured::{Measured, Window};
+pub use host::machine::{Machine, Retransmission, StallTime, Steal, Throttling};
+pub use host::platform_hints::PlatformHints;
+pub use host::tool_output::HostToolOutput;
+pub use measured::{SampledMetrics, Window};
 pub use members::copied_data::CopiedData;
-pub use members::force_new_cluster::Forced;
+pub use members::force_new_cluster::ForcedMember;
 pub use members::lists::MemberList;
 pub use members::setups::{KeyPair, MemberSetup};
 pub use raft::links::{LostLink, sign_of_link};
 pub use raft::outages::WithoutLeader;
-pub use raft::progress::{Progress, RevisionAt, ToldBy};
+pub use raft::progress::{Progress, ProgressSource, RevisionAt};
 pub use raft::terms::{ClockBehind, Term};
 pub use raft::timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
-pub use recovery::Cure;
-pub use requests::connection::{Asked, Way};
+pub use recovery::Recovery;
+pub use requests::connection::{ConnectionOptions, OptionSource};
 pub use requests::failures::Failure;
 pub use requests::health::{Health, HealthAnswer};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
 pub use storage::alarms::AlarmSeen;
-pub use storage::hashes::{BareHash, Dissent};
-pub use timeline::Happening;
+pub use storage::hashes::{BareHash, HashOutlier};
+pub use timeline::LogEvent;
 
 /// A value with the line it came from.
 #[derive(Clone, Debug, PartialEq)]
@@ -68,13 +68,13 @@ pub struct Known<T> {
 }
 
 /// An index into [`Facts::members`].
-pub type MemberAt = usize;
+pub type MemberIndex = usize;
 
 /// The hash of a member's key space.
 #[derive(Clone, Debug)]
-pub struct HashOf {
+pub struct KeyspaceHash {
     /// The member that returned the hash.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The cluster id in the answer. Table output does not include it.
     pub cluster: Option<u64>,
     /// CRC-32 over the keys.
@@ -95,7 +95,7 @@ pub struct ClientError {
     /// The error message.
     pub text: Untrusted,
     /// The host on which the command ran.
-    pub host: Option<MemberAt>,
+    pub host: Option<MemberIndex>,
     /// The line.
     pub quote: Quote,
 }
@@ -106,7 +106,7 @@ pub struct ClientWarning {
     /// The error message.
     pub error: Untrusted,
     /// The queried member, if the line names it.
-    pub asked: Option<MemberAt>,
+    pub asked: Option<MemberIndex>,
     /// The line.
     pub quote: Quote,
 }
@@ -115,7 +115,7 @@ pub struct ClientWarning {
 #[derive(Clone, Debug)]
 pub struct MemberLog {
     /// The member, or `None` if the log contains no host, name or id.
-    pub member: Option<MemberAt>,
+    pub member: Option<MemberIndex>,
     /// The host and process that wrote the log.
     pub writer: Writer,
     /// The parsed content.
@@ -125,7 +125,7 @@ pub struct MemberLog {
     /// Whether these are messages quoted in prose rather than a real log.
     pub is_prose: bool,
     /// The member whose data the writer uses, if its machine is a clone.
-    pub copy_of: Option<MemberAt>,
+    pub copy_of: Option<MemberIndex>,
 }
 
 impl MemberLog {
@@ -137,7 +137,7 @@ impl MemberLog {
 
 /// A command that was typed, and how many lines it printed.
 #[derive(Clone, Debug)]
-pub struct Echo {
+pub struct TypedCommand {
     /// The command.
     pub command: Untrusted,
     /// The host on which it was typed.
@@ -164,7 +164,7 @@ pub struct Member {
     /// Peer URLs.
     pub peers: Vec<Untrusted>,
     /// The indexes of other entries that may be the same member.
-    pub maybe: Vec<MemberAt>,
+    pub possible_matches: Vec<MemberIndex>,
     /// Whether it is part of the cluster's membership.
     pub expected: bool,
     /// Whether it has published its name once.
@@ -180,7 +180,7 @@ pub struct Member {
     /// Evidence from its host that its process exists but was stopped by a signal.
     pub halted: Option<Quote>,
     /// Evidence from its host that it is not running.
-    pub stands_still: Option<Quote>,
+    pub not_running: Option<Quote>,
 }
 
 /// A collection, as described by its manifest.
@@ -210,7 +210,7 @@ pub struct Facts {
     /// The line that establishes the cluster's membership.
     pub membership: Option<Quote>,
     /// Whether the membership is inferred from the queried endpoints, so there may be more members.
-    pub membership_by_asking: bool,
+    pub is_membership_inferred: bool,
     /// The number of lines, passages, samples and members dropped because of limits.
     pub dropped: u64,
     /// Whether a member list or a cluster-wide health check gives the full membership.
@@ -222,19 +222,19 @@ pub struct Facts {
     /// Failed health checks that a later success replaced, or that used TLS against a plaintext endpoint.
     pub outdated: Vec<HealthAnswer>,
     /// The first answer, if etcdctl ran without certificates and etcd closed every connection.
-    pub asked_bare: Option<Quote>,
+    pub asked_without_certs: Option<Quote>,
     /// Whether the user reports too many members down for a quorum.
-    pub is_headless: bool,
+    pub is_quorum_loss_reported: bool,
     /// Answers from an address that several members share, which cannot be attributed.
-    pub of_whoever: Vec<Quote>,
+    pub unattributed_answers: Vec<Quote>,
     /// Ports that were asked though etcd listens at others.
     pub wrong_ports: Vec<WrongPort>,
     /// URLs that were asked though no etcd could answer there.
     pub wrong_urls: Vec<WrongUrl>,
     /// Answers of `endpoint status`.
-    pub statuses: Vec<(MemberAt, Known<Status>)>,
+    pub statuses: Vec<(MemberIndex, Known<Status>)>,
     /// Hashes of the key space: comparable at one revision and one compact revision.
-    pub hashes: Vec<HashOf>,
+    pub hashes: Vec<KeyspaceHash>,
     /// Hashes without the revision they were taken at.
     pub bare_hashes: Vec<BareHash>,
     /// Alarms that were listed.
@@ -250,15 +250,15 @@ pub struct Facts {
     /// Logs, sorted by path and writer.
     pub logs: Vec<MemberLog>,
     /// Metrics, one row a member.
-    pub measured: Vec<Measured>,
+    pub measured: Vec<SampledMetrics>,
     /// File system usage, with the host it was measured on.
     pub file_systems: Vec<(Option<Untrusted>, FileSystem)>,
     /// The output of other tools, in the order of the texts.
-    pub screens: Vec<Shown>,
+    pub tool_outputs: Vec<HostToolOutput>,
     /// Kernel counters, one entry per host.
     pub machines: Vec<Machine>,
     /// The heartbeat interval and election timeout of each member.
-    pub timings: BTreeMap<Option<MemberAt>, Timing>,
+    pub timings: BTreeMap<Option<MemberIndex>, Timing>,
     /// The results of `ping`, with the host on which it ran.
     pub pings: Vec<(Option<Untrusted>, Ping)>,
     /// The smallest `--max-wals` of the command lines.
@@ -266,13 +266,13 @@ pub struct Facts {
     /// Listings of data directories, with the host on which each was made.
     pub listings: Vec<(Option<Untrusted>, Listing)>,
     /// Commands that were typed.
-    pub echoes: Vec<Echo>,
+    pub typed_commands: Vec<TypedCommand>,
     /// Command lines of etcd, each with the member that runs with it.
-    pub flags: Vec<(Option<MemberAt>, Known<EtcdFlags>)>,
+    pub flags: Vec<(Option<MemberIndex>, Known<EtcdFlags>)>,
     /// The cluster configuration of each member.
     pub setups: Vec<MemberSetup>,
     /// The options for connecting to the cluster with etcdctl.
-    pub asked: Asked,
+    pub connection: ConnectionOptions,
     /// On which platform etcd runs, where the evidence shows it.
     pub platform: Option<Known<&'static Platform>>,
     /// The path of the etcd binary, if its user is not allowed to execute it.
@@ -292,13 +292,13 @@ pub struct Facts {
     /// The Kubernetes API server's metrics about its requests to etcd.
     pub client_metrics: Option<Quote>,
     /// A fault quoted in prose that no other evidence confirms: its meaning and the line.
-    pub unheard: Option<(&'static str, Quote)>,
+    pub unconfirmed_fault: Option<(&'static str, Quote)>,
     /// Published defects, and the lines that they print.
     pub defects: Defects,
     /// Entries in which nothing was understood.
     pub not_understood: Vec<String>,
     /// Ignored logs from another cluster. Maps the path that identifies their node to the cited path.
-    pub strange_logs: BTreeMap<String, String>,
+    pub foreign_logs: BTreeMap<String, String>,
     /// Entries that were read.
     pub entries: u64,
     /// The number of non-blank lines.
@@ -309,18 +309,18 @@ pub struct Facts {
 
 impl Facts {
     /// Returns a member by index.
-    pub fn member(&self, at: MemberAt) -> Option<&Member> {
+    pub fn member(&self, at: MemberIndex) -> Option<&Member> {
         self.members.get(at)
     }
 
     /// The member of an id, as etcd prints it.
-    pub fn member_of_id(&self, id: &str) -> Option<MemberAt> {
+    pub fn member_of_id(&self, id: &str) -> Option<MemberIndex> {
         let id = hex_id(id)?;
         self.members.iter().position(|m| m.id == Some(id))
     }
 
     /// Returns the member that has this id, or had it before its data was recreated or restored.
-    pub fn member_once(&self, id: u64) -> Option<MemberAt> {
+    pub fn member_by_any_id(&self, id: u64) -> Option<MemberIndex> {
         let of_id = || self.members.iter().position(|m| m.id == Some(id));
         let is_own = |log: &&MemberLog| log.log.ids.iter().any(|own| hex_id(own.raw()) == Some(id));
         let by_log = || self.logs.iter().filter(is_own).find_map(|log| log.member);
@@ -328,18 +328,18 @@ impl Facts {
     }
 
     /// A member's key.
-    pub fn key(&self, at: MemberAt) -> Untrusted {
+    pub fn key(&self, at: MemberIndex) -> Untrusted {
         self.members.get(at).map(|m| m.key.clone()).unwrap_or_default()
     }
 
     /// Returns the member that runs on a host or is named after it.
-    pub fn member_on(&self, host: &Untrusted) -> Option<MemberAt> {
+    pub fn member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
         let is = |name: &Option<Untrusted>| name.as_ref() == Some(host);
         self.members.iter().position(|m| is(&m.host)).or_else(|| self.members.iter().position(|m| is(&m.name)))
     }
 
     /// Yields the indexes of the cluster's members, or nothing if the membership is unknown.
-    pub fn expected(&self) -> impl Iterator<Item = MemberAt> {
+    pub fn expected(&self) -> impl Iterator<Item = MemberIndex> {
         self.members.iter().enumerate().filter(|(_, m)| m.expected).map(|(at, _)| at)
     }
 
@@ -350,13 +350,13 @@ impl Facts {
     }
 
     /// Returns the line showing that a member's process was stopped by a signal, unless it has a healthy answer.
-    pub fn halted(&self, at: MemberAt) -> Option<&Quote> {
+    pub fn halted(&self, at: MemberIndex) -> Option<&Quote> {
         self.member(at)?.halted.as_ref().filter(|_| self.healthy_answer(at).is_none())
     }
 
     /// Whether a member's host shows its process, or the member answered a request for its status.
-    pub fn is_running(&self, at: MemberAt) -> bool {
-        let member = self.member(at).filter(|member| member.stands_still.is_none());
+    pub fn is_running(&self, at: MemberIndex) -> bool {
+        let member = self.member(at).filter(|member| member.not_running.is_none());
         member.is_some_and(|member| member.runs.is_some() || self.statuses.iter().any(|(of, _)| *of == at))
     }
 
@@ -373,8 +373,8 @@ impl Facts {
     }
 
     /// Whether the full membership is known and this member is definitely not part of it.
-    pub fn is_stranger(&self, at: MemberAt) -> bool {
-        self.listed && self.member(at).is_some_and(|m| !m.expected && m.maybe.is_empty())
+    pub fn is_non_member(&self, at: MemberIndex) -> bool {
+        self.listed && self.member(at).is_some_and(|m| !m.expected && m.possible_matches.is_empty())
     }
 
     /// Yields the sightings of a message, each with its log.

@@ -11,11 +11,11 @@ use crate::{
 
 /// Adds the quoted messages to the facts unless other evidence contradicts them.
 pub(super) fn admit(facts: &mut Facts, quoted: Vec<Log>) {
-    let is_well = facts.no_alarms.is_some() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
+    let is_healthy = facts.no_alarms.is_some() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
     let has = |class: Class| facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| s.message.class == class);
-    if is_well || has(Class::Fault) {
+    if is_healthy || has(Class::Fault) {
         let faults = quoted.iter().flat_map(Log::sightings).filter(|s| s.message.class == Class::Fault);
-        facts.unheard = faults.map(|s| (s.message.means, s.last.quote.clone())).next().filter(|_| is_well);
+        facts.unconfirmed_fault = faults.map(|s| (s.message.means, s.last.quote.clone())).next().filter(|_| is_healthy);
         return;
     }
     let serves = has(Class::Serving) || !facts.statuses.is_empty();

@@ -7,7 +7,7 @@ use crate::{bundle::Quote, catalog::messages::Class, parse::logbook::Mark};
 
 /// Evidence that a member recovered from a fault.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Cure {
+pub enum Recovery {
     /// The member answered healthy when the evidence was gathered.
     Healthy(Quote),
     /// The member's log shows that it opened its data and served again.
@@ -20,21 +20,21 @@ impl Facts {
     /// Returns evidence of recovery after a member failed to start, be reached or serve.
     ///
     /// Command output is assumed to be later than log lines, unless timestamps show otherwise.
-    pub fn cure_of_start(&self, log: &MemberLog, fault: &Mark) -> Option<Cure> {
+    pub fn recovery_after(&self, log: &MemberLog, fault: &Mark) -> Option<Recovery> {
         let own =
             log.member.and_then(|at| self.answers_of(at).find(|a| a.health == super::Health::Healthy && !is_before(a, fault)));
         if let Some(answer) = own {
-            return Some(Cure::Healthy(answer.quote.clone()));
+            return Some(Recovery::Healthy(answer.quote.clone()));
         }
         if let Some(mark) = self.serving_after(log, fault) {
-            return Some(Cure::Serving(mark));
+            return Some(Recovery::Serving(mark));
         }
         // Only applies to a writer that may be one of the members, not to one with its own name and id.
-        let is_apart = log.member.is_none_or(|at| self.member(at).is_none_or(|m| !m.maybe.is_empty()));
+        let is_apart = log.member.is_none_or(|at| self.member(at).is_none_or(|m| !m.possible_matches.is_empty()));
         let all = self.all_healthy().filter(|answers| is_apart && answers.iter().all(|a| !is_before(a, fault)))?;
         let mut quotes: Vec<Quote> = all.into_iter().map(|a| a.quote.clone()).collect();
         quotes.sort();
-        Some(Cure::AllHealthy(quotes))
+        Some(Recovery::AllHealthy(quotes))
     }
 
     /// The first line of the member's own logs, after a fault, that it could only write once it had read its data.

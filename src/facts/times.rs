@@ -7,11 +7,11 @@ use jiff::{SignedDuration, Timestamp};
 use crate::parse::extract::Extract;
 
 /// The gap after which a collection belongs to a new round. Collecting by hand on each member takes minutes.
-pub(super) const APART: SignedDuration = SignedDuration::from_mins(5);
+pub(super) const MIN_ROUND_GAP: SignedDuration = SignedDuration::from_mins(5);
 
 /// A group of collections made at about the same time.
 #[derive(Debug)]
-pub struct Time<'t> {
+pub struct CollectionRound<'t> {
     /// The start of the first collection.
     pub began: Timestamp,
     /// The end of the last collection.
@@ -24,7 +24,7 @@ pub struct Time<'t> {
 pub type Text = (String, Option<String>, Box<Extract>);
 
 /// Groups the collections into rounds, oldest first. Collecting from the same node again starts a new round, however soon.
-pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
+pub fn collection_rounds(texts: &[Text]) -> Vec<CollectionRound<'_>> {
     let nodes_of = |folder: &str| -> BTreeSet<&str> {
         texts.iter().filter(|(path, ..)| is_below(path, folder)).filter_map(|(_, node, _)| node.as_deref()).collect()
     };
@@ -38,12 +38,12 @@ pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
         })
         .collect();
     made.sort_unstable();
-    let mut times: Vec<(Time<'_>, BTreeSet<&str>)> = Vec::new();
+    let mut times: Vec<(CollectionRound<'_>, BTreeSet<&str>)> = Vec::new();
     for (began, until, folder) in made {
         let nodes = nodes_of(folder);
-        let is_same = |(time, known): &&mut (Time<'_>, BTreeSet<&str>)| {
+        let is_same = |(time, known): &&mut (CollectionRound<'_>, BTreeSet<&str>)| {
             // Overlapping collections of one node are a single round that reached it under two names.
-            began.duration_since(time.until) < APART && (began < time.until || known.is_disjoint(&nodes))
+            began.duration_since(time.until) < MIN_ROUND_GAP && (began < time.until || known.is_disjoint(&nodes))
         };
         match times.last_mut().filter(is_same) {
             Some((time, known)) => {
@@ -51,7 +51,7 @@ pub fn times_of(texts: &[Text]) -> Vec<Time<'_>> {
                 time.folders.push(folder);
                 known.extend(nodes);
             }
-            None => times.push((Time { began, until, folders: vec![folder] }, nodes)),
+            None => times.push((CollectionRound { began, until, folders: vec![folder] }, nodes)),
         }
     }
     times.into_iter().map(|(time, _)| time).collect()

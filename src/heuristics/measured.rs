@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     address::is_loopback,
     bundle::Quote,
-    catalog::{SignAt, sign},
+    catalog::{SignId, sign},
     facts::{Facts, Known, Member, Window},
     parse::{etcdctl::Status, metrics::Metric, tool_output::CpuShares},
     rules::thresholds::{
@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Returns the names of the measured signs, each with a line of evidence.
-pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
+pub(crate) fn measured(facts: &Facts) -> Vec<(SignId, Option<Quote>)> {
     // If an endpoint was queried twice, the last answer wins.
     let mut texts: BTreeMap<&str, BTreeMap<&Untrusted, &Known<Status>>> = BTreeMap::new();
     for (_, status) in &facts.statuses {
@@ -24,7 +24,7 @@ pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
     }
     let mut out: Vec<_> = texts
         .values()
-        .filter_map(|rows| Some((side_by_side(rows)?, rows.values().next().map(|row| row.quote.clone()))))
+        .filter_map(|rows| Some((compare_status_rows(rows)?, rows.values().next().map(|row| row.quote.clone()))))
         .collect();
     out.extend(facts.measured.iter().filter_map(|measured| {
         let histogram = measured.histogram(Metric::WalFsync, Window::SinceStart)?;
@@ -48,28 +48,28 @@ pub(crate) fn measured(facts: &Facts) -> Vec<(SignAt, Option<Quote>)> {
     });
     out.extend(twice.map(|_| (sign::MEMBER_TWICE, facts.membership.clone())));
     out.extend(facts.large_entries().map(|(_, quote)| (sign::ENTRIES_LARGE, Some(quote.clone()))));
-    out.extend(many_alone(facts).map(|quote| (sign::MEMBERS_DIFFER, Some(quote))));
-    out.extend(facts.lists_of_strangers().map(|(_, other)| (sign::MEMBERS_DIFFER, Some(other.quote.clone()))));
+    out.extend(cloned_single_member(facts).map(|quote| (sign::MEMBERS_DIFFER, Some(quote))));
+    out.extend(facts.disjoint_lists().map(|(_, other)| (sign::MEMBERS_DIFFER, Some(other.quote.clone()))));
     out.extend(slow_logins(facts).map(|quote| (sign::LOGIN_HEAVY, Some(quote))));
     let slow = [(Metric::WalFsync, sign::DISK_SYNC_SLOW), (Metric::BackendCommit, sign::DISK_COMMIT_SLOW)];
-    out.extend(slow.into_iter().filter_map(|(metric, sign)| Some((sign, Some(tail(facts, metric)?)))));
+    out.extend(slow.into_iter().filter_map(|(metric, sign)| Some((sign, Some(slow_tail(facts, metric)?)))));
     out
 }
 
 /// Returns a line showing that most of many logins took several times as long as one password check (50 to 100 ms), which means they are queueing.
 fn slow_logins(facts: &Facts) -> Option<Quote> {
     const LOGIN: (&str, &str) = ("grpc_method", "Authenticate");
-    const MANY: u64 = 100;
-    const SECONDS: f64 = 0.5;
+    const MIN_LOGINS: u64 = 100;
+    const SLOW_LOGIN_SECS: f64 = 0.5;
     facts.measured.iter().filter_map(|measured| measured.last()).find_map(|sample| {
-        let logins = sample.histogram(Metric::GrpcHandling, &[LOGIN]).filter(|logins| logins.count() >= MANY)?;
-        let median = logins.quantile_bounds(0.5).filter(|median| median.gt >= SECONDS)?;
+        let logins = sample.histogram(Metric::GrpcHandling, &[LOGIN]).filter(|logins| logins.count() >= MIN_LOGINS)?;
+        let median = logins.quantile_bounds(0.5).filter(|median| median.gt >= SLOW_LOGIN_SECS)?;
         sample.labelled_bucket(Metric::GrpcHandling, median.gt, LOGIN)
     })
 }
 
 /// Returns evidence that a cluster's only member answers on several hosts. These are separate clusters that share one configuration and therefore one id.
-fn many_alone(facts: &Facts) -> Option<Quote> {
+fn cloned_single_member(facts: &Facts) -> Option<Quote> {
     const ANSWERED: &str = "is healthy: got healthy result from ";
     let host = |quote: &Quote| {
         let (_, url) = quote.excerpt().raw().split_once(ANSWERED)?;
@@ -82,30 +82,34 @@ fn many_alone(facts: &Facts) -> Option<Quote> {
 }
 
 /// Returns evidence from the hosts themselves that the members are running, if there is some for every address in `silent`.
-pub(crate) fn runs_all_the_same<'a>(facts: &Facts, mut silent: impl Iterator<Item = &'a str>) -> Option<Quote> {
+pub(crate) fn running_despite_silence<'a>(facts: &Facts, mut silent: impl Iterator<Item = &'a str>) -> Option<Quote> {
     let first = facts.runs_at(silent.next()?)?;
     silent.all(|address| facts.runs_at(address).is_some()).then(|| first.clone())
 }
 
 /// Returns a line of a histogram whose slowest observations are more than noise. The tail may be the only part provided.
-fn tail(facts: &Facts, metric: Metric) -> Option<Quote> {
-    const SECONDS: f64 = 1.0;
-    const MANY: u64 = 20;
+fn slow_tail(facts: &Facts, metric: Metric) -> Option<Quote> {
+    const SLOW_SECS: f64 = 1.0;
+    const MIN_SLOW_SAMPLES: u64 = 20;
     const LONG_MEAN: f64 = 0.05;
     // The first samples only reflect startup.
-    const FEWEST: u64 = 100;
+    const MIN_SAMPLES: u64 = 100;
     facts.measured.iter().find_map(|measured| {
         let histogram = measured.histogram(metric, Window::SinceStart)?;
-        let beyond =
-            histogram.buckets().iter().rev().find(|bucket| bucket.le >= SECONDS && histogram.count() - bucket.count >= MANY);
-        let is_slow = beyond.is_some() || histogram.count() >= FEWEST && histogram.mean().is_some_and(|mean| mean >= LONG_MEAN);
+        let beyond = histogram
+            .buckets()
+            .iter()
+            .rev()
+            .find(|bucket| bucket.le >= SLOW_SECS && histogram.count() - bucket.count >= MIN_SLOW_SAMPLES);
+        let is_slow =
+            beyond.is_some() || histogram.count() >= MIN_SAMPLES && histogram.mean().is_some_and(|mean| mean >= LONG_MEAN);
         let shown = beyond.or(histogram.buckets().last()).filter(|_| is_slow)?;
         measured.last()?.bucket_quote(metric, shown.le)
     })
 }
 
 /// Returns the sign shown by comparing the rows of one `endpoint status` table.
-fn side_by_side(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignAt> {
+fn compare_status_rows(rows: &BTreeMap<&Untrusted, &Known<Status>>) -> Option<SignId> {
     let rows: Vec<&Status> =
         rows.values().map(|row| &row.value).filter(|row| row.index.is_some() && row.is_leader.is_some()).collect();
     let index = || rows.iter().filter_map(|row| row.index);

@@ -10,21 +10,21 @@ mod rank;
 mod scan;
 mod signs;
 
-pub use classifier::features::Similar;
-pub use classifier::model::{FeatureAt, Likeness, words};
+pub use classifier::features::ReportFeatures;
+pub use classifier::model::{Classifier, FeatureId, words};
 pub use knowledge::Knowledge;
 pub use prose::grammar::{Manner, Sentence, Speech, sentences};
-pub(crate) use rank::MOST_LEADS;
-pub use scan::observed::{Heard, Sign};
-pub use scan::scanner::Listener;
+pub(crate) use rank::MAX_LEADS;
+pub use scan::observed::{ObservedSigns, Sign};
+pub use scan::scanner::SignScanner;
 
 use std::collections::BTreeSet;
 
 use rank::Opinion;
-use signs::{Signs, Standing};
+use signs::{SignState, Signs};
 
 use crate::{
-    catalog::{Degree, SignAt, sign},
+    catalog::{SignId, Strength, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Weight},
     facts::Facts,
     rules::{Rule, Trait},
@@ -56,11 +56,11 @@ pub struct Health {
     /// Whether the user asked a question with a known answer.
     pub is_answer: bool,
     /// Whether the failure came from a wrong endpoint or an outdated command.
-    pub is_of_asker: bool,
+    pub is_client_problem: bool,
 }
 
 /// Runs the heuristics on the observed signs and the facts.
-pub fn judge(heard: &Heard, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
+pub fn judge(heard: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
     let signs = signs::signs(heard, facts, knowledge);
     let harmless =
         signs.values().filter(|standing| !standing.kind.why.is_empty()).map(|standing| harmless(standing, words)).collect();
@@ -76,55 +76,59 @@ pub fn judge(heard: &Heard, facts: &Facts, knowledge: &Knowledge, words: &Words)
             out.leads = leads(&others);
         }
         Opinion::Open { leads: others } => out.leads = leads(&others),
-        Opinion::Over => out.health = Some(Health { code: Code::TRANSIENT, is_shown: true, is_answer: false, is_of_asker }),
-        Opinion::Sound { is_shown } => out.health = Some(Health { code: Code::HEALTHY, is_shown, is_answer, is_of_asker }),
-        Opinion::Silent => {}
+        Opinion::Recovered => {
+            out.health = Some(Health { code: Code::TRANSIENT, is_shown: true, is_answer: false, is_client_problem: is_of_asker })
+        }
+        Opinion::Healthy { is_shown } => {
+            out.health = Some(Health { code: Code::HEALTHY, is_shown, is_answer, is_client_problem: is_of_asker })
+        }
+        Opinion::NoSigns => {}
     }
     out
 }
 
 /// The problem signs that support one cause.
 #[derive(Debug)]
-pub struct Weighed {
+pub struct CauseSupport {
     /// The code of the cause.
     pub code: Code,
     /// The number of problem signs that the cause explains.
     pub signs: usize,
     /// The total number of problem signs.
-    pub of: usize,
+    pub total_signs: usize,
     /// One line for each explained sign that has one.
     pub evidence: Vec<Evidence>,
 }
 
 /// All causes that account for any sign of trouble, the likelier first.
-pub fn weigh(heard: &Heard, facts: &Facts, knowledge: &Knowledge) -> Vec<Weighed> {
+pub fn weigh(heard: &ObservedSigns, facts: &Facts, knowledge: &Knowledge) -> Vec<CauseSupport> {
     let signs = signs::signs(heard, facts, knowledge);
     let (of, causes) = rank::weigh(&signs);
-    let weighed = |(cause, its): (&Rule, BTreeSet<SignAt>)| {
+    let weighed = |(cause, its): (&Rule, BTreeSet<SignId>)| {
         let quotes = its.iter().filter_map(|at| signs.get(at)?.sign.quotes.first().cloned());
-        Weighed { code: cause.code, signs: its.len(), of, evidence: quotes.map(Evidence::of).collect() }
+        CauseSupport { code: cause.code, signs: its.len(), total_signs: of, evidence: quotes.map(Evidence::of).collect() }
     };
     causes.into_iter().map(weighed).collect()
 }
 
-fn harmless(standing: &Standing<'_>, words: &Words) -> Ground {
+fn harmless(standing: &SignState<'_>, words: &Words) -> Ground {
     let evidence = standing.sign.quotes.iter().cloned().map(Evidence::of).collect();
-    Ground { says: words.elsewhere(&standing.kind.why), weight: Weight::Support, evidence, is_excuse: true }
+    Ground { says: words.translate(&standing.kind.why), weight: Weight::Support, evidence, is_excuse: true }
 }
 
 /// Filters `ids` to the signs of ongoing problems.
-fn active<'s, 'k>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s Standing<'k>> {
-    some.filter_map(|at| signs.get(at)).filter(|standing| standing.is_active())
+fn active<'s, 'k>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s SignState<'k>> {
+    ids.filter_map(|at| signs.get(at)).filter(|standing| standing.is_active())
 }
 
 /// Maximum number of lines shown in a finding.
-const MOST_LINES: usize = 6;
+const MAX_EVIDENCE_LINES: usize = 6;
 
 /// Returns the first distinct lines of the active signs among `ids`.
-fn lines<'s>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'_>) -> Vec<Evidence> {
+fn lines<'s>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'_>) -> Vec<Evidence> {
     let mut lines: Vec<Evidence> = Vec::new();
-    for quote in active(some, signs).flat_map(|standing| &standing.sign.quotes) {
-        if lines.len() < MOST_LINES && lines.iter().all(|shown| shown.quote.excerpt() != quote.excerpt()) {
+    for quote in active(ids, signs).flat_map(|standing| &standing.sign.quotes) {
+        if lines.len() < MAX_EVIDENCE_LINES && lines.iter().all(|shown| shown.quote.excerpt() != quote.excerpt()) {
             lines.push(Evidence::of(quote.clone()));
         }
     }
@@ -132,28 +136,34 @@ fn lines<'s>(some: impl Iterator<Item = &'s SignAt>, signs: &'s Signs<'_>) -> Ve
 }
 
 /// Builds the finding for a cause, with its evidence.
-fn finding(cause: &Rule, degree: Degree, signs: &Signs<'_>, facts: &Facts, words: &Words) -> Option<Finding> {
+fn finding(cause: &Rule, degree: Strength, signs: &Signs<'_>, facts: &Facts, words: &Words) -> Option<Finding> {
     let all = || cause.signs.own().chain(cause.signs.accounts_for);
-    let is_told = active(all(), signs).all(|standing| standing.sign.is_told);
+    let is_told = active(all(), signs).all(|standing| standing.sign.is_from_prose);
     let (shown, every) = (lines(cause.signs.own(), signs), lines(all(), signs));
     // A state seen in only one line may be momentary, as during an election.
-    let is_once = cause.is(Trait::State) && every.len() == 1;
+    let is_once = cause.has_trait(Trait::State) && every.len() == 1;
     let sure = confidence(degree, is_told || is_once);
-    let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(Standing::is_active));
+    let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(SignState::is_active));
     // Show the consequences only if the cause has no lines of its own.
-    cause.likely(if shown.is_empty() { every } else { shown }, (sure, impact(cause, sure, felt(signs))), sign, facts, words)
+    cause.likely(
+        if shown.is_empty() { every } else { shown },
+        (sure, impact(cause, sure, observed_impact(signs))),
+        sign,
+        facts,
+        words,
+    )
 }
 
 /// Returns the confidence in a cause named by signs. A line unique to the cause gives medium confidence; shared wording, prose or a momentary state gives low.
-fn confidence(degree: Degree, is_weak: bool) -> Confidence {
-    if degree == Degree::Proves && !is_weak { Confidence::Medium } else { Confidence::Low }
+fn confidence(degree: Strength, is_weak: bool) -> Confidence {
+    if degree == Strength::Proves && !is_weak { Confidence::Medium } else { Confidence::Low }
 }
 
 /// Returns the client impact that the signs show, regardless of the cause.
-fn felt(signs: &Signs<'_>) -> Impact {
+fn observed_impact(signs: &Signs<'_>) -> Impact {
     if signs.get(&sign::OUTAGE_TOLD).is_some_and(|standing| !standing.is_over) {
         Impact::Outage
-    } else if signs.values().any(|standing| !standing.is_over && standing.kind.is_felt) {
+    } else if signs.values().any(|standing| !standing.is_over && standing.kind.affects_clients) {
         Impact::Degraded
     } else {
         Impact::Unknown

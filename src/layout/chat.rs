@@ -3,7 +3,7 @@
 use crate::text::is_number;
 
 /// Maximum length of a header, in bytes.
-const LONGEST: usize = 80;
+const MAX_HEADER_LEN: usize = 80;
 
 const PARTS_OF_DAY: &[&str] = &["上午", "下午", "晚上", "凌晨", "中午", "早上"];
 const DAYS: &[&str] = &[
@@ -30,12 +30,12 @@ const DAYS: &[&str] = &[
     "sunday",
 ];
 /// The start and end of the line that mail programs put above a quoted mail: `On 23 Dec 2026, Ann wrote:`.
-const WROTE: &[(&str, &str)] = &[("On ", " wrote:"), ("Am ", " schrieb:"), ("Le ", " a écrit :"), ("在", "写道:")];
+const ATTRIBUTIONS: &[(&str, &str)] = &[("On ", " wrote:"), ("Am ", " schrieb:"), ("Le ", " a écrit :"), ("在", "写道:")];
 
 /// Whether a line introduces a quoted mail. It must contain a digit, from the mail's date.
-fn is_of_mail(text: &str) -> bool {
-    let is_framed = WROTE.iter().any(|(begin, end)| text.starts_with(begin) && text.ends_with(end));
-    is_framed && text.len() <= 3 * LONGEST && text.contains(|c: char| c.is_ascii_digit())
+fn is_mail_attribution(text: &str) -> bool {
+    let is_framed = ATTRIBUTIONS.iter().any(|(begin, end)| text.starts_with(begin) && text.ends_with(end));
+    is_framed && text.len() <= 3 * MAX_HEADER_LEN && text.contains(|c: char| c.is_ascii_digit())
 }
 
 const MONTHS: &[&str] = &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
@@ -44,16 +44,16 @@ const MONTHS: &[&str] = &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug"
 pub(super) fn header(text: &str) -> Option<&str> {
     let text = text.trim();
     if let Some((time, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-        let (name, said) = rest.split_once([':', '：'])?;
-        let is_header = time.len() <= LONGEST && before_the_time(time)?.is_empty() && is_name(name);
+        let (name, message) = rest.split_once([':', '：'])?;
+        let is_header = time.len() <= MAX_HEADER_LEN && before_the_time(time)?.is_empty() && is_name(name);
         // Some tools print a bracketed time before their lower-case name; that is not a chat message.
         let is_person = !name.trim().starts_with(|c: char| c.is_ascii_lowercase());
-        return (is_header && (said.trim().is_empty() || is_person)).then(|| said.trim());
+        return (is_header && (message.trim().is_empty() || is_person)).then(|| message.trim());
     }
-    if may_be_header(text) && is_of_mail(text) {
+    if may_be_header(text) && is_mail_attribution(text) {
         return Some("");
     }
-    if text.len() > LONGEST || !may_be_header(text) {
+    if text.len() > MAX_HEADER_LEN || !may_be_header(text) {
         return None;
     }
     let text = text.strip_suffix(':').unwrap_or(text);
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn headers_of_many_chats_are_known_with_what_stands_behind_them() {
+    fn chat_headers_are_recognized_with_their_message() {
         for (text, said) in [
             ("张三 14:03", ""),
             ("李四 2026/11/22 14:03:05", ""),
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn what_programs_print_is_no_header() {
+    fn program_output_is_not_a_header() {
         for text in [
             "Aug 28 09:36:01 db-1 etcd: open wal error: wal: file not found",
             "Sun Nov 22 22:46:30 UTC 2026",

@@ -1,10 +1,10 @@
 //! A table of third-party bundle formats: the paths that identify each, where it records its version, and the evidence that it never contains. `pods.rs` assigns files to nodes. The files themselves are recognized by their content.
 
-use super::{Layout, shape::fit};
+use super::{Layout, shape::match_path};
 
 /// A kind of evidence that a bundle format never contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lack {
+pub enum MissingEvidence {
     /// Metrics of etcd.
     Metrics,
     /// Complete etcd logs; excerpts do not count.
@@ -21,7 +21,7 @@ pub enum Lack {
     OtherNodes,
 }
 
-impl Lack {
+impl MissingEvidence {
     /// Returns the key under which its text is looked up.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -38,90 +38,111 @@ impl Lack {
 
 /// A third-party bundle format.
 #[derive(Debug)]
-pub struct Form {
+pub struct BundleFormat {
     /// The layout that identifies the format.
     pub layout: Layout,
     /// Path patterns that only this format has.
-    marks: &'static [&'static str],
+    patterns: &'static [&'static str],
     /// The file that records the collector's version, and the text before the version on its line, which may be empty.
     version: Option<(&'static str, &'static str)>,
     /// The evidence that the format never contains.
-    pub lacks: &'static [Lack],
+    pub lacks: &'static [MissingEvidence],
 }
 
 /// The known formats. The first match wins: a must-gather that contains a sosreport is still a must-gather.
 ///
 /// The patterns come from openshift/must-gather, openshift/insights-operator, replicatedhq/troubleshoot, rancher/support-bundle-kit, rancherlabs/support-tools (the v2.x collector), kubernetes-sigs/kubespray (`scripts/collect-info.yaml`), `kubectl cluster-info dump`, ahrtr/etcd-diagnosis and sosreport/sos.
-pub const FORMS: &[Form] = &[
-    Form {
+pub const BUNDLE_FORMATS: &[BundleFormat] = &[
+    BundleFormat {
         layout: Layout::MustGather,
-        marks: &["etcd_info/*.json", "etcd_info/etcd_object_count", "namespaces/openshift-etcd/…"],
+        patterns: &["etcd_info/*.json", "etcd_info/etcd_object_count", "namespaces/openshift-etcd/…"],
         version: Some(("version", "")),
-        lacks: &[Lack::Metrics, Lack::Listing, Lack::Host],
+        lacks: &[MissingEvidence::Metrics, MissingEvidence::Listing, MissingEvidence::Host],
     },
-    Form {
+    BundleFormat {
         layout: Layout::Insights,
-        marks: &["insights-operator/…", "config/pod/{space}/…", "conditional/namespaces/{space}/…"],
+        patterns: &["insights-operator/…", "config/pod/{space}/…", "conditional/namespaces/{space}/…"],
         version: None,
-        lacks: &[Lack::Metrics, Lack::Logs, Lack::Listing, Lack::Host, Lack::Alarms, Lack::Members],
+        lacks: &[
+            MissingEvidence::Metrics,
+            MissingEvidence::Logs,
+            MissingEvidence::Listing,
+            MissingEvidence::Host,
+            MissingEvidence::Alarms,
+            MissingEvidence::Members,
+        ],
     },
-    Form {
+    BundleFormat {
         layout: Layout::Troubleshoot,
-        marks: &["cluster-resources/…", "host-collectors/…"],
+        patterns: &["cluster-resources/…", "host-collectors/…"],
         version: Some(("version.yaml", "versionNumber:")),
-        lacks: &[Lack::Metrics, Lack::Listing],
+        lacks: &[MissingEvidence::Metrics, MissingEvidence::Listing],
     },
-    Form {
+    BundleFormat {
         layout: Layout::RancherBundle,
-        marks: &["yamls/namespaced/{space}/…", "yamls/cluster/…", "bundleGenerationError.log"],
+        patterns: &["yamls/namespaced/{space}/…", "yamls/cluster/…", "bundleGenerationError.log"],
         version: Some(("metadata.yaml", "projectVersion:")),
-        lacks: &[Lack::Metrics, Lack::Listing, Lack::Alarms, Lack::Members],
+        lacks: &[MissingEvidence::Metrics, MissingEvidence::Listing, MissingEvidence::Alarms, MissingEvidence::Members],
     },
     // rancher2_logs_collector.sh of 2026-08. k3s embeds etcd, so etcd's log is in the k3s journal.
-    Form {
+    BundleFormat {
         layout: Layout::RancherLogs,
-        marks: &["systeminfo/hostname", "systeminfo/systemd-units", "journald/rke2-server", "journald/k3s", "k3s/check-config"],
+        patterns: &[
+            "systeminfo/hostname",
+            "systeminfo/systemd-units",
+            "journald/rke2-server",
+            "journald/k3s",
+            "k3s/check-config",
+        ],
         version: None,
         // Since 2023-09, metrics are included on nodes that run etcd.
-        lacks: &[Lack::OtherNodes],
+        lacks: &[MissingEvidence::OtherNodes],
     },
-    Form {
+    BundleFormat {
         layout: Layout::Kubespray,
-        marks: &["commands/{node}/etcd_info", "commands/{node}/timedate_info", "commands/{node}/errors_info"],
+        patterns: &["commands/{node}/etcd_info", "commands/{node}/timedate_info", "commands/{node}/errors_info"],
         version: None,
-        lacks: &[Lack::Metrics, Lack::Listing, Lack::Alarms],
+        lacks: &[MissingEvidence::Metrics, MissingEvidence::Listing, MissingEvidence::Alarms],
     },
-    Form {
+    BundleFormat {
         layout: Layout::EtcdDiagnosis,
         // A report with another name is recognized by its content.
-        marks: &["etcd_diagnosis_report.json"],
+        patterns: &["etcd_diagnosis_report.json"],
         version: None,
-        lacks: &[Lack::Logs, Lack::Listing, Lack::Host, Lack::Alarms],
+        lacks: &[MissingEvidence::Logs, MissingEvidence::Listing, MissingEvidence::Host, MissingEvidence::Alarms],
     },
-    Form {
+    BundleFormat {
         layout: Layout::ClusterInfo,
-        marks: &["{space}/{pod}/logs.txt"],
+        patterns: &["{space}/{pod}/logs.txt"],
         version: None,
-        lacks: &[Lack::Metrics, Lack::Listing, Lack::Host, Lack::Alarms, Lack::Members],
+        lacks: &[
+            MissingEvidence::Metrics,
+            MissingEvidence::Listing,
+            MissingEvidence::Host,
+            MissingEvidence::Alarms,
+            MissingEvidence::Members,
+        ],
     },
-    Form {
+    BundleFormat {
         layout: Layout::Sosreport,
-        marks: &["sos_commands/…"],
+        patterns: &["sos_commands/…"],
         version: Some(("version.txt", "sosreport:")),
-        lacks: &[Lack::Metrics, Lack::OtherNodes],
+        lacks: &[MissingEvidence::Metrics, MissingEvidence::OtherNodes],
     },
 ];
 
 /// Detects a bundle's format from its paths. Returns `None` for files that were assembled by hand.
-pub fn form_of<'p>(paths: impl Iterator<Item = &'p str>) -> Option<&'static Form> {
-    let found = paths.flat_map(|path| FORMS.iter().position(|form| form.marks.iter().any(|mark| fit(mark, path).is_some())));
-    found.min().and_then(|at| FORMS.get(at))
+pub fn detect_format<'p>(paths: impl Iterator<Item = &'p str>) -> Option<&'static BundleFormat> {
+    let found = paths.flat_map(|path| {
+        BUNDLE_FORMATS.iter().position(|form| form.patterns.iter().any(|mark| match_path(mark, path).is_some()))
+    });
+    found.min().and_then(|at| BUNDLE_FORMATS.get(at))
 }
 
-impl Form {
+impl BundleFormat {
     /// Returns the format of a layout.
-    pub fn of(layout: Layout) -> Option<&'static Self> {
-        FORMS.iter().find(|form| form.layout == layout)
+    pub fn for_layout(layout: Layout) -> Option<&'static Self> {
+        BUNDLE_FORMATS.iter().find(|form| form.layout == layout)
     }
 
     /// Returns the collector's version if this line of this file contains it.
@@ -130,46 +151,46 @@ impl Form {
         if path.rsplit('/').next() != Some(file) {
             return None;
         }
-        let told = line.trim().strip_prefix(before)?.trim();
+        let version = line.trim().strip_prefix(before)?.trim();
         // A must-gather's `version` file has the image's name, then its version.
-        (!told.is_empty() && told.starts_with(|c: char| c.is_ascii_digit() || c == 'v')).then_some(told)
+        (!version.is_empty() && version.starts_with(|c: char| c.is_ascii_digit() || c == 'v')).then_some(version)
     }
 }
 
 /// Whether a file is the one in which some format records its collector's version.
-pub fn tells_of_writer(path: &str) -> bool {
+pub fn is_version_file(path: &str) -> bool {
     let name = path.rsplit('/').next();
-    FORMS.iter().filter_map(|form| form.version).any(|(file, _)| name == Some(file))
+    BUNDLE_FORMATS.iter().filter_map(|form| form.version).any(|(file, _)| name == Some(file))
 }
 
 /// Returns the host on which kubespray's playbook ran the command that produced this file.
-pub fn kubespray_asked(path: &str) -> Option<&str> {
-    fit("commands/{node}/*", path)?.node
+pub fn kubespray_host(path: &str) -> Option<&str> {
+    match_path("commands/{node}/*", path)?.node
 }
 
 /// Patterns of nested archives that are named after their node. rancher/support-bundle-kit (v0.0.84, `pkg/manager/httpserver.go`) writes each node's files to `nodes/NODE.zip`, where NODE is the Kubernetes node name.
-const NODES_OWN: &[(Layout, &str)] =
+const NODE_ARCHIVES: &[(Layout, &str)] =
     &[(Layout::RancherBundle, "nodes/{node}.zip"), (Layout::RancherBundle, "nodes/{node}.zip/…")];
 
 /// Returns the node of a nested archive, given the bundle's layout and the archive's path from the top of the bundle.
-pub fn node_of_archive(layout: Layout, way: &str) -> Option<&str> {
-    let own = NODES_OWN.iter().filter(|(form, _)| *form == layout);
-    own.filter_map(|(_, shape)| fit(shape, way)).find(|fit| fit.at == 0)?.node
+pub fn node_of_archive(layout: Layout, path: &str) -> Option<&str> {
+    let own = NODE_ARCHIVES.iter().filter(|(form, _)| *form == layout);
+    own.filter_map(|(_, shape)| match_path(shape, path)).find(|fit| fit.at == 0)?.node
 }
 
 /// Folders that occur only in a single-host report.
 const REPORTS: &[&str] = &["sos_commands/…", "systeminfo/…"];
 
 /// Returns the root folder of the single-host report that contains a file, if the path shows it: empty, or with a trailing slash.
-pub fn report_of(path: &str) -> Option<&str> {
-    REPORTS.iter().find_map(|shape| path.get(..fit(shape, path)?.at))
+pub fn host_report_root(path: &str) -> Option<&str> {
+    REPORTS.iter().find_map(|shape| path.get(..match_path(shape, path)?.at))
 }
 
 /// Whether a file of a single-host report contains only the hostname.
-pub fn is_hostname(path: &str) -> bool {
+pub fn is_hostname_file(path: &str) -> bool {
     ["sos_commands/host/hostname", "sos_commands/general/hostname", "systeminfo/hostname", "hostname"]
         .iter()
-        .any(|shape| fit(shape, path).is_some())
+        .any(|shape| match_path(shape, path).is_some())
 }
 
 /// Extracts the host from a sosreport's folder name: `sosreport-HOST-2026-11-26-abcdefg/`, `sosreport-HOST-CASE-2026-…`.
@@ -192,7 +213,7 @@ mod tests {
     use super::*;
 
     fn layout(paths: &[&str]) -> Option<&'static str> {
-        form_of(paths.iter().copied()).map(|form| form.layout.as_str())
+        detect_format(paths.iter().copied()).map(|form| form.layout.as_str())
     }
 
     #[test]
@@ -218,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_of_a_node_is_known_by_its_way_in_its_own_form_alone() {
+    fn a_node_archive_is_recognized_only_in_its_own_format() {
         let node = |layout, way| node_of_archive(layout, way);
         assert_eq!(node(Layout::RancherBundle, "nodes/cp-1.zip"), Some("cp-1"));
         assert_eq!(node(Layout::RancherBundle, "nodes/cp-1.zip/scc/scc_supportconfig_cp-1-x7Kp2a.txz"), Some("cp-1"));
@@ -228,9 +249,9 @@ mod tests {
     }
 
     #[test]
-    fn a_writer_s_version_is_told_in_its_own_file() {
+    fn the_collector_version_is_read_from_its_version_file() {
         let version = |form: &str, path, line| {
-            FORMS.iter().find(|f| f.layout.as_str() == form).and_then(|form| form.version_in(path, line))
+            BUNDLE_FORMATS.iter().find(|f| f.layout.as_str() == form).and_then(|form| form.version_in(path, line))
         };
         assert_eq!(version("must-gather", "q/version", "4.16.3-202406"), Some("4.16.3-202406"));
         assert_eq!(version("must-gather", "q/version", "openshift/must-gather"), None);
@@ -241,9 +262,9 @@ mod tests {
 
     #[test]
     fn a_report_of_one_host_is_known_by_its_folder_and_its_name_has_the_host() {
-        assert_eq!(report_of("2/sosreport-a-2026-11-26-x/sos_commands/etcd/ls"), Some("2/sosreport-a-2026-11-26-x/"));
-        assert_eq!(report_of("sos_commands/etcd/ls"), Some(""));
-        assert_eq!(report_of("etcd/my-sos_commands/x"), None);
+        assert_eq!(host_report_root("2/sosreport-a-2026-11-26-x/sos_commands/etcd/ls"), Some("2/sosreport-a-2026-11-26-x/"));
+        assert_eq!(host_report_root("sos_commands/etcd/ls"), Some(""));
+        assert_eq!(host_report_root("etcd/my-sos_commands/x"), None);
         for (folder, host) in [
             ("sosreport-db-1-2026-11-26-abcdefg/", Some("db-1")),
             ("2/sosreport-db-1-03412345-2026-11-26-abcdefg/", Some("db-1")),

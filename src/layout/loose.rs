@@ -16,7 +16,7 @@ pub fn node_of(path: &str) -> Option<&str> {
 
 /// Returns the member or host that a file belongs to, if its path contains exactly one of the known names: `etcd-b.log`, `日志/10.0.0.2 (1).txt`.
 pub fn named_in<'n>(path: &str, names: impl IntoIterator<Item = &'n str>) -> Option<&'n str> {
-    let found: Vec<(&str, Vec<Range<usize>>)> = names.into_iter().map(|name| (name, places(path, name))).collect();
+    let found: Vec<(&str, Vec<Range<usize>>)> = names.into_iter().map(|name| (name, whole_word_matches(path, name))).collect();
     // Ignore a match inside the match of a longer name, such as `etcd` in `etcd-b.log`.
     let within = |place: &Range<usize>| {
         let longer = found.iter().flat_map(|(_, places)| places).filter(|other| other.len() > place.len());
@@ -27,14 +27,14 @@ pub fn named_in<'n>(path: &str, names: impl IntoIterator<Item = &'n str>) -> Opt
 }
 
 /// Returns the ranges in which a name occurs in a path as a whole word: `etcd-1` does not match `etcd-10.log`.
-fn places(path: &str, name: &str) -> Vec<Range<usize>> {
+fn whole_word_matches(path: &str, name: &str) -> Vec<Range<usize>> {
     let is_edge = |c: Option<char>| !c.is_some_and(|c| c.is_ascii_alphanumeric());
-    let stands = |at: usize| {
+    let is_whole_word = |at: usize| {
         let (before, behind) = (path.get(..at), path.get(at + name.len()..));
         is_edge(before.and_then(|text| text.chars().next_back())) && is_edge(behind.and_then(|text| text.chars().next()))
     };
     let all = path.match_indices(name).map(|(at, _)| at);
-    if name.len() < 2 { Vec::new() } else { all.filter(|at| stands(*at)).map(|at| at..at + name.len()).collect() }
+    if name.len() < 2 { Vec::new() } else { all.filter(|at| is_whole_word(*at)).map(|at| at..at + name.len()).collect() }
 }
 
 #[cfg(test)]
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_known_name_in_a_path_says_whose_file_it_is_and_two_names_say_nothing() {
+    fn one_known_name_in_a_path_identifies_the_node_and_two_do_not() {
         let names = ["etcd", "etcd-1", "etcd-10", "10.0.0.2", "m"];
         let named = |path| named_in(path, names);
         assert_eq!(named("logs/etcd-1.log"), Some("etcd-1"));

@@ -4,21 +4,21 @@ use std::sync::LazyLock;
 
 use memchr::memmem::{self, Finder};
 
-use crate::bundle::Held;
+use crate::bundle::OwnedLine;
 
 /// Minimum number of run-together records needed to split a passage.
-const FEWEST: usize = 2;
+const MIN_GLUED_RECORDS: usize = 2;
 
 /// Maximum number of lines and of bytes in one passage.
-const MOST_LINES: usize = 2_000;
-const MOST_BYTES: usize = 512 * 1024;
+const MAX_PASSAGE_LINES: usize = 2_000;
+const MAX_PASSAGE_BYTES: usize = 512 * 1024;
 
 /// The results that `etcdctl endpoint health` prints after an endpoint.
-const VERDICTS: &[&str] = &[" is healthy: ", " is unhealthy: "];
+const HEALTH_RESULTS: &[&str] = &[" is healthy: ", " is unhealthy: "];
 
 /// Splits health check results that ran together, before each endpoint.
-pub(super) fn answers(text: &str) -> Option<Vec<&str>> {
-    let mut ends: Vec<usize> = VERDICTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
+pub(super) fn split_health_results(text: &str) -> Option<Vec<&str>> {
+    let mut ends: Vec<usize> = HEALTH_RESULTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
     ends.sort_unstable();
     let start = |end: &usize| text.get(..*end).and_then(|before| before.rfind(' ')).map(|blank| blank + 1);
     // Any text before the first result stays with it.
@@ -33,20 +33,20 @@ pub(super) fn answers(text: &str) -> Option<Vec<&str>> {
 }
 
 /// Whether a record begins in the middle of a line, directly after the previous one.
-pub(super) fn is_found_in(text: &str) -> bool {
-    unsorted_beginnings(text).any(|at| is_behind_another(text, at))
+pub(super) fn has_glued_records(text: &str) -> bool {
+    unsorted_beginnings(text).any(|at| follows_another_record(text, at))
 }
 
 /// Splits passages of run-together records at the start of each record. Other passages are unchanged.
-pub(super) fn cut(lines: Vec<Held>) -> Vec<Held> {
+pub(super) fn split_glued_records(lines: Vec<OwnedLine>) -> Vec<OwnedLine> {
     let mut out = Vec::with_capacity(lines.len());
-    let mut passage: Vec<Held> = Vec::new();
+    let mut passage: Vec<OwnedLine> = Vec::new();
     for line in lines {
         let is_blank = line.text().trim().is_empty();
         if !is_blank {
             passage.push(line.clone());
         }
-        if is_blank || passage.len() >= MOST_LINES {
+        if is_blank || passage.len() >= MAX_PASSAGE_LINES {
             out.extend(records(std::mem::take(&mut passage)));
         }
         if is_blank {
@@ -58,7 +58,7 @@ pub(super) fn cut(lines: Vec<Held>) -> Vec<Held> {
 }
 
 /// Returns the records of a passage, each citing the lines from its start to its end.
-fn records(passage: Vec<Held>) -> Vec<Held> {
+fn records(passage: Vec<OwnedLine>) -> Vec<OwnedLine> {
     let mut text = String::new();
     let mut starts: Vec<usize> = Vec::with_capacity(passage.len());
     for line in &passage {
@@ -68,8 +68,8 @@ fn records(passage: Vec<Held>) -> Vec<Held> {
         starts.push(text.len());
         text.push_str(line.text().trim());
     }
-    let glued = beginnings(&text).filter(|at| is_behind_another(&text, *at)).count();
-    if glued < FEWEST || text.len() > MOST_BYTES {
+    let glued = beginnings(&text).filter(|at| follows_another_record(&text, *at)).count();
+    if glued < MIN_GLUED_RECORDS || text.len() > MAX_PASSAGE_BYTES {
         return passage;
     }
     let cuts: Vec<usize> = std::iter::once(0).chain(beginnings(&text).filter(|at| *at > 0)).collect();
@@ -115,13 +115,13 @@ fn stamp_before(text: &str, bar: usize) -> Option<usize> {
 const DATE: &str = "0000-00-00 00:00:00";
 
 /// Maximum length of an ANSI colour sequence, in bytes.
-const LONGEST_COLOUR: usize = 12;
+const MAX_COLOUR_SEQUENCE_LEN: usize = 12;
 
 /// Whether a record's start directly follows the end of another record, rather than a space, a bar or a quote as in Docker's JSON.
-fn is_behind_another(text: &str, at: usize) -> bool {
+fn follows_another_record(text: &str, at: usize) -> bool {
     let before = text.get(..at).unwrap_or_default();
     // The end of a terminal's colour: `ESC [ 0 m`.
-    let is_colour = before.ends_with('m') && before.rfind('\u{1b}').is_some_and(|escape| at - escape <= LONGEST_COLOUR);
+    let is_colour = before.ends_with('m') && before.rfind('\u{1b}').is_some_and(|escape| at - escape <= MAX_COLOUR_SEQUENCE_LEN);
     !is_colour && before.chars().next_back().is_some_and(|c| c.is_alphanumeric() || matches!(c, ')' | ']' | '}' | '.' | '!'))
 }
 
@@ -132,12 +132,12 @@ mod tests {
 
     fn cut_up(text: &str) -> Vec<String> {
         let source = Source::new("mail.txt");
-        let held = text.lines().zip(1..).map(|(line, number)| source.line(number, line).hold()).collect();
-        let say = |line: &Held| {
+        let held = text.lines().zip(1..).map(|(line, number)| source.line(number, line).to_owned_line()).collect();
+        let say = |line: &OwnedLine| {
             let place = line.line().quote();
             format!("{}-{} {}", place.citation().line(), place.citation().end_line(), line.text())
         };
-        cut(held).iter().map(say).collect()
+        split_glued_records(held).iter().map(say).collect()
     }
 
     #[test]
@@ -159,12 +159,12 @@ mod tests {
     }
 
     #[test]
-    fn answers_on_one_line_are_told_apart() {
+    fn health_results_on_one_line_are_split() {
         let text = "http://a:1 is healthy: took = 4ms http://b:1 is unhealthy: failed to commit Error: unhealthy cluster";
         let apart = ["http://a:1 is healthy: took = 4ms", "http://b:1 is unhealthy: failed to commit Error: unhealthy cluster"];
-        assert_eq!(answers(text).unwrap(), apart);
-        assert!(answers("http://a:1 is healthy: took = 4ms").is_none());
-        assert!(answers("one is healthy: it answers, and the other is unhealthy: it does not").is_none());
+        assert_eq!(split_health_results(text).unwrap(), apart);
+        assert!(split_health_results("http://a:1 is healthy: took = 4ms").is_none());
+        assert!(split_health_results("one is healthy: it answers, and the other is unhealthy: it does not").is_none());
     }
 
     #[test]
@@ -176,7 +176,7 @@ mod tests {
             "> {\"level\":\"warn\"}\n> {\"level\":\"warn\"}",
             "{\"log\":\"2018-12-08 06:57:11.726065 W | a: b\\n\"}\n{\"log\":\"2018-12-08 06:57:11.726066 W | a: c\\n\"}",
         ] {
-            assert!(!is_found_in(text), "{text}");
+            assert!(!has_glued_records(text), "{text}");
             assert_eq!(cut_up(text).len(), text.lines().count(), "{text}");
         }
     }

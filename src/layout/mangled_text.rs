@@ -7,17 +7,26 @@ use memchr::{memchr, memchr3};
 use crate::line::date_prefix::is_dated;
 
 /// The repairs, in order. Each returns the repaired line, or `None` if it does not apply.
-const LAYERS: &[fn(&str) -> Option<String>] =
-    &[colours, unseen, entities, full_width, quotation_marks, apostrophes, escapes, dashes, columns];
+const REPAIRS: &[fn(&str) -> Option<String>] = &[
+    strip_colours,
+    replace_invisible_chars,
+    decode_entities,
+    narrow_full_width_chars,
+    straighten_quotes,
+    straighten_apostrophes,
+    unescape_quotes,
+    restore_hyphens,
+    join_journal_columns,
+];
 
 /// Returns the line with its original characters restored. Ambiguous cases are left unchanged.
-pub(super) fn plain(text: &str) -> Cow<'_, str> {
+pub(super) fn unmangle(text: &str) -> Cow<'_, str> {
     let mut plain = Cow::Borrowed(text);
     // Fast path for most lines, to which no repair applies.
     if text.is_ascii() && memchr3(b'&', b'\x1b', b'\\', text.as_bytes()).is_none() && end_of_unit(text).is_none() {
         return plain;
     }
-    for layer in LAYERS {
+    for layer in REPAIRS {
         if let Some(changed) = layer(&plain) {
             plain = Cow::Owned(changed);
         }
@@ -26,7 +35,7 @@ pub(super) fn plain(text: &str) -> Cow<'_, str> {
 }
 
 /// Extracts the log record from a quoted CSV row, such as `"a","{""level"":""warn""}"`. Without doubled quotes, takes the longest field if it is a sentence.
-pub(super) fn out_of_table(text: &str) -> Option<String> {
+pub(super) fn record_from_csv_row(text: &str) -> Option<String> {
     let row = text.trim().strip_prefix('"')?.strip_suffix('"')?;
     // A header row with one column per metric series: all of its fields matter.
     if row.starts_with("Time\",\"") {
@@ -69,7 +78,7 @@ pub(super) fn cut_at_tags(text: &str) -> Option<Vec<&str>> {
 }
 
 /// Removes ANSI colour and erase sequences (`ESC [ … m`, `K`), which are common in recorded sessions.
-fn colours(text: &str) -> Option<String> {
+fn strip_colours(text: &str) -> Option<String> {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, tail)) = rest.split_once("\u{1b}[") {
@@ -88,14 +97,14 @@ fn colours(text: &str) -> Option<String> {
 }
 
 /// Unescapes JSON or a log line that was copied out of a string, if every quote is escaped: `{\"level\":\"warn\"}`.
-fn escapes(text: &str) -> Option<String> {
+fn unescape_quotes(text: &str) -> Option<String> {
     let is_escaped =
         (text.contains("{\\\"") || (text.contains("\\\"") && is_log(text))) && !text.replace("\\\"", "").contains('"');
     is_escaped.then(|| text.replace("\\\\", "\u{0}").replace("\\\"", "\"").replace('\u{0}', "\\"))
 }
 
 /// Replaces non-breaking spaces and removes zero-width characters.
-fn unseen(text: &str) -> Option<String> {
+fn replace_invisible_chars(text: &str) -> Option<String> {
     let swap = |c: char| match c {
         '\u{a0}' | '\u{202f}' | '\u{2007}' | '\u{3000}' => Some(" "),
         '\u{200b}' | '\u{200c}' | '\u{200d}' | '\u{2060}' | '\u{feff}' | '\u{ad}' => Some(""),
@@ -130,9 +139,9 @@ const ENTITIES: &[(&str, char)] = &[
 ];
 
 /// Decodes HTML entities, unless the line also has raw `<`, `>` or `"`: an escaper would have replaced all of them.
-fn entities(text: &str) -> Option<String> {
-    let has_signs = text.trim_start_matches(['>', ' ']).contains(['<', '>', '"']);
-    if has_signs || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name)) {
+fn decode_entities(text: &str) -> Option<String> {
+    let has_raw_chars = text.trim_start_matches(['>', ' ']).contains(['<', '>', '"']);
+    if has_raw_chars || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name)) {
         return None;
     }
     let once = decode(text);
@@ -162,17 +171,17 @@ fn decode(text: &str) -> String {
 }
 
 /// Converts full-width characters next to Latin text to ASCII. Between ideographs, they are ordinary punctuation and are kept.
-fn full_width(text: &str) -> Option<String> {
+fn narrow_full_width_chars(text: &str) -> Option<String> {
     let is_wide = |c: char| ('\u{ff01}'..='\u{ff5e}').contains(&c);
     if text.is_ascii() || !text.contains(is_wide) {
         return None;
     }
-    let signs: Vec<char> = text.chars().collect();
+    let chars: Vec<char> = text.chars().collect();
     let mut out = String::with_capacity(text.len());
     let mut changed = false;
     let mut before = ' ';
-    for (at, c) in signs.iter().enumerate() {
-        let after = signs.get(at + 1).copied().unwrap_or(' ');
+    for (at, c) in chars.iter().enumerate() {
+        let after = chars.get(at + 1).copied().unwrap_or(' ');
         let is_latin = |c: char| c.is_ascii_graphic() || is_wide(c);
         let narrow = u32::from(*c).checked_sub(0xfee0).and_then(char::from_u32);
         match narrow.filter(|_| is_wide(*c) && (is_latin(before) || is_latin(after))) {
@@ -195,33 +204,33 @@ fn full_width(text: &str) -> Option<String> {
 }
 
 /// Contexts in which a typographic quote must have been a plain one: JSON, metric labels and flags.
-const QUOTED: &[&str] = &["{“", "{”", "=“", "=”", "”:", "“:", "”}", "”,", "[“", "[”"];
+const CURLY_QUOTE_CONTEXTS: &[&str] = &["{“", "{”", "=“", "=”", "”:", "“:", "”}", "”,", "[“", "[”"];
 
 /// Substrings of etcd's plain-text log lines: a level, or the journal's tag.
-const OF_LOG: &[&str] = &[" I | ", " N | ", " W | ", " E | ", " C | ", " etcd["];
+const LOG_MARKERS: &[&str] = &[" I | ", " N | ", " W | ", " E | ", " C | ", " etcd["];
 
 fn is_log(text: &str) -> bool {
-    OF_LOG.iter().any(|sign| text.contains(sign))
+    LOG_MARKERS.iter().any(|sign| text.contains(sign))
 }
 
 /// Replaces typographic double quotes if the line has no plain ones. coreutils really prints `‘file’`, so that is kept.
-fn quotation_marks(text: &str) -> Option<String> {
+fn straighten_quotes(text: &str) -> Option<String> {
     let is_curly = |c| matches!(c, '“' | '”' | '„' | '‟');
     let is_sure = !text.is_ascii()
         && !text.contains('"')
-        && (QUOTED.iter().any(|pair| text.contains(pair)) || (text.contains(is_curly) && is_log(text)));
+        && (CURLY_QUOTE_CONTEXTS.iter().any(|pair| text.contains(pair)) || (text.contains(is_curly) && is_log(text)));
     is_sure.then(|| text.replace(is_curly, "\""))
 }
 
 /// Replaces typographic apostrophes in a log line: `the pipeline’s buffer is full`.
-fn apostrophes(text: &str) -> Option<String> {
+fn straighten_apostrophes(text: &str) -> Option<String> {
     let is_curly = |c| matches!(c, '‘' | '’');
     (!text.is_ascii() && text.contains(is_curly) && (is_log(text) || text.starts_with("{\"")))
         .then(|| text.replace(is_curly, "'"))
 }
 
 /// Restores a journal line that was copied from a table: `Jul 23 11:26:15⇥db-1⇥etcd[181]⇥…`, or with spaces instead of tabs.
-fn columns(text: &str) -> Option<String> {
+fn join_journal_columns(text: &str) -> Option<String> {
     let (before, message) = text.split_at_checked(end_of_unit(text)?)?;
     Some(format!("{}: {}", before.split_whitespace().collect::<Vec<_>>().join(" "), message.trim_start()))
 }
@@ -237,7 +246,7 @@ fn end_of_unit(text: &str) -> Option<usize> {
 }
 
 /// Restores the hyphens before a flag that a word processor turned into dashes.
-fn dashes(text: &str) -> Option<String> {
+fn restore_hyphens(text: &str) -> Option<String> {
     let is_dash = |c: char| matches!(c, '–' | '—' | '−');
     if text.is_ascii() || !text.contains(is_dash) || !["ctl ", "curl ", "etcd "].iter().any(|program| text.contains(program)) {
         return None;
@@ -266,7 +275,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn disguises_are_taken_off() {
+    fn mangled_characters_are_restored() {
         for (disguised, expected) in [
             ("member\u{a0}1 is\u{3000}hea\u{200b}lt\u{ad}hy\u{feff}", "member 1 is healthy"),
             ("{&quot;level&quot;:&quot;warn&quot;,&#39;&lt;&amp;&gt;", "{\"level\":\"warn\",'<&>"),
@@ -285,12 +294,12 @@ mod tests {
             ("2018-12-08 06:57:11.7 W | a: the pipeline’s buffer", "2018-12-08 06:57:11.7 W | a: the pipeline's buffer"),
             ("$ etcdctl —endpoints=a –w json ––cluster", "$ etcdctl --endpoints=a -w json --cluster"),
         ] {
-            assert_eq!(plain(disguised), expected);
+            assert_eq!(unmangle(disguised), expected);
         }
     }
 
     #[test]
-    fn what_is_no_disguise_stays_untouched() {
+    fn unmangled_text_is_unchanged() {
         for text in [
             "ls: cannot access ‘/var/lib/etcd’: No such file or directory",
             r#"{"level":"warn","msg":"get &lt;a&gt; “b” http://x/?a=1&b=2"}"#,
@@ -306,25 +315,31 @@ mod tests {
             "\u{1b}[2Jcleared",
             "2020-04-07 00:04:00.932220 I | embed: rejected connection from \"10.0.0.1:1\" (error \"EOF\")",
         ] {
-            assert!(matches!(plain(text), Cow::Borrowed(_)), "{text} became {}", plain(text));
+            assert!(matches!(unmangle(text), Cow::Borrowed(_)), "{text} became {}", unmangle(text));
         }
     }
 
     #[test]
     fn a_row_of_a_table_gives_its_record() {
-        assert_eq!(out_of_table(r#""a journal: W | b: ""c"" with ""d""""#).as_deref(), Some(r#"a journal: W | b: "c" with "d""#));
-        assert_eq!(out_of_table(r#""1","{""level"":""warn""}""#).as_deref(), Some(r#"{"level":"warn"}"#));
+        assert_eq!(
+            record_from_csv_row(r#""a journal: W | b: ""c"" with ""d""""#).as_deref(),
+            Some(r#"a journal: W | b: "c" with "d""#)
+        );
+        assert_eq!(record_from_csv_row(r#""1","{""level"":""warn""}""#).as_deref(), Some(r#"{"level":"warn"}"#));
         let row = r#""2026-11-26T02:31:37Z","db-1","Nov 26 02:31:37 db-1 etcd[53]: peer 1d88db970d2006ec became active""#;
-        assert_eq!(out_of_table(row).as_deref(), Some("Nov 26 02:31:37 db-1 etcd[53]: peer 1d88db970d2006ec became active"));
+        assert_eq!(
+            record_from_csv_row(row).as_deref(),
+            Some("Nov 26 02:31:37 db-1 etcd[53]: peer 1d88db970d2006ec became active")
+        );
         for text in
             [r#""a": """#, r#""a""#, r#"a ""b"""#, r#"{"a":""}"#, r#""a one","b two""#, r#""level":"warn","msg":"a b c d e""#]
         {
-            assert_eq!(out_of_table(text), None, "{text}");
+            assert_eq!(record_from_csv_row(text), None, "{text}");
         }
     }
 
     #[test]
-    fn tags_end_lines_and_other_signs_do_not() {
+    fn tags_split_lines_and_other_angle_brackets_do_not() {
         assert_eq!(cut_at_tags("<pre>a<br>b<BR />c < d</pre>"), Some(vec!["a", "b", "c < d"]));
         assert_eq!(cut_at_tags("peer <nil> a<b"), None);
     }

@@ -2,7 +2,7 @@
 
 use super::{
     opening::is_opening,
-    prompt::{is_known, prompt},
+    prompt::{prompt, runs_known_program},
 };
 
 /// Whether a line is quoted: `> text`, `>> text`, `>`.
@@ -25,7 +25,7 @@ pub(super) fn without_quote_mark<'a>(texts: &[&'a str], at: usize) -> Option<&'a
     }
     // A block of commands without output would look like a quotation, but is rare. Only an isolated `>` counts as a prompt.
     let is_alone = !is_quoted_at(at + 1) && !is_quoted(before);
-    if is_alone && is_known(text) || is_request(text, before) {
+    if is_alone && runs_known_program(text) || is_request(text, before) {
         return None;
     }
     // After a backslash, the remaining `>` is the shell's continuation prompt.
@@ -46,16 +46,16 @@ fn is_request(text: &str, before: &str) -> bool {
 }
 
 /// Minimum number of lines needed to recognize file name prefixes.
-const FEWEST_NAMED: usize = 4;
+const MIN_PREFIXED_LINES: usize = 4;
 
 /// Extensions of files that people commonly grep. Other words before a colon are not taken as file names.
-const FILES: [&str; 9] = [".txt", ".log", ".json", ".out", ".err", ".yaml", ".yml", ".md", ".tsv"];
+const FILE_EXTENSIONS: [&str; 9] = [".txt", ".log", ".json", ".out", ".err", ".yaml", ".yml", ".md", ".tsv"];
 
 /// Splits the output of `grep -r "" .`, such as `df.txt:Filesystem …`, into pairs of file and line.
-pub(super) fn of_files<'a>(texts: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>> {
+pub(super) fn split_file_prefixes<'a>(texts: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>> {
     let named = |text: &&'a str| {
         let (path, line) = text.split_once(':')?;
-        (FILES.iter().any(|end| path.ends_with(end)) && !path.contains(char::is_whitespace)).then_some((path, line))
+        (FILE_EXTENSIONS.iter().any(|end| path.ends_with(end)) && !path.contains(char::is_whitespace)).then_some((path, line))
     };
     let lines: Vec<_> = texts.iter().map(named).collect::<Option<_>>()?;
     let is_of_several = lines.first()?.0 != lines.last()?.0;
@@ -63,17 +63,17 @@ pub(super) fn of_files<'a>(texts: &[&'a str]) -> Option<Vec<(&'a str, &'a str)>>
     let number = |line: &'a str| line.split_once(':').filter(|(number, _)| number.parse::<u64>().is_ok()).map(|(_, line)| line);
     let is_numbered = lines.iter().all(|(_, line)| number(line).is_some());
     let bare = |(path, line): (&'a str, &'a str)| (path, number(line).filter(|_| is_numbered).unwrap_or(line));
-    (lines.len() >= FEWEST_NAMED && is_of_several).then(|| lines.into_iter().map(bare).collect())
+    (lines.len() >= MIN_PREFIXED_LINES && is_of_several).then(|| lines.into_iter().map(bare).collect())
 }
 
 /// Minimum number of consecutively numbered lines needed to recognize line numbers.
-const FEWEST_NUMBERED: usize = 3;
+const MIN_NUMBERED_LINES: usize = 3;
 
 /// The separators between a line number and the line.
-const BEHIND_NUMBERS: &[&str] = &[": ", "\t", " | ", "| ", " │ ", "│ ", ":\t", "  "];
+const NUMBER_SEPARATORS: &[&str] = &[": ", "\t", " | ", "| ", " │ ", "│ ", ":\t", "  "];
 
 /// Returns the index and unnumbered text of each line in a run of consecutively numbered lines.
-pub(super) fn numbered<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
+pub(super) fn strip_line_numbers<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
     let mut out = Vec::new();
     let mut run: Vec<(usize, &'a str)> = Vec::new();
     let mut last: Option<(u64, &str)> = None;
@@ -86,13 +86,13 @@ pub(super) fn numbered<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
                 number_of(text, sign).filter(|(next, _)| *next == number + 1).map(|(next, rest)| (next, sign, rest))
             })
             .or_else(|| {
-                let signs = if may_be_numbered(text) { BEHIND_NUMBERS } else { &[] };
+                let signs = if may_be_numbered(text) { NUMBER_SEPARATORS } else { &[] };
                 signs.iter().find_map(|sign| number_of(text, sign).map(|(number, rest)| (number, *sign, rest)))
             });
         let goes_on =
             matches!((last, found), (Some((number, sign)), Some((next, same, _))) if next == number + 1 && same == sign);
         if !goes_on {
-            out.extend(if run.len() >= FEWEST_NUMBERED { std::mem::take(&mut run) } else { Vec::new() });
+            out.extend(if run.len() >= MIN_NUMBERED_LINES { std::mem::take(&mut run) } else { Vec::new() });
             run.clear();
         }
         last = found.map(|(number, sign, rest)| {
@@ -100,7 +100,7 @@ pub(super) fn numbered<'a>(texts: &[&'a str]) -> Vec<(usize, &'a str)> {
             (number, sign)
         });
     }
-    if run.len() >= FEWEST_NUMBERED {
+    if run.len() >= MIN_NUMBERED_LINES {
         out.extend(run);
     }
     out
@@ -112,7 +112,7 @@ fn may_be_numbered(text: &str) -> bool {
     text.trim_start_matches(|c: char| c.is_ascii_digit()).starts_with([':', '\t', ' ', '|', '│'])
 }
 
-fn number_of<'a>(text: &'a str, sign: &str) -> Option<(u64, &'a str)> {
+fn number_of<'a>(text: &'a str, separator: &str) -> Option<(u64, &'a str)> {
     let text = text.trim_start();
     let end = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let (digits, behind) = text.split_at(end);
@@ -120,7 +120,7 @@ fn number_of<'a>(text: &'a str, sign: &str) -> Option<(u64, &'a str)> {
         return None;
     }
     // An empty line with trimmed trailing whitespace has only its number left.
-    let rest = behind.strip_prefix(sign).or_else(|| (behind == sign.trim_end() && !behind.is_empty()).then_some(""))?;
+    let rest = behind.strip_prefix(separator).or_else(|| (behind == separator.trim_end() && !behind.is_empty()).then_some(""))?;
     Some((digits.parse().ok()?, rest))
 }
 
@@ -141,10 +141,10 @@ pub(super) fn without_list_mark(text: &str) -> Option<&str> {
 }
 
 /// Returns the text between a pair of markup delimiters. The closing one may be missing, because the markup can span several lines.
-fn between<'a>(text: &'a str, sign: &str) -> Option<&'a str> {
-    let rest = text.strip_prefix(sign)?;
-    let inner = rest.strip_suffix(sign).unwrap_or(rest);
-    (!inner.contains(sign)).then_some(inner)
+fn between<'a>(text: &'a str, delimiter: &str) -> Option<&'a str> {
+    let rest = text.strip_prefix(delimiter)?;
+    let inner = rest.strip_suffix(delimiter).unwrap_or(rest);
+    (!inner.contains(delimiter)).then_some(inner)
 }
 
 #[cfg(test)]
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn quotation_marks_come_off_and_a_shells_and_curls_stay() {
+    fn quote_marks_are_removed_but_shell_and_curl_markers_stay() {
         assert_eq!(unmarked("> a\n>> b\n> > c\n>\nd"), ["a", "b", "c", "", "d"]);
         assert_eq!(unmarked("> etcdctl version\n3.5"), ["> etcdctl version", "3.5"]);
         assert_eq!(unmarked("$ etcdctl \\\n> version"), ["$ etcdctl \\", "> version"]);
@@ -170,7 +170,7 @@ mod tests {
     #[test]
     fn numbers_come_off_only_where_they_count_up() {
         let of = |text: &'static str| {
-            numbered(&text.lines().collect::<Vec<_>>()).into_iter().map(|(_, rest)| rest).collect::<Vec<_>>()
+            strip_line_numbers(&text.lines().collect::<Vec<_>>()).into_iter().map(|(_, rest)| rest).collect::<Vec<_>>()
         };
         assert_eq!(of("9: a\n10: b\n11:\n12: c"), ["a", "b", "", "c"]);
         assert_eq!(of("     1\ta\n     2\t  b\n     3\tc"), ["a", "  b", "c"]);
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn points_of_a_list_hold_evidence_or_stay() {
+    fn list_markers_are_removed_only_from_evidence() {
         assert_eq!(without_list_mark("- [root@h ~]# df"), Some("[root@h ~]# df"));
         assert_eq!(without_list_mark("2. `{\"level\":\"warn\"}`"), Some("{\"level\":\"warn\"}"));
         assert_eq!(without_list_mark("**panic: page 7 already freed**"), Some("panic: page 7 already freed"));

@@ -23,15 +23,16 @@ mod unrelated;
 mod wrapped;
 
 pub use foreign::{
-    FORMS, Form, Lack, form_of, host_of_report, is_hostname, kubespray_asked, node_of_archive, report_of, tells_of_writer,
+    BUNDLE_FORMATS, BundleFormat, MissingEvidence, detect_format, host_of_report, host_report_root, is_hostname_file,
+    is_version_file, kubespray_host, node_of_archive,
 };
 pub use loose::{named_in, node_of};
 pub use native::{folder_of, is_collected, is_manifest};
-pub use paste::{FIRST_PART, Piece, has_no_header, looks_pasted, mend};
+pub use paste::{PASTE_PROBE_BYTES, Piece, has_no_chat_header, looks_pasted, repair_paste};
 pub use pods::{container_of, is_previous, node_by_pod};
 pub use prompt::Prompt;
-pub use transcript::{Part, Transcript};
-pub use unrelated::{is_of_others, is_of_packages};
+pub use transcript::{LineRole, Transcript};
+pub use unrelated::{is_package_log, is_unrelated_component};
 
 /// The layout of an input, as reported in `input.layout`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,8 +67,8 @@ pub enum Layout {
 
 impl Layout {
     /// Determines the layout from whether the input has an etcd-triage manifest, the format detected from its paths, whether it is a single file or standard input, and its number of prompts.
-    pub fn of(is_bundle: bool, form: Option<Self>, lone: bool, prompts: usize) -> Self {
-        match (lone, prompts) {
+    pub fn detect(is_bundle: bool, form: Option<Self>, is_single_file: bool, prompts: usize) -> Self {
+        match (is_single_file, prompts) {
             _ if is_bundle => Self::Bundle,
             (false, _) if form.is_some() => form.unwrap_or(Self::Loose),
             // The only third-party format that is a single file.
@@ -79,7 +80,7 @@ impl Layout {
     }
 
     /// Whether a person selected the evidence by hand. For a collector's output, it is known which evidence is missing.
-    pub fn is_chosen(self) -> bool {
+    pub fn is_hand_picked(self) -> bool {
         matches!(self, Self::Loose | Self::Terminal | Self::Text)
     }
 

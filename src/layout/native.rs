@@ -23,7 +23,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_collection_wrote_lies_deeper_than_what_somebody_put_there() {
+    fn collected_files_are_nested_deeper_than_hand_placed_ones() {
         assert!(is_collected("etcd-triage_a/nodes/a/etcdctl/version.txt") && is_collected("nodes/a/journal/etcd.log"));
         assert!(!is_collected("nodes/a/etcd.log") && !is_collected("my-nodes/a/b/c.log") && !is_collected("etcd.log"));
     }

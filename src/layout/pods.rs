@@ -1,10 +1,10 @@
 //! Finds a file's node from the paths that Kubernetes and its collectors use for nodes and pods, and recognizes logs of a container's previous run.
 
-use super::shape::fit;
+use super::shape::match_path;
 use crate::address::is_loopback;
 
 /// Path patterns of etcd's pods and of per-node files, grouped by the tool that writes them.
-const WHOSE: &[&str] = &[
+const NODE_PATTERNS: &[&str] = &[
     // must-gather: `namespaces/NS/pods/POD/CONTAINER/CONTAINER/logs/current.log`
     "namespaces/{space}/pods/{pod}/etcd/…",
     // kubectl cluster-info dump
@@ -44,8 +44,8 @@ const BUNDLE_KIT_PREVIOUS: &str = "logs/{space}/{pod}/etcd.log.1";
 
 /// Returns the node that a file belongs to, based on its path.
 pub fn node_by_pod(path: &str) -> Option<&str> {
-    let node = WHOSE.iter().find_map(|shape| {
-        let fit = fit(shape, path)?;
+    let node = NODE_PATTERNS.iter().find_map(|shape| {
+        let fit = match_path(shape, path)?;
         fit.node.or_else(|| node_of_pod(fit.space?, fit.pod?))
     });
     // A loopback address does not name a node: the file belongs to the node that made the request.
@@ -53,25 +53,25 @@ pub fn node_by_pod(path: &str) -> Option<&str> {
 }
 
 /// Returns the node of etcd's static pod, which the kubelet names `etcd-NODE`. An etcd pod in another namespace is identified by its own name.
-pub(super) fn node_of_pod<'a>(space: &str, pod: &'a str) -> Option<&'a str> {
+pub(super) fn node_of_pod<'a>(namespace: &str, pod: &'a str) -> Option<&'a str> {
     let node = pod.strip_prefix("etcd-");
-    match space {
+    match namespace {
         "kube-system" | "openshift-etcd" => node,
         _ => Some(pod).filter(|pod| pod.contains("etcd")),
     }
 }
 
 /// Extensions of compressed files, which are ignored when classifying a file.
-const PACKED: &[&str] = &[".gz", ".xz", ".zst", ".bz2"];
+const COMPRESSED_EXTENSIONS: &[&str] = &[".gz", ".xz", ".zst", ".bz2"];
 
 /// Whether a log is from a container's previous run: `previous.log`, `etcd-previous.log`, `etcd_previous.log`, `etcd-0.previous.log` or `logs-previous/…`, possibly compressed or rotated, or `etcd.log.1` in support-bundle-kit.
 pub fn is_previous(path: &str) -> bool {
-    if fit(BUNDLE_KIT_PREVIOUS, path).is_some() {
+    if match_path(BUNDLE_KIT_PREVIOUS, path).is_some() {
         return true;
     }
     let mut parts = path.rsplit('/');
     let Some(mut name) = parts.next() else { return false };
-    while let Some(shorter) = PACKED.iter().find_map(|ending| name.strip_suffix(ending)) {
+    while let Some(shorter) = COMPRESSED_EXTENSIONS.iter().find_map(|ending| name.strip_suffix(ending)) {
         name = shorter;
     }
     let is_word = |part: &str| part == "previous";
@@ -81,10 +81,10 @@ pub fn is_previous(path: &str) -> bool {
 /// Returns a key that is equal for the logs of all runs of one container, such as `…/previous.log.gz` and `…/current.log`, or `etcd-0.previous.log` and `etcd-0.log`.
 pub fn container_of(path: &str) -> String {
     let mut path = path;
-    while let Some(shorter) = PACKED.iter().find_map(|ending| path.strip_suffix(ending)) {
+    while let Some(shorter) = COMPRESSED_EXTENSIONS.iter().find_map(|ending| path.strip_suffix(ending)) {
         path = shorter;
     }
-    if fit(BUNDLE_KIT_PREVIOUS, path).is_some() {
+    if match_path(BUNDLE_KIT_PREVIOUS, path).is_some() {
         path = path.strip_suffix(".1").unwrap_or(path);
     }
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pod_s_folder_says_on_which_node_it_runs() {
+    fn the_path_of_a_pod_log_identifies_its_node() {
         for (path, node) in [
             ("must-gather.local/quay-io-x/namespaces/openshift-etcd/pods/etcd-master-0/etcd/etcd/logs/current.log", "master-0"),
             ("dump/kube-system/etcd-cp-1/logs.txt", "cp-1"),

@@ -52,7 +52,7 @@ const PROGRAMS: &[&str] = &[
 ];
 
 /// Commands that run another program.
-const STARTERS: &[&str] = &["sudo", "env", "time", "nohup", "exec", "command"];
+const WRAPPER_COMMANDS: &[&str] = &["sudo", "env", "time", "nohup", "exec", "command"];
 
 /// Styles of prompts, tried in this order.
 const STYLES: &[for<'a> fn(&'a str) -> Option<Prompt<'a>>] =
@@ -135,7 +135,7 @@ fn path_alone(text: &str) -> Option<Prompt<'_>> {
     let end = text.find(' ')?;
     let (path, rest) = text.split_at_checked(end)?;
     let command = rest.trim_start().strip_prefix(['#', '$'])?.trim();
-    (path.starts_with(['~', '/']) && is_known(command)).then_some(Prompt { host: None, command })
+    (path.starts_with(['~', '/']) && runs_known_program(command)).then_some(Prompt { host: None, command })
 }
 
 /// `bash-5.1# command`, `sh-4.4$ command`.
@@ -176,7 +176,7 @@ fn arrow(text: &str) -> Option<Prompt<'_>> {
 /// Parses `$ command`, `# command` and `> command`, but only with a known program.
 fn bare(text: &str) -> Option<Prompt<'_>> {
     let command = text.strip_prefix(['$', '#', '%', '>'])?.strip_prefix(' ')?.trim();
-    is_known(command).then_some(Prompt { host: None, command })
+    runs_known_program(command).then_some(Prompt { host: None, command })
 }
 
 /// Parses `host folder # command`, the style of Gentoo and Container Linux, but only with a known program.
@@ -188,11 +188,11 @@ fn host_and_folder(text: &str) -> Option<Prompt<'_>> {
     let is_machine =
         host == "localhost" || host.contains(|c: char| c.is_ascii_digit() || c == '-') || folder.starts_with(['~', '/']);
     let is_folder = !folder.is_empty() && !folder.contains([':', '=', '"']);
-    (is_host(host) && is_machine && is_folder && is_known(command)).then_some(Prompt { host: Some(host), command })
+    (is_host(host) && is_machine && is_folder && runs_known_program(command)).then_some(Prompt { host: Some(host), command })
 }
 
 /// Whether a command line runs one of the programs that print evidence.
-pub(super) fn is_known(command: &str) -> bool {
+pub(super) fn runs_known_program(command: &str) -> bool {
     program(command).is_some_and(|program| PROGRAMS.contains(&program))
 }
 
@@ -200,7 +200,7 @@ pub(super) fn is_known(command: &str) -> bool {
 fn program(command: &str) -> Option<&str> {
     let mut is_started = false;
     for word in command.split_whitespace() {
-        if STARTERS.contains(&word) {
+        if WRAPPER_COMMANDS.contains(&word) {
             is_started = true;
         } else if !is_variable(word) && (!is_started || !word.starts_with('-')) {
             return word.rsplit(['/', '\\']).next().map(|name| name.strip_suffix(".exe").unwrap_or(name));

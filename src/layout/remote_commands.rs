@@ -1,7 +1,7 @@
 //! Recognizes commands that run on a different host than the one in the prompt.
 
 /// Flags of kubectl and ssh that take the next word as their value.
-const WITH_VALUE: &[&str] = &[
+const FLAGS_WITH_VALUE: &[&str] = &[
     "-n",
     "--namespace",
     "-c",
@@ -27,7 +27,7 @@ pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&
     let mut words = command.split('|').next().unwrap_or_default().split_whitespace();
     match words.by_ref().find(|word| *word != "sudo" && !word.contains('=')) {
         Some("kubectl" | "oc") => {
-            let mut words = bare(words);
+            let mut words = positional_args(words);
             match words.next() {
                 // With a label selector, the pod is unknown.
                 Some("exec" | "logs") => words.next().map(|pod| pod.rsplit('/').next().unwrap_or(pod)),
@@ -35,7 +35,7 @@ pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&
             }
         }
         Some("ssh") => {
-            let mut words = bare(words);
+            let mut words = positional_args(words);
             let host = words.next().map(|host| host.rsplit('@').next().unwrap_or(host));
             // Without a command, ssh opens a remote shell, and the next prompt names the host.
             if words.next().is_some() { host } else { prompt }
@@ -45,10 +45,10 @@ pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&
 }
 
 /// Returns the words that are neither flags nor their values.
-fn bare<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = &'a str> {
+fn positional_args<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = &'a str> {
     let mut is_value = false;
     words.filter(move |word| {
-        let was_value = std::mem::replace(&mut is_value, WITH_VALUE.contains(word));
+        let was_value = std::mem::replace(&mut is_value, FLAGS_WITH_VALUE.contains(word));
         !was_value && !word.starts_with('-')
     })
 }
@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn output_of_a_pod_or_behind_ssh_is_not_of_the_prompts_host() {
+    fn kubectl_and_ssh_output_belongs_to_the_remote_host() {
         for (command, host) in [
             ("kubectl -n kube-system exec -it etcd-node1 -- etcdctl endpoint health", Some("etcd-node1")),
             ("kubectl logs -n kube-system pod/etcd-node3 --tail=5 | grep x", Some("etcd-node3")),

@@ -4,7 +4,7 @@
 
 /// A successful match, with the captured placeholders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Fit<'p> {
+pub(super) struct PathMatch<'p> {
     /// The offset in the path at which the match begins.
     pub(super) at: usize,
     /// `{node}`: a host.
@@ -16,23 +16,23 @@ pub(super) struct Fit<'p> {
 }
 
 /// Returns the first match of a pattern in a path.
-pub(super) fn fit<'p>(shape: &str, path: &'p str) -> Option<Fit<'p>> {
-    let end = shape.rsplit(['}', '*', '…']).next().unwrap_or_default();
+pub(super) fn match_path<'p>(pattern: &str, path: &'p str) -> Option<PathMatch<'p>> {
+    let end = pattern.rsplit(['}', '*', '…']).next().unwrap_or_default();
     if !path.ends_with(end) {
         return None;
     }
     let starts = path.match_indices('/').map(|(at, _)| at + 1);
     // Check the literal prefix first, which rules out most positions.
-    let begin = shape.split(['{', '*', '…']).next().unwrap_or_default();
+    let begin = pattern.split(['{', '*', '…']).next().unwrap_or_default();
     std::iter::once(0).chain(starts).find_map(|at| {
-        let mut fit = Fit { at, ..Fit::default() };
+        let mut fit = PathMatch { at, ..PathMatch::default() };
         let mut parts = path.get(at..).filter(|rest| rest.starts_with(begin))?.split('/');
-        for wanted in shape.split('/') {
+        for wanted in pattern.split('/') {
             let part = parts.next()?;
             if wanted == "…" {
                 return Some(fit);
             }
-            if !part_fits(wanted, part, &mut fit) {
+            if !component_matches(wanted, part, &mut fit) {
                 return None;
             }
         }
@@ -41,16 +41,16 @@ pub(super) fn fit<'p>(shape: &str, path: &'p str) -> Option<Fit<'p>> {
 }
 
 /// Matches one path component.
-fn part_fits<'p>(wanted: &str, part: &'p str, fit: &mut Fit<'p>) -> bool {
-    let hole = wanted.find(['{', '*']);
-    let (fixed, wanted) = wanted.split_at(hole.unwrap_or(wanted.len()));
+fn component_matches<'p>(wanted: &str, part: &'p str, fit: &mut PathMatch<'p>) -> bool {
+    let placeholder = wanted.find(['{', '*']);
+    let (fixed, wanted) = wanted.split_at(placeholder.unwrap_or(wanted.len()));
     let Some(part) = part.strip_prefix(fixed) else { return false };
-    let Some((name, behind)) = hole_of(wanted) else { return part.is_empty() };
+    let Some((name, behind)) = split_placeholder(wanted) else { return part.is_empty() };
     // Take the shortest capture that lets the rest match: in `{space}_{pod}_*`, neither a namespace nor a pod contains `_`.
     let ends = part.char_indices().skip(1).map(|(at, _)| at).chain([part.len()]);
     for end in ends {
         let (taken, rest) = part.split_at(end);
-        if !taken.is_empty() && part_fits(behind, rest, fit) {
+        if !taken.is_empty() && component_matches(behind, rest, fit) {
             match name {
                 "node" => fit.node = Some(taken),
                 "space" => fit.space = Some(taken),
@@ -64,7 +64,7 @@ fn part_fits<'p>(wanted: &str, part: &'p str, fit: &mut Fit<'p>) -> bool {
 }
 
 /// Splits a leading placeholder off a pattern, returning its name and the rest.
-fn hole_of(wanted: &str) -> Option<(&str, &str)> {
+fn split_placeholder(wanted: &str) -> Option<(&str, &str)> {
     match wanted.strip_prefix('*') {
         Some(behind) => Some(("", behind)),
         None => wanted.strip_prefix('{')?.split_once('}'),
@@ -76,8 +76,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn holes_take_a_part_of_one_name_and_dots_all_that_lies_below() {
-        let pod = |shape, path| fit(shape, path).map(|fit| (fit.space, fit.pod));
+    fn placeholders_match_within_a_component_and_the_ellipsis_matches_the_rest() {
+        let pod = |shape, path| match_path(shape, path).map(|fit| (fit.space, fit.pod));
         let of = "top/namespaces/db/pods/etcd-1/etcd/etcd/logs/current.log";
         assert_eq!(pod("namespaces/{space}/pods/{pod}/etcd/…", of), Some((Some("db"), Some("etcd-1"))));
         assert_eq!(
@@ -92,9 +92,9 @@ mod tests {
             ("sos_commands/…", "sos_commands"),
             ("a-{node}.log", "a-.log"),
         ] {
-            assert_eq!(fit(shape, path), None, "{shape} {path}");
+            assert_eq!(match_path(shape, path), None, "{shape} {path}");
         }
-        assert_eq!(fit("sos_commands/…", "2/x/sos_commands/y").map(|fit| fit.at), Some(4));
-        assert_eq!(fit("a-{node}-previous", "a-b-c-previous").and_then(|fit| fit.node), Some("b-c"));
+        assert_eq!(match_path("sos_commands/…", "2/x/sos_commands/y").map(|fit| fit.at), Some(4));
+        assert_eq!(match_path("a-{node}-previous", "a-b-c-previous").and_then(|fit| fit.node), Some("b-c"));
     }
 }

@@ -3,15 +3,15 @@
 use unicode_width::UnicodeWidthStr;
 
 /// Maximum number of lines that one table line is wrapped into: `endpoint status` in 3.6 is about 270 columns wide.
-const MOST_PIECES: usize = 12;
+const MAX_PIECES: usize = 12;
 
 /// Minimum number of corners and of columns in a border. Anything smaller matches too much other text.
-const FEWEST_CORNERS: usize = 3;
-const NARROWEST: usize = 40;
+const MIN_CORNERS: usize = 3;
+const MIN_BORDER_COLUMNS: usize = 40;
 
 /// A rejoined table line: the index of its first piece, the number of pieces, and the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Whole {
+pub(super) struct JoinedRow {
     pub(super) at: usize,
     pub(super) count: usize,
     pub(super) text: String,
@@ -19,7 +19,7 @@ pub(super) struct Whole {
 
 /// A border line above, below or between the rows.
 #[derive(Clone, Copy, Debug)]
-struct Frame {
+struct Border {
     pieces: usize,
     /// The width at which the border was wrapped; `None` if only rows are wrapped.
     width: Option<usize>,
@@ -28,25 +28,25 @@ struct Frame {
 
 /// Whether the lines contain a wrapped table.
 pub(super) fn is_any_broken(lines: &[&str]) -> bool {
-    !broken(lines).is_empty()
+    !joined_rows(lines).is_empty()
 }
 
 /// Returns the wrapped table lines, rejoined.
-pub(super) fn broken(lines: &[&str]) -> Vec<Whole> {
+pub(super) fn joined_rows(lines: &[&str]) -> Vec<JoinedRow> {
     let (mut at, mut out) = (0, Vec::new());
-    let mut frame: Option<Frame> = None;
+    let mut frame: Option<Border> = None;
     while at < lines.len() {
         let rest = lines.get(at..).unwrap_or_default();
-        if let Some(found) = frame_at(rest, frame) {
+        if let Some(found) = border_at(rest, frame) {
             let text = glue(rest, found.pieces, found.width);
-            out.push(Whole { at, count: found.pieces, text });
+            out.push(JoinedRow { at, count: found.pieces, text });
             at += found.pieces;
             frame = Some(found);
             continue;
         }
-        match frame.and_then(|frame| Some((row(rest, frame)?, frame))) {
+        match frame.and_then(|frame| Some((row_line_count(rest, frame)?, frame))) {
             Some((count, frame)) => {
-                out.push(Whole { at, count, text: glue(rest, count, frame.width) });
+                out.push(JoinedRow { at, count, text: glue(rest, count, frame.width) });
                 at += count;
             }
             None => {
@@ -67,40 +67,40 @@ fn is_bar(c: char) -> bool {
     matches!(c, '|' | '│')
 }
 
-fn is_frame_piece(text: &str) -> bool {
+fn is_border_piece(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| is_corner(c) || matches!(c, '-' | '=' | '─'))
 }
 
 /// Parses the border that starts at the first line.
-fn frame_at(lines: &[&str], before: Option<Frame>) -> Option<Frame> {
+fn border_at(lines: &[&str], before: Option<Border>) -> Option<Border> {
     let first = lines.first()?.trim_end();
-    if !first.starts_with(is_corner) || !is_frame_piece(first) {
+    if !first.starts_with(is_corner) || !is_border_piece(first) {
         return None;
     }
     // A corner never follows a corner, so such lines are the borders of two tables, not one wrapped border.
     let mut pieces = 1;
-    let most = before.map_or(MOST_PIECES, |frame| frame.pieces);
-    while pieces < most {
+    let max_pieces = before.map_or(MAX_PIECES, |frame| frame.pieces);
+    while pieces < max_pieces {
         let (last, next) = (lines.get(pieces - 1)?.trim_end(), lines.get(pieces).map_or("", |next| next.trim_end()));
-        if !is_frame_piece(next) || (last.ends_with(is_corner) && next.starts_with(is_corner)) {
+        if !is_border_piece(next) || (last.ends_with(is_corner) && next.starts_with(is_corner)) {
             break;
         }
         pieces += 1;
     }
     let whole = glue(lines, pieces, None);
     let bars = whole.chars().filter(|c| is_corner(*c)).count();
-    let is_frame = bars >= FEWEST_CORNERS && whole.ends_with(is_corner) && whole.width() >= NARROWEST;
-    is_frame.then(|| Frame { pieces, width: (pieces > 1).then(|| first.width()), bars })
+    let is_frame = bars >= MIN_CORNERS && whole.ends_with(is_corner) && whole.width() >= MIN_BORDER_COLUMNS;
+    is_frame.then(|| Border { pieces, width: (pieces > 1).then(|| first.width()), bars })
 }
 
 /// Returns the number of lines in the row that starts at the first line.
-fn row(lines: &[&str], frame: Frame) -> Option<usize> {
+fn row_line_count(lines: &[&str], frame: Border) -> Option<usize> {
     if !lines.first()?.trim_start().starts_with(is_bar) {
         return None;
     }
     let mut bars = 0;
-    for (line, count) in lines.iter().zip(1..=MOST_PIECES) {
-        if line.trim().is_empty() || (count > 1 && frame_at(lines.get(count - 1..)?, None).is_some()) {
+    for (line, count) in lines.iter().zip(1..=MAX_PIECES) {
+        if line.trim().is_empty() || (count > 1 && border_at(lines.get(count - 1..)?, None).is_some()) {
             return None;
         }
         bars += line.chars().filter(|c| is_bar(*c)).count();
@@ -127,7 +127,7 @@ fn glue(lines: &[&str], count: usize, width: Option<usize>) -> String {
             Some(_) => out.push_str(line.trim_end()),
             None => {
                 out.push_str(line.trim());
-                if !is_last && !is_frame_piece(line.trim()) {
+                if !is_last && !is_border_piece(line.trim()) {
                     out.push(' ');
                 }
             }
@@ -148,10 +148,10 @@ mod tests {
 | http://10.0.0.2:2379 | e4e3ac90f9a8dd32 |  3.4.23 |   25 MB |      true |      false |         2 |
 +----------------------+------------------+---------+---------+-----------+------------+-----------+";
 
-    fn mended(text: &str) -> Vec<String> {
+    fn rejoined(text: &str) -> Vec<String> {
         let lines: Vec<&str> = text.lines().collect();
         let (mut at, mut out) = (0, Vec::new());
-        for whole in broken(&lines) {
+        for whole in joined_rows(&lines) {
             out.extend(lines[at..whole.at].iter().map(|line| (*line).to_owned()));
             at = whole.at + whole.count;
             out.push(whole.text);
@@ -171,16 +171,16 @@ mod tests {
         let whole: Vec<&str> = TABLE.lines().collect();
         for width in [41, 50, 60, 80, 89] {
             let wrapped = hard(TABLE, width);
-            assert_eq!(mended(&wrapped), whole, "{width}");
+            assert_eq!(rejoined(&wrapped), whole, "{width}");
             let trimmed = wrapped.lines().map(str::trim_end).collect::<Vec<_>>().join("\n");
-            assert_eq!(mended(&trimmed), whole, "{width}, without the blanks at the ends");
+            assert_eq!(rejoined(&trimmed), whole, "{width}, without the blanks at the ends");
         }
     }
 
     #[test]
     fn a_chat_breaks_rows_at_blanks_and_leaves_the_frame() {
         let soft = TABLE.replace("|   25 MB |", "|\n25 MB |");
-        let mended = mended(&soft);
+        let mended = rejoined(&soft);
         assert_eq!(mended.len(), 6);
         assert!(mended[3].ends_with("|     false |      false |         2 |") && mended[3].contains("| 25 MB |"), "{mended:?}");
     }
@@ -189,7 +189,7 @@ mod tests {
     fn whole_tables_two_of_them_and_torn_ones_stay_as_they_are() {
         let two = format!("{TABLE}\n{TABLE}");
         for text in [TABLE, two.as_str(), "+-+\n| a |\n", "+---\n| a\n", &TABLE.replace("false |         2 |", "false |")] {
-            assert_eq!(mended(text), text.lines().collect::<Vec<_>>());
+            assert_eq!(rejoined(text), text.lines().collect::<Vec<_>>());
         }
     }
 }

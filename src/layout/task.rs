@@ -21,14 +21,14 @@ fn is_object(text: &str) -> bool {
 }
 
 /// The keys under which such a JSON object may name the host.
-const HOSTS: &[&str] = &["host", "hostname", "inventory_hostname", "node", "minion"];
+const HOST_KEYS: &[&str] = &["host", "hostname", "inventory_hostname", "node", "minion"];
 
 /// Converts a task result to a prompt with its command, followed by the lines of its output.
-pub(super) fn said(text: &str) -> Option<Vec<String>> {
+pub(super) fn to_transcript(text: &str) -> Option<Vec<String>> {
     let text = text.trim();
     if is_object(text) {
         let result: Value = serde_json::from_str(text).ok()?;
-        let host = HOSTS.iter().find_map(|name| result.get(*name)?.as_str());
+        let host = HOST_KEYS.iter().find_map(|name| result.get(*name)?.as_str());
         return Some(lines_of(&result, host, &command_of(&result).unwrap_or_default()));
     }
     let (before, result) = text.split_once(ARROW).filter(|_| is_result(text))?;
@@ -65,26 +65,26 @@ mod tests {
     #[test]
     fn a_result_is_the_command_and_what_it_printed() {
         let text = r#"fatal: [db-1 -> 10.0.0.2]: FAILED! => {"cmd": "etcdctl cluster-health", "rc": 1, "stderr": "Error: a \"b\"\n\nc", "stdout": "d"}"#;
-        assert_eq!(said(text).unwrap(), ["[root@10.0.0.2 ~]# etcdctl cluster-health", "d", "Error: a \"b\"", "c"]);
+        assert_eq!(to_transcript(text).unwrap(), ["[root@10.0.0.2 ~]# etcdctl cluster-health", "d", "Error: a \"b\"", "c"]);
         let text = r#"vagrant: changed: [db-1] => {"cmd": ["etcdctl", "member", "list"], "stdout": ""}"#;
-        assert_eq!(said(text).unwrap(), ["[root@db-1 ~]# etcdctl member list"]);
+        assert_eq!(to_transcript(text).unwrap(), ["[root@db-1 ~]# etcdctl member list"]);
     }
 
     #[test]
-    fn an_object_with_what_was_printed_is_one_too() {
+    fn a_json_object_with_stdout_is_a_result() {
         let text = r#"{"host":"db-1","rc":0,"stdout":"a is healthy\nb is unhealthy: x"}"#;
-        assert_eq!(said(text).unwrap(), ["[root@db-1 ~]# ", "a is healthy", "b is unhealthy: x"]);
+        assert_eq!(to_transcript(text).unwrap(), ["[root@db-1 ~]# ", "a is healthy", "b is unhealthy: x"]);
     }
 
     #[test]
-    fn what_is_no_result_of_a_command_stays() {
+    fn other_lines_are_not_converted() {
         for text in [
             r#"ok: [db-1] => {"msg": "All assertions passed"}"#,
             r#"fatal: [db-1]: FAILED! => {"cmd": "etcdctl", "stderr": "cut"#,
             r#"hash => {"cmd": "a"}"#,
             "ok: [db-1]",
         ] {
-            assert!(said(text).is_none(), "{text}");
+            assert!(to_transcript(text).is_none(), "{text}");
         }
     }
 }

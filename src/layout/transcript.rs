@@ -1,7 +1,7 @@
 //! Classifies the lines of a pasted terminal session: prompts with commands, host headings and code fences.
 
 use super::{
-    heading::{behind_rule, heading, is_rule},
+    heading::{dshbak_host, heading, is_dshbak_separator},
     pods::node_of_pod,
     prompt::{Prompt, prompt},
     remote_commands::host_of,
@@ -9,13 +9,13 @@ use super::{
 
 /// The role of a line in a pasted text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part<'a> {
+pub enum LineRole<'a> {
     /// A prompt with its command.
     Prompt(Prompt<'a>),
     /// A heading: the following output belongs to this host.
     Host(&'a str),
     /// A code fence or similar separator, which ends the preceding output.
-    Edge,
+    Boundary,
     /// A boundary after which the output belongs to this container or program.
     Container(&'a str),
     /// Anything else.
@@ -27,32 +27,32 @@ pub enum Part<'a> {
 pub struct Transcript {
     prompts: usize,
     /// Whether the previous line was a dshbak separator.
-    is_behind_rule: bool,
+    after_separator: bool,
 }
 
 impl Transcript {
     /// Classifies the next line.
-    pub fn part<'a>(&mut self, text: &'a str) -> Part<'a> {
+    pub fn classify<'a>(&mut self, text: &'a str) -> LineRole<'a> {
         let text = text.trim();
         if text.starts_with("```") || text.starts_with("~~~") {
-            return Part::Edge;
+            return LineRole::Boundary;
         }
-        if let Some(begun) = dump_edge(text) {
-            return begun.map_or(Part::Edge, Part::Host);
+        if let Some(begun) = dump_boundary(text) {
+            return begun.map_or(LineRole::Boundary, LineRole::Host);
         }
-        if let Some(name) = section(text) {
-            return Part::Container(name);
+        if let Some(name) = minikube_section(text) {
+            return LineRole::Container(name);
         }
-        let is_behind_rule = std::mem::replace(&mut self.is_behind_rule, is_rule(text));
-        if let Some(host) = heading(text).or_else(|| if is_behind_rule { behind_rule(text) } else { None }) {
-            return Part::Host(host);
+        let after_separator = std::mem::replace(&mut self.after_separator, is_dshbak_separator(text));
+        if let Some(host) = heading(text).or_else(|| if after_separator { dshbak_host(text) } else { None }) {
+            return LineRole::Host(host);
         }
         match prompt(text) {
             Some(prompt) => {
                 self.prompts += 1;
-                Part::Prompt(Prompt { host: host_of(prompt.command, prompt.host), ..prompt })
+                LineRole::Prompt(Prompt { host: host_of(prompt.command, prompt.host), ..prompt })
             }
-            None => Part::Text,
+            None => LineRole::Text,
         }
     }
 
@@ -63,7 +63,7 @@ impl Transcript {
 }
 
 /// Parses the lines that `kubectl cluster-info dump` puts around each container's log. For the start of etcd's log, also returns the node.
-fn dump_edge(text: &str) -> Option<Option<&str>> {
+fn dump_boundary(text: &str) -> Option<Option<&str>> {
     let (edge, container) = text.strip_prefix("==== ")?.strip_suffix(" ====")?.split_once(" logs for container ")?;
     let node = || {
         let (space, pod) = container.strip_prefix("etcd of pod ")?.split_once('/')?;
@@ -73,7 +73,7 @@ fn dump_edge(text: &str) -> Option<Option<&str>> {
 }
 
 /// Parses a section heading of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a leading star in older releases. Each run of a container has its own section, ordered by container id.
-fn section(text: &str) -> Option<&str> {
+fn minikube_section(text: &str) -> Option<&str> {
     const OTHERS: &[&str] = &[
         "Audit",
         "Last Start",
@@ -97,23 +97,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prompts_are_counted_and_a_fence_is_an_edge() {
+    fn prompts_are_counted_and_a_fence_is_a_boundary() {
         let mut transcript = Transcript::default();
-        assert!(matches!(transcript.part("[root@db-1 ~]# df"), Part::Prompt(Prompt { host: Some("db-1"), command: "df" })));
-        assert_eq!(transcript.part("/dev/vda1 10 1 9 10% /"), Part::Text);
-        assert_eq!(transcript.part("```bash"), Part::Edge);
-        assert_eq!(transcript.part("==== END logs for container etcd of pod kube-system/etcd-a ===="), Part::Edge);
-        assert_eq!(transcript.part("==== START logs for container etcd of pod kube-system/etcd-a ===="), Part::Host("a"));
-        assert_eq!(transcript.part("==== START logs for container proxy of pod kube-system/proxy-a ===="), Part::Edge);
-        assert_eq!(transcript.part("==== END ===="), Part::Text);
-        assert_eq!(transcript.part("* ==> etcd [0e1ad4837972] <=="), Part::Container("etcd [0e1ad4837972]"));
-        assert_eq!(transcript.part("==> dmesg <=="), Part::Container("dmesg"));
-        assert_eq!(transcript.part("==> etcd-1.log <=="), Part::Host("etcd-1"));
-        assert_eq!(transcript.part("==== db-2 ===="), Part::Host("db-2"));
-        assert_eq!(transcript.part("db-3"), Part::Text);
+        assert!(matches!(
+            transcript.classify("[root@db-1 ~]# df"),
+            LineRole::Prompt(Prompt { host: Some("db-1"), command: "df" })
+        ));
+        assert_eq!(transcript.classify("/dev/vda1 10 1 9 10% /"), LineRole::Text);
+        assert_eq!(transcript.classify("```bash"), LineRole::Boundary);
+        assert_eq!(transcript.classify("==== END logs for container etcd of pod kube-system/etcd-a ===="), LineRole::Boundary);
+        assert_eq!(transcript.classify("==== START logs for container etcd of pod kube-system/etcd-a ===="), LineRole::Host("a"));
+        assert_eq!(
+            transcript.classify("==== START logs for container proxy of pod kube-system/proxy-a ===="),
+            LineRole::Boundary
+        );
+        assert_eq!(transcript.classify("==== END ===="), LineRole::Text);
+        assert_eq!(transcript.classify("* ==> etcd [0e1ad4837972] <=="), LineRole::Container("etcd [0e1ad4837972]"));
+        assert_eq!(transcript.classify("==> dmesg <=="), LineRole::Container("dmesg"));
+        assert_eq!(transcript.classify("==> etcd-1.log <=="), LineRole::Host("etcd-1"));
+        assert_eq!(transcript.classify("==== db-2 ===="), LineRole::Host("db-2"));
+        assert_eq!(transcript.classify("db-3"), LineRole::Text);
         // As dshbak prints it.
-        let parts = ["----------------", "db-3", "----------------"].map(|line| transcript.part(line));
-        assert_eq!(parts, [Part::Text, Part::Host("db-3"), Part::Text]);
+        let parts = ["----------------", "db-3", "----------------"].map(|line| transcript.classify(line));
+        assert_eq!(parts, [LineRole::Text, LineRole::Host("db-3"), LineRole::Text]);
         assert_eq!(transcript.prompts(), 1);
     }
 }

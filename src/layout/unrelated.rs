@@ -1,14 +1,14 @@
 //! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd problems.
 
-use super::shape::fit;
+use super::shape::match_path;
 
 /// Logs of package managers. They come with any copy of `/var/log`, and have alarming words such as `half-configured` and `existing cache`.
-const OF_PACKAGES: &[&str] =
+const PACKAGE_LOGS: &[&str] =
     &["dpkg.log", "alternatives.log", "fontconfig.log", "apt/history.log", "apt/term.log", "yum.log", "dnf.log", "dnf.rpm.log"];
 
 /// Whether a file is a package manager's log, possibly rotated: `dpkg.log.1`.
-pub fn is_of_packages(path: &str) -> bool {
-    OF_PACKAGES.iter().any(|name| {
+pub fn is_package_log(path: &str) -> bool {
+    PACKAGE_LOGS.iter().any(|name| {
         let behind =
             path.rfind(name).map(|at| (path.get(..at).unwrap_or_default(), path.get(at + name.len()..).unwrap_or_default()));
         behind.is_some_and(|(before, behind)| {
@@ -18,19 +18,19 @@ pub fn is_of_packages(path: &str) -> bool {
 }
 
 /// OpenShift components that run etcd, use it or show its dependencies. `oc adm inspect` writes a folder for each of about sixty components.
-const NEAR: &[&str] = &["etcd", "apiserver", "machine-config"];
+const RELATED_COMPONENTS: &[&str] = &["etcd", "apiserver", "machine-config"];
 
 /// Cluster-scoped OpenShift resources that describe etcd or its nodes.
-const OF_CLUSTER: &[&str] = &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
+const RELATED_RESOURCES: &[&str] = &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
 
 /// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
-pub fn is_of_others(path: &str) -> bool {
-    if let Some(found) = fit("namespaces/{space}/…", path) {
+pub fn is_unrelated_component(path: &str) -> bool {
+    if let Some(found) = match_path("namespaces/{space}/…", path) {
         let part = found.space.and_then(|space| space.strip_prefix("openshift-"));
-        return part.is_some_and(|part| !NEAR.iter().any(|near| part.contains(near)));
+        return part.is_some_and(|part| !RELATED_COMPONENTS.iter().any(|near| part.contains(near)));
     }
     let Some((_, object)) = path.split_once("cluster-scoped-resources/") else { return path.ends_with("/event-filter.html") };
-    !object.split('/').any(|part| OF_CLUSTER.contains(&part))
+    !object.split('/').any(|part| RELATED_RESOURCES.contains(&part))
 }
 
 #[cfg(test)]
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_must_gather_what_is_near_etcd_is_read() {
+    fn only_etcd_related_files_of_a_must_gather_are_read() {
         for near in [
             "must-gather/namespaces/openshift-etcd/pods/etcd-m0/etcd/etcd/logs/current.log",
             "namespaces/openshift-kube-apiserver/core/events.yaml",
@@ -48,14 +48,14 @@ mod tests {
             "cluster-scoped-resources/operator.openshift.io/etcds/cluster.yaml",
             "etcd_info/endpoint_health.json",
         ] {
-            assert!(!is_of_others(near), "{near}");
+            assert!(!is_unrelated_component(near), "{near}");
         }
         for other in [
             "must-gather/namespaces/openshift-monitoring/core/configmaps.yaml",
             "cluster-scoped-resources/apiextensions.k8s.io/customresourcedefinitions/a.yaml",
             "must-gather/event-filter.html",
         ] {
-            assert!(is_of_others(other), "{other}");
+            assert!(is_unrelated_component(other), "{other}");
         }
     }
 }

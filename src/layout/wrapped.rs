@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use unicode_width::UnicodeWidthStr;
 
-use self::whole::Break;
+use self::whole::WrapStyle;
 
 use super::{
     opening::{can_go_on, is_opening},
@@ -16,33 +16,33 @@ use super::{
 use crate::line::date_prefix::is_dated;
 
 /// Maximum number of lines and of bytes of one joined record.
-const MOST_LINES: usize = 200;
-const MOST_BYTES: usize = 256 * 1024;
+const MAX_RECORD_LINES: usize = 200;
+const MAX_RECORD_BYTES: usize = 256 * 1024;
 
 /// Maximum number of lines of a record that was split by hand.
-const MOST_BY_HAND: usize = 12;
+const MAX_HAND_SPLIT_LINES: usize = 12;
 
 /// The range of plausible terminal widths, in columns.
-const NARROWEST: usize = 40;
-const WIDEST: usize = 400;
+const MIN_TERMINAL_COLUMNS: usize = 40;
+const MAX_TERMINAL_COLUMNS: usize = 400;
 
 /// Lines are not split by hand beyond this column, so two wider lines of equal length indicate a window's width.
-const WIDE: usize = 180;
+const MAX_HAND_SPLIT_COLUMNS: usize = 180;
 
 /// The width from which a line break is attributed to a terminal.
-const WRAPPED: usize = 80;
+const STANDARD_COLUMNS: usize = 80;
 
 /// Substrings that occur only inside a JSON record.
-const JSON: &[&str] = &["\\\"", "\",\"", "\":\"", "\\n\\t"];
+const JSON_MARKERS: &[&str] = &["\\\"", "\",\"", "\":\"", "\\n\\t"];
 
 /// The widths at which a text is wrapped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wraps {
     widths: Vec<usize>,
     /// The width at which log lines were wrapped between words, as mail programs do.
-    of_words: Option<usize>,
+    word_wrap_width: Option<usize>,
     /// The wrapping that was applied to the whole text, including prose.
-    of_all: Option<Break>,
+    whole_text: Option<WrapStyle>,
 }
 
 /// A record joined from several lines.
@@ -56,13 +56,15 @@ pub(super) struct Joined {
 
 impl Wraps {
     /// Detects wrap widths: widths shared by several lines that are the widest in their paragraph and are not followed by a new record.
-    pub(super) fn of(lines: &[&str]) -> Self {
+    pub(super) fn detect(lines: &[&str]) -> Self {
         let mut votes: BTreeMap<usize, usize> = BTreeMap::new();
         // A command repeated for each member has the same length every time; its output is not a continuation of it.
         let mut commands: BTreeSet<String> = BTreeSet::new();
         for block in lines.split(|line| line.trim().is_empty()) {
             let widths: Vec<usize> = block.iter().map(|line| width(line)).collect();
-            let Some(widest) = widths.iter().max().copied().filter(|widest| (NARROWEST..=WIDEST).contains(widest)) else {
+            let Some(widest) =
+                widths.iter().max().copied().filter(|widest| (MIN_TERMINAL_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(widest))
+            else {
                 continue;
             };
             let mut begun = false;
@@ -79,97 +81,104 @@ impl Wraps {
                 }
             }
         }
-        votes.retain(|width, votes| *votes >= 3 || (*votes == 2 && (is_usual(*width) || *width > WIDE)));
-        Self { widths: votes.into_keys().collect(), of_words: width_of_words(lines), of_all: Break::of(lines) }
+        votes.retain(|width, votes| *votes >= 3 || (*votes == 2 && (is_usual_width(*width) || *width > MAX_HAND_SPLIT_COLUMNS)));
+        Self {
+            widths: votes.into_keys().collect(),
+            word_wrap_width: detect_word_wrap_width(lines),
+            whole_text: WrapStyle::detect(lines),
+        }
     }
 
     /// Detects the wrapping of a quoted mail. Mail programs wrap between words, so that no line with a space exceeds 80 columns.
-    pub(super) fn of_mail(lines: &[&str]) -> Self {
+    pub(super) fn detect_in_mail(lines: &[&str]) -> Self {
         let widest =
             lines.iter().filter(|line| line.trim().contains(' ')).map(|line| width(line.trim_end())).max().unwrap_or_default();
-        if widest > WRAPPED {
-            return Self::of(lines);
+        if widest > STANDARD_COLUMNS {
+            return Self::detect(lines);
         }
-        Self { of_all: Some(Break::of_mail(widest)), ..Self::default() }
+        Self { whole_text: Some(WrapStyle::for_mail(widest)), ..Self::default() }
     }
 
     /// Whether a terminal wrapped the lines, at one of the usual widths.
-    pub(super) fn are_of_terminal(&self) -> bool {
-        self.widths.iter().any(|width| is_usual(*width)) || matches!(self.of_all, Some(Break::Hard(_)))
+    pub(super) fn is_terminal_wrap(&self) -> bool {
+        self.widths.iter().any(|width| is_usual_width(*width)) || matches!(self.whole_text, Some(WrapStyle::Hard(_)))
     }
 
     /// Whether any width was found.
     pub(super) fn is_any(&self) -> bool {
-        !self.widths.is_empty() || self.of_words.is_some() || self.of_all.is_some()
+        !self.widths.is_empty() || self.word_wrap_width.is_some() || self.whole_text.is_some()
     }
 
     /// Joins the record that starts at the first line. Returns `None` if it does not continue on the next line.
     pub(super) fn join(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
-        if spread::is_spread(first, next) {
+        if spread::starts_pretty_record(first, next) {
             return spread::join(lines);
         }
-        if let Some(joined) = self.of_all.and_then(|way| way.join(lines)) {
+        if let Some(joined) = self.whole_text.and_then(|way| way.join(lines)) {
             return Some(joined);
         }
         if !may_follow(first, next) || !can_go_on(first) {
             return None;
         }
-        if let Some(joined) = self.words(lines) {
+        if let Some(joined) = self.join_word_wrapped(lines) {
             return Some(joined);
         }
-        self.structured(lines).or_else(|| self.full_lines(lines)).or_else(|| self.by_hand(lines))
+        self.join_json(lines).or_else(|| self.join_hard_wrapped(lines)).or_else(|| self.join_hand_split(lines))
     }
 
     /// Joins a timestamped line that was wrapped between words.
-    fn words(&self, lines: &[&str]) -> Option<Joined> {
-        let wide = self.of_words.filter(|_| lines.first().is_some_and(|first| is_dated(first)))?;
-        let pairs = lines.iter().zip(lines.iter().skip(1)).take(MOST_BY_HAND);
+    fn join_word_wrapped(&self, lines: &[&str]) -> Option<Joined> {
+        let wide = self.word_wrap_width.filter(|_| lines.first().is_some_and(|first| is_dated(first)))?;
+        let pairs = lines.iter().zip(lines.iter().skip(1)).take(MAX_HAND_SPLIT_LINES);
         let count = 1 + pairs.take_while(|(line, next)| may_follow(line, next) && overflows(line, next, wide)).count();
         (count > 1).then(|| glue(lines, count, None))
     }
 
     /// Joins a JSON record until its brackets close.
-    fn structured(&self, lines: &[&str]) -> Option<Joined> {
+    fn join_json(&self, lines: &[&str]) -> Option<Joined> {
         let first = lines.first()?;
         let at = if first.starts_with("{\"") || first.starts_with("[{\"") {
             0
         } else {
             first.find(" {\"").filter(|_| is_dated(first))?
         };
-        if width(first) < NARROWEST {
+        if width(first) < MIN_TERMINAL_COLUMNS {
             return None;
         }
-        let mut open = Open::default();
+        let mut open = Nesting::default();
         open.read(first.get(at..)?);
         if open.is_closed() {
             return None;
         }
-        let Some(count) = closing(lines, open, MOST_LINES) else { return Self::cut(lines, open) };
+        let Some(count) = lines_until_closed(lines, open, MAX_RECORD_LINES) else {
+            return Self::join_truncated_json(lines, open);
+        };
         Some(glue(lines, count, self.hard_width(lines, count)))
     }
 
     /// Joins a JSON record that was wrapped mid-word and has lost its end, while the next lines look like JSON. Applies only to long lines, as from a terminal; people split records at spaces.
-    fn cut(lines: &[&str], open: Open) -> Option<Joined> {
-        let first = lines.first().filter(|line| open.in_quotes && (WRAPPED..=WIDEST).contains(&width(line)))?;
-        let is_inside = |line: &str| width(line) == width(first) || JSON.iter().any(|sign| line.contains(sign));
+    fn join_truncated_json(lines: &[&str], open: Nesting) -> Option<Joined> {
+        let first =
+            lines.first().filter(|line| open.in_quotes && (STANDARD_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(&width(line)))?;
+        let is_inside = |line: &str| width(line) == width(first) || JSON_MARKERS.iter().any(|sign| line.contains(sign));
         let goes_on = |line: &&&str| !line.trim().is_empty() && !is_opening(line) && is_inside(line);
-        let count = 1 + lines.iter().skip(1).take(MOST_BY_HAND).take_while(goes_on).count();
+        let count = 1 + lines.iter().skip(1).take(MAX_HAND_SPLIT_LINES).take_while(goes_on).count();
         (count > 1).then(|| glue(lines, count, Some(width(first))))
     }
 
     /// Joins an etcd record that was split by hand at a space: its brackets and quotes close on a later line, or the next line begins with a parenthesized reason.
-    fn by_hand(&self, lines: &[&str]) -> Option<Joined> {
+    fn join_hand_split(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
         if !is_dated(first) {
             return None;
         }
-        let mut open = Open::default();
+        let mut open = Nesting::default();
         open.read(first);
         if open.is_closed() && !next.trim_start().starts_with('(') {
             return None;
         }
-        let count = closing(lines, open, MOST_BY_HAND)?;
+        let count = lines_until_closed(lines, open, MAX_HAND_SPLIT_LINES)?;
         Some(glue(lines, count, self.hard_width(lines, count)))
     }
 
@@ -180,13 +189,16 @@ impl Wraps {
         let wide = if self.widths.contains(&(widest + 1)) { widest + 1 } else { widest };
         let is_even = (0..count.saturating_sub(1)).all(|at| is_full(lines, at, wide));
         let is_last_short = lines.get(count - 1).is_some_and(|last| width(last) <= wide);
-        (is_even && is_last_short && wide >= NARROWEST && (count > 2 || is_usual(wide) || self.widths.contains(&wide)))
-            .then_some(wide)
+        (is_even
+            && is_last_short
+            && wide >= MIN_TERMINAL_COLUMNS
+            && (count > 2 || is_usual_width(wide) || self.widths.contains(&wide)))
+        .then_some(wide)
     }
 
-    fn full_lines(&self, lines: &[&str]) -> Option<Joined> {
+    fn join_hard_wrapped(&self, lines: &[&str]) -> Option<Joined> {
         let wide = self.widths.iter().copied().find(|wide| is_full(lines, 0, *wide))?;
-        let more = (1..lines.len().min(MOST_LINES))
+        let more = (1..lines.len().min(MAX_RECORD_LINES))
             .take_while(|at| is_full(lines, at - 1, wide) && lines.get(*at).is_some_and(|line| !is_opening(line)));
         let count = 1 + more.count();
         (count > 1).then(|| glue(lines, count, Some(wide)))
@@ -204,7 +216,7 @@ fn overflows(line: &str, next: &str, wide: usize) -> bool {
 }
 
 /// Detects the width at which timestamped lines were wrapped between words: no line is longer, and the first word of each continuation did not fit. Unlike with a terminal, the lines end in different columns.
-fn width_of_words(lines: &[&str]) -> Option<usize> {
+fn detect_word_wrap_width(lines: &[&str]) -> Option<usize> {
     let (mut breaks, mut wide, mut begun) = (Vec::new(), 0, false);
     for (line, next) in lines.iter().zip(lines.iter().skip(1).chain([&""])) {
         begun = is_dated(line) || (begun && !is_opening(line) && !line.trim().is_empty());
@@ -219,7 +231,7 @@ fn width_of_words(lines: &[&str]) -> Option<usize> {
     let sure: Vec<_> = breaks.iter().filter(|(line, next)| overflows(line, next, wide)).collect();
     let ragged = sure.iter().filter(|(line, _)| width(line.trim_end()) + 2 <= wide).count();
     let is_sure = sure.len() >= 3 && sure.len() * 10 >= breaks.len() * 8 && ragged >= 2;
-    (is_sure && (NARROWEST..=WRAPPED * 2).contains(&wide)).then_some(wide)
+    (is_sure && (MIN_TERMINAL_COLUMNS..=STANDARD_COLUMNS * 2).contains(&wide)).then_some(wide)
 }
 
 /// Whether a line fills the width. It may be one column short if a space was trimmed or a wide character did not fit.
@@ -230,7 +242,7 @@ fn is_full(lines: &[&str], at: usize, wide: usize) -> bool {
     width == wide || (width + 1 == wide && (!next.starts_with(' ') && !line.ends_with(' ')))
 }
 
-fn is_usual(width: usize) -> bool {
+fn is_usual_width(width: usize) -> bool {
     width.is_multiple_of(10) || width == 132
 }
 
@@ -259,11 +271,11 @@ fn glue(lines: &[&str], count: usize, wide: Option<usize>) -> Joined {
 }
 
 /// Returns the number of lines until all brackets and quotes are closed.
-fn closing(lines: &[&str], mut open: Open, most: usize) -> Option<usize> {
+fn lines_until_closed(lines: &[&str], mut open: Nesting, max_lines: usize) -> Option<usize> {
     let mut bytes = lines.first()?.len();
-    for ((before, line), at) in lines.iter().zip(lines.iter().skip(1)).zip(2..=most) {
+    for ((before, line), at) in lines.iter().zip(lines.iter().skip(1)).zip(2..=max_lines) {
         bytes += line.len();
-        if !may_follow(before, line) || bytes > MOST_BYTES {
+        if !may_follow(before, line) || bytes > MAX_RECORD_BYTES {
             return None;
         }
         open.read(line);
@@ -276,13 +288,13 @@ fn closing(lines: &[&str], mut open: Open, most: usize) -> Option<usize> {
 
 /// Tracks open brackets and quotes.
 #[derive(Clone, Copy, Debug, Default)]
-struct Open {
+struct Nesting {
     depth: i32,
     in_quotes: bool,
     is_escaped: bool,
 }
 
-impl Open {
+impl Nesting {
     fn read(&mut self, text: &str) {
         for b in text.bytes() {
             match b {
@@ -307,7 +319,7 @@ mod tests {
 
     fn joined(text: &str) -> Vec<String> {
         let lines: Vec<&str> = text.lines().collect();
-        let wraps = Wraps::of(&lines);
+        let wraps = Wraps::detect(&lines);
         let (mut at, mut out) = (0, Vec::new());
         while at < lines.len() {
             let found = wraps.join(&lines[at..]).unwrap_or_else(|| Joined { lines: 1, text: lines[at].to_owned() });
@@ -376,7 +388,7 @@ Nov 26 01:53:07 db-2 systemd[1]: Failed to start etcd.service - etcd - highly-av
     }
 
     #[test]
-    fn a_text_that_was_broken_as_a_whole_is_whole_again_with_what_people_wrote() {
+    fn a_fully_wrapped_text_is_rejoined_including_prose() {
         let text = "\
 The first of our three members has trouble since the weekend, and the second one now and then, which we do not understand.
 etcd_1 | 2020-04-07 00:04:01.932220 W | etcdserver: failed to reach the peerURL(http://10.0.0.2:2380) of member 2c2b493165507658 (no route)
@@ -405,20 +417,20 @@ What can we do about it? We have tried to restart the first one, which did not h
     }
 
     #[test]
-    fn what_a_mail_quotes_was_broken_between_words_however_little_it_is() {
+    fn even_a_short_mail_quote_is_treated_as_word_wrapped() {
         let lines = [
             "{\"level\":\"warn\",\"caller\":\"embed/config_logging.go:198\",\"msg\":\"rejected",
             "connection\",\"error\":\"EOF\"}",
         ];
-        assert_eq!(Wraps::of_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
+        assert_eq!(Wraps::detect_in_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
         let lines = ["./etcdctl  get a b                               #    Error:  etcdserver:", "permission denied"];
-        assert_eq!(Wraps::of_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
+        assert_eq!(Wraps::detect_in_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
         let lines = ["etcd does not start since this morning.", "What can we do?"];
-        assert!(Wraps::of_mail(&lines).join(&lines).is_none());
+        assert!(Wraps::detect_in_mail(&lines).join(&lines).is_none());
     }
 
     #[test]
-    fn what_a_command_prints_below_dated_lines_stays_apart() {
+    fn command_output_below_log_lines_is_not_joined() {
         let text = "\
 Nov 26 01:53:04 db-2 etcd[937]: cannot commit tx (write /var/lib/etcd/member/snap/db: no space left on device)
 Filesystem Size Used

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::bundle::Line;
 
 /// The keys of an alert rule other than its name.
-const KEYS: [&str; 10] = [
+const RULE_KEYS: [&str; 10] = [
     "expr:",
     "for:",
     "keep_firing_for:",
@@ -21,20 +21,20 @@ const KEYS: [&str; 10] = [
 ];
 
 /// The maximum number of line ranges kept.
-const MOST_PLACES: usize = 4096;
+const MAX_RANGES: usize = 4096;
 
 /// The maximum JSON nesting depth that is inspected.
-const DEEPEST: usize = 16;
+const MAX_DEPTH: usize = 16;
 
 /// The kind of block that the previous line belongs to.
 #[derive(Clone, Copy, Debug)]
-enum Open {
+enum Block {
     /// An alert name at this indentation. It starts a rule if a rule key follows; otherwise the user is reporting an alert.
     Name(usize),
     /// A rule whose name has this indentation.
     Rule(usize),
     /// A notification that an alert is resolved.
-    Over,
+    Resolved,
     /// The output of OpenShift's etcd-perf for a disk that is fast enough.
     Passed,
 }
@@ -42,70 +42,70 @@ enum Open {
 /// Collects the line ranges of rules, resolved alerts and passed tests.
 #[derive(Debug, Default)]
 pub(super) struct Alerts {
-    open: Option<Open>,
+    open: Option<Block>,
     /// The number of the last matching line.
     last: u64,
-    places: Vec<RangeInclusive<u64>>,
+    ranges: Vec<RangeInclusive<u64>>,
 }
 
 impl Alerts {
     /// Inspects a line without consuming it, so other parsers still see it.
     pub(super) fn line(&mut self, line: Line<'_>) {
         let before = self.open.take().filter(|_| self.last + 1 >= line.number());
-        self.open = before.and_then(|open| go_on(open, line.text())).or_else(|| begin(line.text()));
+        self.open = before.and_then(|open| continue_block(open, line.text())).or_else(|| begin(line.text()));
         let Some(open) = self.open else { return };
-        let is_named = matches!((before, open), (Some(Open::Name(_)), Open::Rule(_)));
+        let is_named = matches!((before, open), (Some(Block::Name(_)), Block::Rule(_)));
         let first = if is_named { self.last } else { line.number() };
         self.last = line.cite().end_line();
-        if matches!(open, Open::Name(_)) {
+        if matches!(open, Block::Name(_)) {
             return;
         }
-        if let Some(last) = self.places.last_mut().filter(|last| *last.end() + 1 >= first) {
+        if let Some(last) = self.ranges.last_mut().filter(|last| *last.end() + 1 >= first) {
             *last = *last.start()..=self.last;
-        } else if self.places.len() < MOST_PLACES {
-            self.places.push(first..=self.last);
+        } else if self.ranges.len() < MAX_RANGES {
+            self.ranges.push(first..=self.last);
         }
     }
 
     /// Returns the line ranges that were found.
     pub(super) fn finish(self) -> Vec<RangeInclusive<u64>> {
-        self.places
+        self.ranges
     }
 }
 
-fn begin(text: &str) -> Option<Open> {
+fn begin(text: &str) -> Option<Block> {
     let words = text.trim_start();
     let indent = text.len() - words.len();
     let rule = words.strip_prefix("- ").unwrap_or(words).trim_start().strip_prefix("alert:");
     if rule.is_some_and(|name| is_name(name.trim().trim_matches(['"', '\'']))) {
-        return Some(Open::Name(indent));
+        return Some(Block::Name(indent));
     }
     if has_passed(text) {
-        return Some(Open::Passed);
+        return Some(Block::Passed);
     }
     // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email subject.
     let (_, name) = text.split_once("[RESOLVED")?.1.split_once("] ")?;
-    is_name(name.split(' ').next()?).then_some(Open::Over)
+    is_name(name.split(' ').next()?).then_some(Block::Resolved)
 }
 
-fn go_on(open: Open, text: &str) -> Option<Open> {
+fn continue_block(open: Block, text: &str) -> Option<Block> {
     let words = text.trim_start();
     let indent = text.len() - words.len();
-    let has_key = || KEYS.iter().any(|key| words.starts_with(key));
+    let has_key = || RULE_KEYS.iter().any(|key| words.starts_with(key));
     match open {
-        Open::Name(at) => (indent >= at && has_key()).then_some(Open::Rule(at)),
-        Open::Rule(at) => (words.is_empty() || indent > at || has_key()).then_some(open),
-        Open::Over => (!words.is_empty() && !text.contains("[FIRING")).then_some(open),
-        Open::Passed => None,
+        Block::Name(at) => (indent >= at && has_key()).then_some(Block::Rule(at)),
+        Block::Rule(at) => (words.is_empty() || indent > at || has_key()).then_some(open),
+        Block::Resolved => (!words.is_empty() && !text.contains("[FIRING")).then_some(open),
+        Block::Passed => None,
     }
 }
 
 /// Whether a line reports a passed test: `99th percentile of fsync is 5865472 ns`, or the sentence after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
 fn has_passed(text: &str) -> bool {
-    const MOST_NS: u64 = 10_000_000;
+    const MAX_FSYNC_NANOS: u64 = 10_000_000;
     let Some((_, words)) = text.split_once("99th percentile of ") else { return false };
     let ns = words.strip_prefix("fsync is ").and_then(|words| words.split_once(" ns")?.0.parse().ok());
-    words.starts_with("the fsync is within the ") || ns.is_some_and(|ns: u64| ns < MOST_NS)
+    words.starts_with("the fsync is within the ") || ns.is_some_and(|ns: u64| ns < MAX_FSYNC_NANOS)
 }
 
 /// Whether a word looks like an alert name, a single mixed-case word such as `etcdHighFsyncDurations` or `KubeAPIDown`.
@@ -117,30 +117,32 @@ fn is_name(word: &str) -> bool {
 }
 
 /// Whether JSON describes alerts of which none is firing: rules as listed by Prometheus or stored in Kubernetes, or notifications of resolved alerts.
-pub(super) fn are_all_quiet(text: &str) -> bool {
+pub(super) fn has_only_inactive_alerts(text: &str) -> bool {
     let has = |words: &str| memchr::memmem::find(text.as_bytes(), words.as_bytes()).is_some();
     if !has("\"alertname\"") && !has("\"alerting\"") && !has("\"alert\"") {
         return false;
     }
     let Ok(value) = serde_json::from_str::<Value>(text.trim()) else { return false };
-    let (mut quiet, mut loud) = (false, false);
-    look(&value, 0, &mut quiet, &mut loud);
-    quiet && !loud
+    let (mut any_inactive, mut any_firing) = (false, false);
+    visit_alerts(&value, 0, &mut any_inactive, &mut any_firing);
+    any_inactive && !any_firing
 }
 
-fn look(value: &Value, depth: usize, quiet: &mut bool, loud: &mut bool) {
+fn visit_alerts(value: &Value, depth: usize, any_inactive: &mut bool, any_firing: &mut bool) {
     // Anything nested deeper may be firing.
-    *loud |= depth > DEEPEST;
+    *any_firing |= depth > MAX_DEPTH;
     match value {
-        Value::Array(items) if !*loud => items.iter().for_each(|item| look(item, depth + 1, quiet, loud)),
-        Value::Object(object) if !*loud => {
+        Value::Array(items) if !*any_firing => {
+            items.iter().for_each(|item| visit_alerts(item, depth + 1, any_inactive, any_firing))
+        }
+        Value::Object(object) if !*any_firing => {
             for state in ["state", "status"].iter().filter_map(|key| object.get(*key)?.as_str()) {
-                *quiet |= matches!(state, "inactive" | "resolved");
+                *any_inactive |= matches!(state, "inactive" | "resolved");
                 // A silenced alert is still firing.
-                *loud |= matches!(state, "firing" | "active" | "pending" | "suppressed" | "unprocessed");
+                *any_firing |= matches!(state, "firing" | "active" | "pending" | "suppressed" | "unprocessed");
             }
-            *quiet |= object.contains_key("alert") && object.contains_key("expr");
-            object.values().for_each(|value| look(value, depth + 1, quiet, loud));
+            *any_inactive |= object.contains_key("alert") && object.contains_key("expr");
+            object.values().for_each(|value| visit_alerts(value, depth + 1, any_inactive, any_firing));
         }
         _ => {}
     }
@@ -159,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_and_alerts_that_are_over_are_found() {
+    fn rules_and_resolved_alerts_are_found() {
         let rule = "rules:\n  - alert: etcdNoLeader\n    annotations:\n      summary: etcd cluster has no leader.\n    expr: |\n      a\n\n      > 1\nend\n";
         assert_eq!(places(rule), [2..=8]);
         assert_eq!(places("alert: etcdNoLeader\nexpr: etcd_server_has_leader == 0\nfor: 1m\nwhat now?"), [1..=3]);
@@ -171,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn what_somebody_tells_of_an_alert_is_none() {
+    fn reports_of_real_problems_are_not_matched() {
         for text in [
             "- alert: etcdNoLeader\n- since: 10:02",
             "- alert: etcdNoLeader fires since ten\n  expr: x",
@@ -184,12 +186,20 @@ mod tests {
     }
 
     #[test]
-    fn json_is_quiet_where_no_alert_in_it_fires() {
+    fn json_is_inactive_if_no_alert_in_it_fires() {
         let rule =
             |state: &str| format!("{{\"rules\":[{{\"name\":\"etcdNoLeader\",\"type\":\"alerting\",\"state\":\"{state}\"}}]}}");
-        assert!(are_all_quiet(&rule("inactive")) && !are_all_quiet(&rule("firing")) && !are_all_quiet(&rule("pending")));
-        assert!(are_all_quiet("{\"alert\":\"etcdNoLeader\",\"expr\":\"etcd_server_has_leader == 0\"}"));
+        assert!(
+            has_only_inactive_alerts(&rule("inactive"))
+                && !has_only_inactive_alerts(&rule("firing"))
+                && !has_only_inactive_alerts(&rule("pending"))
+        );
+        assert!(has_only_inactive_alerts("{\"alert\":\"etcdNoLeader\",\"expr\":\"etcd_server_has_leader == 0\"}"));
         let alert = |state: &str| format!("[{{\"labels\":{{\"alertname\":\"etcdNoLeader\"}},\"status\":\"{state}\"}}]");
-        assert!(are_all_quiet(&alert("resolved")) && !are_all_quiet(&alert("firing")) && !are_all_quiet("[{\"alertname\":1}]"));
+        assert!(
+            has_only_inactive_alerts(&alert("resolved"))
+                && !has_only_inactive_alerts(&alert("firing"))
+                && !has_only_inactive_alerts("[{\"alertname\":1}]")
+        );
     }
 }

@@ -29,7 +29,7 @@ pub struct Table {
 }
 
 /// The maximum number of rows kept. A collection script runs a few dozen commands.
-const MOST_ROWS: usize = 10_000;
+const MAX_ROWS: usize = 10_000;
 
 impl Table {
     /// Whether no table header has been seen.
@@ -47,7 +47,7 @@ impl Table {
             self.columns = cells.into_iter().map(str::to_ascii_lowercase).collect();
             return true;
         }
-        if self.columns.is_empty() || cells.len() < 2 || self.rows.len() >= MOST_ROWS {
+        if self.columns.is_empty() || cells.len() < 2 || self.rows.len() >= MAX_ROWS {
             return false;
         }
         let cell = |names: &[&str]| {

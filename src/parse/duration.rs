@@ -21,10 +21,10 @@ const FRACTION_DIGITS: usize = 18;
 
 /// Parses a Go duration, as `time.Duration.String` prints and `time.ParseDuration` accepts it, truncated to nanoseconds. Rejects negative values, values without a unit (except `0`), and values beyond Go's limit of about 292 years.
 pub fn go_duration(text: &str) -> Option<Duration> {
-    short(text).or_else(|| of_any_length(text))
+    parse_short(text).or_else(|| parse_general(text))
 }
 
-fn of_any_length(text: &str) -> Option<Duration> {
+fn parse_general(text: &str) -> Option<Duration> {
     let mut rest = text.strip_prefix('+').unwrap_or(text);
     if rest == "0" {
         return Some(Duration::ZERO);
@@ -44,15 +44,15 @@ fn of_any_length(text: &str) -> Option<Duration> {
 }
 
 /// The fast path of [`go_duration`], for a text that [`leading_duration`] accepts in full.
-fn short(text: &str) -> Option<Duration> {
+fn parse_short(text: &str) -> Option<Duration> {
     leading_duration(text.as_bytes()).filter(|(_, length)| *length == text.len()).map(|(duration, _)| duration)
 }
 
 /// Parses a leading short duration and returns it with its length. Short means a single unit of at most a second, with up to nine digits on each side of the point, as in most of etcd's logs.
 #[inline]
 pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
-    const MOST_DIGITS: usize = 9;
-    let number = |text: &[u8]| leading_number(text).filter(|(_, length)| *length <= MOST_DIGITS);
+    const MAX_DIGITS: usize = 9;
+    let number = |text: &[u8]| leading_number(text).filter(|(_, length)| *length <= MAX_DIGITS);
     let (whole, length) = number(text).filter(|(_, length)| *length > 0)?;
     let rest = text.get(length..)?;
     let (fraction, digits, unit) = match rest {
@@ -146,9 +146,9 @@ mod tests {
             for fraction in ["", ".", ".5", ".000001", ".999999999", ".1234567891"] {
                 for unit in ["ns", "us", "\u{b5}s", "\u{3bc}s", "ms", "s", "m", "h", "", "sec", "s1ms"] {
                     let text = format!("{whole}{fraction}{unit}");
-                    if let Some(duration) = short(&text) {
+                    if let Some(duration) = parse_short(&text) {
                         short_ones += 1;
-                        assert_eq!(Some(duration), of_any_length(&text), "{text}");
+                        assert_eq!(Some(duration), parse_general(&text), "{text}");
                     }
                 }
             }
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_go_duration_is_refused() {
+    fn invalid_go_durations_are_rejected() {
         for text in [
             "",
             "-1s",

@@ -9,15 +9,15 @@ use super::{
         setup::Setup,
         timeouts::RaftSetting,
     },
-    etcdctl::{Answer, Said},
+    etcdctl::{Answer, Quoted},
     host::{df::Df, kernel::Kernel, listing::Listing, ping::Pings, services::Services},
     http,
     log::When,
     logbook::Logbook,
-    manifest::Planned,
+    manifest::ParsedManifest,
     metrics::{Exposition, Instance},
     prose::Prose,
-    tool_output::Screen,
+    tool_output::ToolOutput,
 };
 use crate::{bundle::Quote, text::Untrusted};
 
@@ -37,9 +37,9 @@ pub struct Passage {
     /// Whether a prompt or a code fence follows, so the output is complete.
     pub is_closed: bool,
     /// The output of etcdctl.
-    pub answers: Vec<Said<Answer>>,
+    pub answers: Vec<Quoted<Answer>>,
     /// The responses of etcd's HTTP endpoints, and curl's errors about them.
-    pub http: Vec<Said<http::Body>>,
+    pub http: Vec<Quoted<http::Body>>,
     /// Metrics.
     pub metrics: Exposition,
     /// The instance that the metrics belong to, if they name it.
@@ -53,17 +53,17 @@ pub struct Passage {
     /// The state of etcd according to service managers.
     pub services: Services,
     /// The output of other tools.
-    pub screens: Vec<Said<Screen>>,
+    pub screens: Vec<Quoted<ToolOutput>>,
     /// The output of `ls` for a data directory.
     pub listing: Listing,
     /// The kernel's counters.
     pub kernel: Kernel,
     /// Raft timing settings from configuration files.
-    pub settings: Vec<Said<RaftSetting>>,
+    pub settings: Vec<Quoted<RaftSetting>>,
     /// The output of `ping`.
     pub pings: Pings,
     /// etcd's command lines, standalone or from etcd's own log.
-    pub flags: Vec<Said<EtcdFlags>>,
+    pub flags: Vec<Quoted<EtcdFlags>>,
     /// The member configurations in the passage.
     pub setups: Vec<Setup>,
 }
@@ -84,7 +84,7 @@ pub struct Extract {
     /// The rows of a table of executed commands.
     pub commands: Vec<commands::Row>,
     /// The manifest of a bundle.
-    pub planned: Option<Box<Planned>>,
+    pub planned: Option<Box<ParsedManifest>>,
     /// The number of non-blank lines.
     pub lines: u64,
     /// The number of lines that were understood.

@@ -8,7 +8,7 @@ use crate::bundle::Line;
 use crate::text::Untrusted;
 
 use super::duration::go_duration;
-use super::etcdctl::{Said, hex_id};
+use super::etcdctl::{Quoted, hex_id};
 
 /// The response of one of etcd's HTTP endpoints, or the reason why there was none.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,7 +61,7 @@ pub enum Body {
         error: Option<Untrusted>,
     },
     /// One unavailable member in a condition of OpenShift's etcd operator: `2 of 3 members are available, NAME is unhealthy`.
-    Missed {
+    UnavailableMember {
         /// The member's name.
         name: Untrusted,
         /// The part of the condition that describes this member.
@@ -81,19 +81,19 @@ pub enum Body {
 }
 
 /// The maximum number of bytes before a condition's message, enough for the columns of `oc get clusteroperators`.
-const MOST_BEFORE: usize = 200;
+const MAX_CONDITION_PREFIX_LEN: usize = 200;
 
 /// Parses a line. A body has no trailing newline, so one line may contain several bodies followed by a prompt.
-pub fn bodies(line: Line<'_>) -> Vec<Said<Body>> {
+pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
     let text = line.text().trim();
     let line = line.with_text(text);
-    if let Some(what) = curl(text).or_else(|| check(text)).or_else(|| component(text)) {
-        return vec![Said { what, quote: line.quote() }];
+    if let Some(value) = curl(text).or_else(|| check(text)).or_else(|| component(text)) {
+        return vec![Quoted { value, quote: line.quote() }];
     }
-    let mut said = Vec::new();
+    let mut found = Vec::new();
     if !text.starts_with("{\"") {
-        said.extend(missed(text).into_iter().map(|what| Said { what, quote: line.quote() }));
-        return said;
+        found.extend(unavailable_members(text).into_iter().map(|what| Quoted { value: what, quote: line.quote() }));
+        return found;
     }
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<Value>();
     let mut start = 0;
@@ -101,17 +101,17 @@ pub fn bodies(line: Line<'_>) -> Vec<Said<Body>> {
         let words = text.get(start..values.byte_offset()).unwrap_or(text);
         start = values.byte_offset();
         if let Some(what) = value.as_object().and_then(body) {
-            said.push(Said { what, quote: line.with_text(words).quote() });
+            found.push(Quoted { value: what, quote: line.with_text(words).quote() });
         }
     }
-    said
+    found
 }
 
 fn body(object: &Map<String, Value>) -> Option<Body> {
     let words = |key: &str| object.get(key).and_then(Value::as_str).filter(|w| !w.is_empty()).map(Untrusted::from);
     // etcdctl's JSON also has a key `health`, next to an endpoint.
     if object.contains_key("health") && object.keys().all(|k| matches!(k.as_str(), "health" | "reason")) {
-        return Some(Body::Health { healthy: truth(object.get("health")?)?, reason: words("reason") });
+        return Some(Body::Health { healthy: health_value(object.get("health")?)?, reason: words("reason") });
     }
     if object.contains_key("etcdserver") {
         return Some(Body::Version { server: words("etcdserver"), cluster: words("etcdcluster"), storage: words("storage") });
@@ -120,7 +120,7 @@ fn body(object: &Map<String, Value>) -> Option<Body> {
 }
 
 /// Parses the `health` value: a string from 2.1 on, or a boolean if a proxy in front of etcd converted it.
-fn truth(value: &Value) -> Option<bool> {
+fn health_value(value: &Value) -> Option<bool> {
     match value {
         Value::Bool(truth) => Some(*truth),
         Value::String(word) => word.parse().ok(),
@@ -181,20 +181,20 @@ fn component(text: &str) -> Option<Body> {
 }
 
 /// Returns the members that OpenShift's operator reports as unavailable (`pkg/etcdcli/health.go` in its source). Only the current condition counts, not earlier ones in its log.
-fn missed(text: &str) -> Vec<Body> {
+fn unavailable_members(text: &str) -> Vec<Body> {
     // `oc adm upgrade status` prints one line per condition, starting with the separating comma.
     let text = text.trim_start_matches(", ");
     let is_condition = text.starts_with(|c: char| c.is_ascii_digit())
         || ["EtcdMembers", "message: ", "etcd "].iter().any(|start| text.starts_with(start));
     let Some((before, rest)) = text.split_once(" members are available, ").filter(|_| is_condition) else { return Vec::new() };
     // An event quotes a past state of the condition, and YAML wraps it over several lines.
-    if before.contains(" changed ") || before.len() > MOST_BEFORE || rest.trim_end().ends_with("\"'") {
+    if before.contains(" changed ") || before.len() > MAX_CONDITION_PREFIX_LEN || rest.trim_end().ends_with("\"'") {
         return Vec::new();
     }
     let members = rest.split(", ").map_while(|part| {
         let (name, words) = part.split_once(' ')?;
         let is_missed = words.starts_with("is unhealthy") || words.starts_with("has not started");
-        is_missed.then(|| Body::Missed { name: name.into(), error: part.trim_end_matches('.').into() })
+        is_missed.then(|| Body::UnavailableMember { name: name.into(), error: part.trim_end_matches('.').into() })
     });
     members.collect()
 }
@@ -231,7 +231,7 @@ mod tests {
         let source = Source::new("nodes/a/health.txt");
         let said = bodies(source.line(1, text));
         assert!(said.iter().all(|s| text.contains(s.quote.excerpt().raw())));
-        said.into_iter().map(|s| s.what).collect()
+        said.into_iter().map(|s| s.value).collect()
     }
 
     #[test]
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn bodies_without_line_end_stand_in_one_line_with_a_prompt_after_them() {
+    fn several_bodies_and_a_prompt_can_share_one_line() {
         let said =
             read(r#"{"health":"true"}{"etcdserver":"3.6.5","etcdcluster":"not_decided","storage":"unknown"}[root@db01 ~]#"#);
         let version =
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn checks_say_which_one_failed_and_why() {
+    fn a_failed_check_has_its_name_and_error() {
         let check = |name: &str, passed, error: Option<&str>| Body::Check {
             name: name.into(),
             passed,
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn curl_says_where_it_could_not_connect() {
+    fn curl_errors_give_host_and_port() {
         for (text, code, host, port) in [
             (
                 "curl: (7) Failed to connect to 10.0.0.1 port 2379 after 0 ms: Couldn't connect to server",
@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn self_stats_say_who_leads() {
+    fn self_stats_give_the_leader() {
         let text = r#"{"name":"etcd-b","id":"246edddd49fde9ee","state":"StateFollower","startTime":"2026-11-22T16:18:43.319425824Z","leaderInfo":{"leader":"1f","uptime":"45.52085037s","startTime":"2026-11-22T16:18:43.722082661Z"},"recvAppendRequestCnt":0}"#;
         let leader_uptime = Some(Duration::from_nanos(45_520_850_370));
         let id = Some(0x246e_dddd_49fd_e9ee);
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn other_json_pages_and_prose_say_nothing() {
+    fn other_json_pages_and_prose_are_ignored() {
         for text in [
             r#"{"endpoint":"a:2379","health":true,"took":"2ms"}"#,
             r#"{"health":"maybe"}"#,
@@ -330,11 +330,12 @@ mod tests {
     }
 
     #[test]
-    fn the_members_that_an_operator_misses_are_named() {
+    fn unavailable_members_are_read_from_operator_conditions() {
         let said = read(
             "EtcdMembersDegraded: 1 of 3 members are available, ip-10-0-7-1.local is unhealthy, ip-10-0-7-2.local has not started...",
         );
-        let names: Vec<_> = said.iter().map(|body| if let Body::Missed { name, .. } = body { name.raw() } else { "" }).collect();
+        let names: Vec<_> =
+            said.iter().map(|body| if let Body::UnavailableMember { name, .. } = body { name.raw() } else { "" }).collect();
         assert_eq!(names, ["ip-10-0-7-1.local", "ip-10-0-7-2.local"]);
         assert_eq!(read(", EtcdMembersDegraded: 2 of 3 members are available, ip-10-0-7-1.local is unhealthy").len(), 1);
         assert!(read("3 members are available").is_empty());

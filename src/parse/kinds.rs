@@ -3,13 +3,13 @@
 use super::{
     extract::{Extract, Passage},
     logbook::is_etcd,
-    tool_output::Screen,
+    tool_output::ToolOutput,
 };
 
 /// Returns the kinds of evidence in a text, each once, in a fixed order.
 pub fn kinds(extract: &Extract) -> Vec<&'static str> {
-    let has = |is_it: &dyn Fn(&Passage) -> bool| extract.passages.iter().any(is_it);
-    let screen = |is_it: fn(&Screen) -> bool| has(&|passage| passage.screens.iter().any(|said| is_it(&said.what)));
+    let has = |predicate: &dyn Fn(&Passage) -> bool| extract.passages.iter().any(predicate);
+    let screen = |predicate: fn(&ToolOutput) -> bool| has(&|passage| passage.screens.iter().any(|said| predicate(&said.value)));
     // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
     let all = [
@@ -29,15 +29,15 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("ping", has(&|p| !p.pings.targets.is_empty())),
         ("listing of the data directory", has(&|p| !p.listing.is_empty())),
         ("states of services", has(&|p| !p.services.states.is_empty())),
-        ("load and CPU", screen(|s| matches!(s, Screen::Load(_) | Screen::Cpu(_) | Screen::Cpus(_)))),
-        ("memory", screen(|s| matches!(s, Screen::Memory(_)))),
-        ("disks", screen(|s| matches!(s, Screen::Device | Screen::Sync(_)))),
-        ("check perf", screen(|s| matches!(s, Screen::Perf(_)))),
-        ("sockets", screen(|s| matches!(s, Screen::Listener(_) | Screen::Connected(_)))),
-        ("clock", screen(|s| matches!(s, Screen::Clock(_) | Screen::Date(_)))),
-        ("certificates", screen(|s| matches!(s, Screen::Certificate(_)))),
-        ("open files", screen(|s| matches!(s, Screen::Files(_)))),
-        ("container", screen(|s| matches!(s, Screen::Container(_) | Screen::Restart(_)))),
+        ("load and CPU", screen(|s| matches!(s, ToolOutput::Load(_) | ToolOutput::Cpu(_) | ToolOutput::Cpus(_)))),
+        ("memory", screen(|s| matches!(s, ToolOutput::Memory(_)))),
+        ("disks", screen(|s| matches!(s, ToolOutput::Device | ToolOutput::Sync(_)))),
+        ("check perf", screen(|s| matches!(s, ToolOutput::Perf(_)))),
+        ("sockets", screen(|s| matches!(s, ToolOutput::Listener(_) | ToolOutput::Connected(_)))),
+        ("clock", screen(|s| matches!(s, ToolOutput::Clock(_) | ToolOutput::Date(_)))),
+        ("certificates", screen(|s| matches!(s, ToolOutput::Certificate(_)))),
+        ("open files", screen(|s| matches!(s, ToolOutput::Files(_)))),
+        ("container", screen(|s| matches!(s, ToolOutput::Container(_) | ToolOutput::Restart(_)))),
     ];
     all.into_iter().filter(|(_, is_there)| *is_there).map(|(kind, _)| kind).collect()
 }

@@ -7,11 +7,11 @@ use crate::{
 };
 
 /// The maximum size of a manifest, in bytes. A row takes about 500 bytes.
-const MOST: usize = 16 << 20;
+const MAX_MANIFEST_BYTES: usize = 16 << 20;
 
 /// A parsed manifest.
 #[derive(Clone, Debug)]
-pub struct Planned {
+pub struct ParsedManifest {
     /// The contents of the manifest.
     pub manifest: Manifest,
     /// The manifest's rows as rows of a command table: one for each output file and one for each stderr file.
@@ -22,15 +22,15 @@ pub struct Planned {
 ///
 /// # Errors
 /// Fails if the manifest is damaged or has a newer major format version.
-pub fn read(lines: &mut Lines<'_>) -> Result<Option<Planned>, ManifestError> {
+pub fn read(lines: &mut Lines<'_>) -> Result<Option<ParsedManifest>, ManifestError> {
     let (mut text, mut quotes, mut head) = (String::new(), Vec::new(), None);
     while let Some(line) = lines.next_line() {
         head.get_or_insert_with(|| line.quote());
         if line.text().contains("\"path\":") {
             quotes.push(line.quote());
         }
-        if text.len() + line.text().len() > MOST {
-            return Err(ManifestError::Damaged { why: format!("it is longer than {MOST} bytes") });
+        if text.len() + line.text().len() > MAX_MANIFEST_BYTES {
+            return Err(ManifestError::Damaged { why: format!("it is longer than {MAX_MANIFEST_BYTES} bytes") });
         }
         text.push_str(line.text());
         text.push('\n');
@@ -45,7 +45,7 @@ pub fn read(lines: &mut Lines<'_>) -> Result<Option<Planned>, ManifestError> {
             commands.push(command(row, &format!("{}{STDERR}", row.path), quote_of(at)));
         }
     }
-    Ok(Some(Planned { manifest, commands }))
+    Ok(Some(ParsedManifest { manifest, commands }))
 }
 
 fn command(row: &Row, file: &str, quote: Quote) -> commands::Row {
@@ -53,5 +53,5 @@ fn command(row: &Row, file: &str, quote: Quote) -> commands::Row {
     // A command that timed out or was killed has no exit code. Its output is incomplete too, so treat it as failed.
     let failed = matches!(row.state, Some(RowState::TimedOut | RowState::Failed)).then_some(-1);
     let exit_code = row.exit_code.map(i64::from).or(failed);
-    commands::Row { file: file.into(), command: Untrusted::from(row.typed()), exit_code, started, quote }
+    commands::Row { file: file.into(), command: Untrusted::from(row.command_line()), exit_code, started, quote }
 }

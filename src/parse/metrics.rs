@@ -18,47 +18,47 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
 
-use asked::Asked;
+use asked::HistogramCache;
 
 use columns::Columns;
-use influx::Shown;
+use influx::ShellTable;
 use stored::Stored;
 
 use crate::{
     bundle::{Citation, Line, Quote},
     text::Untrusted,
 };
-use exposition::{Before, Labels, Parsed, Plain};
+use exposition::{Labels, Parsed, Plain, PreviousSample};
 use histogram::{Histogram, Parts};
 
 pub use queried::Unread;
-pub use stored::{Instance, OfMember};
+pub use stored::{Instance, MemberMetrics};
 
 pub use super::metrics::exposition::{is_progress_meter, json_behind_meter};
 pub use super::metrics::names::{Kind, Metric, MetricName};
 
 /// The maximum number of samples kept from one text. A busy etcd 3.5 has about 150 samples of the metrics that are used.
-const MOST_SAMPLES: usize = 20_000;
+const MAX_SAMPLES: usize = 20_000;
 
 /// gRPC's response counter, which has a row for every method and code from startup, about 750 in all. A zero row adds no information, so it is kept only if it is the first row, which shows that the process responded.
-const ANSWERS: &str = "grpc_server_handled_total";
+const GRPC_HANDLED_TOTAL: &str = "grpc_server_handled_total";
 
 /// The maximum number of broken lines that are cited. All are counted.
-const MOST_CITED: usize = 8;
+const MAX_CITED_BROKEN_LINES: usize = 8;
 
 /// The prefix of the Kubernetes API server's metrics about its requests to etcd.
-const OF_CLIENT: &str = "etcd_request_";
+const APISERVER_METRIC_PREFIX: &str = "etcd_request_";
 
 /// The maximum number of ranges of metric lines kept. Adjacent ranges are merged.
-const MOST_PLACES: usize = 4096;
+const MAX_RANGES: usize = 4096;
 
 /// How a line was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
     /// An intact sample or `# HELP`/`# TYPE` comment.
-    Taken,
+    Intact,
     /// A sample or comment that was read after removing progress meter fragments before or after it.
-    Mended,
+    Repaired,
     /// Clearly a metric line, but unusable: without a value, truncated or garbled.
     Broken,
     /// Anything else.
@@ -101,7 +101,7 @@ impl Sample {
     }
 
     /// Whether both samples belong to the same series, ignoring the `le` and `quantile` labels.
-    fn is_of_series(&self, other: &Self) -> bool {
+    fn is_same_series(&self, other: &Self) -> bool {
         self.series().eq(other.series())
     }
 
@@ -128,65 +128,65 @@ pub struct Exposition {
     families: BTreeMap<Arc<str>, Vec<Sample>>,
     samples: usize,
     dropped: u64,
-    taken: u64,
-    mended: u64,
+    intact: u64,
+    repaired: u64,
     broken: Vec<Citation>,
     broken_count: u64,
-    flowing: bool,
+    after_metric_line: bool,
     /// Whether a sample of [`GRPC_HANDLED_TOTAL`] was kept.
-    has_answers: bool,
+    has_grpc_handled: bool,
     /// The last name that was looked up, and whether that metric is used.
-    last: (String, bool),
+    last_lookup: (String, bool),
     /// The previous sample, so that the parts that the next one shares with it are not parsed again.
-    before: Before,
-    asked: Asked,
+    previous: PreviousSample,
+    histogram_cache: HistogramCache,
     /// Samples from a time series database, or collected from several members.
     stored: Stored,
     /// The table that is being read.
     columns: Option<Columns>,
     /// The series whose values follow, one per line.
-    headed: Option<(String, Labels)>,
+    range_series: Option<(String, Labels)>,
     /// The line number and name of the last histogram that was mentioned, for a following table of buckets.
     title: Option<(u64, Box<str>)>,
-    has_bounds: bool,
+    in_bucket_table: bool,
     /// The influx shell table that is being read.
-    shown: Option<Shown>,
+    influx_table: Option<ShellTable>,
     /// The metrics that were mentioned without a readable value.
     named: BTreeSet<Box<str>>,
     /// The first metrics in a recognised format that has too little information to be used.
     unread: Option<(Unread, Quote)>,
     /// The first sample of the Kubernetes API server's metrics about its requests to etcd.
-    of_client: Option<Quote>,
+    apiserver_sample: Option<Quote>,
     /// The ranges of lines that contain only metrics, and no prose or log messages.
-    places: Vec<RangeInclusive<u64>>,
+    metric_ranges: Vec<RangeInclusive<u64>>,
 }
 
 impl Exposition {
     /// Reads the next line.
     pub fn line(&mut self, line: Line<'_>) -> Reading {
-        let parsed = exposition::read(line.text(), self.flowing);
+        let parsed = exposition::read(line.text(), self.after_metric_line);
         self.take(parsed, line)
     }
 
     /// A fast path for [`Self::line`], with the same result, for samples and comments exactly as etcd writes them. Returns `None` and ignores any other line.
     pub fn plain_line(&mut self, line: Line<'_>) -> Option<()> {
-        let (plain, is_same) = exposition::plain(line.text(), &mut self.before)?;
+        let (plain, is_same) = exposition::plain(line.text(), &mut self.previous)?;
         if let Plain::Sample(sample) = plain {
-            let is_asked = if is_same { self.last.1 } else { self.is_asked_for(sample.name) };
-            if is_asked {
-                self.keep_asked(sample.name, || sample.labels(), sample.value()?, || line.quote());
+            let is_used = if is_same { self.last_lookup.1 } else { self.is_used_metric(sample.name) };
+            if is_used {
+                self.keep_used(sample.name, || sample.labels(), sample.value()?, || line.quote());
             } else {
-                self.pass(sample.name, || line.quote());
+                self.skip_unused(sample.name, || line.quote());
             }
         }
-        self.tally(Reading::Taken, line);
+        self.tally(Reading::Intact, line);
         Some(())
     }
 
     fn take(&mut self, parsed: Parsed<'_>, line: Line<'_>) -> Reading {
         let reading = match parsed {
-            Parsed::Comment { mended } => read_as(mended),
-            Parsed::Sample { name, labels, value, at, mended } => {
+            Parsed::Comment { repaired: mended } => read_as(mended),
+            Parsed::Sample { name, labels, value, at, repaired: mended } => {
                 self.keep(name, labels, value, at, || line.quote());
                 read_as(mended)
             }
@@ -198,52 +198,52 @@ impl Exposition {
     }
 
     /// Records lines that contain metrics, so that metric names are not mistaken for messages.
-    fn measures(&mut self, lines: RangeInclusive<u64>) {
+    fn record_metric_lines(&mut self, lines: RangeInclusive<u64>) {
         let is_next = |last: &&mut RangeInclusive<u64>| last.start() <= lines.start() && *lines.start() <= *last.end() + 1;
-        if let Some(last) = self.places.last_mut().filter(is_next) {
+        if let Some(last) = self.metric_ranges.last_mut().filter(is_next) {
             *last = *last.start()..=*lines.end().max(last.end());
-        } else if self.places.len() < MOST_PLACES {
-            self.places.push(lines);
+        } else if self.metric_ranges.len() < MAX_RANGES {
+            self.metric_ranges.push(lines);
         }
     }
 
     /// Removes and returns the ranges of lines that contain only metrics.
-    pub fn take_places(&mut self) -> Vec<RangeInclusive<u64>> {
-        std::mem::take(&mut self.places)
+    pub fn take_metric_ranges(&mut self) -> Vec<RangeInclusive<u64>> {
+        std::mem::take(&mut self.metric_ranges)
     }
 
     fn keep(&mut self, name: &str, labels: Labels, value: f64, at: Option<i64>, quote: impl FnOnce() -> Quote) {
-        self.before.forget();
+        self.previous.clear();
         // Metrics that no rule uses are parsed but not kept: etcd writes about 1,300 samples, and only a tenth are ever used.
-        if !self.is_asked_for(name) {
-            return self.pass(name, quote);
+        if !self.is_used_metric(name) {
+            return self.skip_unused(name, quote);
         }
-        if at.is_some() || stored::subject(&labels).is_some() {
+        if at.is_some() || stored::instance_label(&labels).is_some() {
             self.stored.add(name, labels, value, at, quote);
         } else {
-            self.keep_asked(name, || labels, value, quote);
+            self.keep_used(name, || labels, value, quote);
         }
     }
 
     /// Skips a sample that no rule uses, but notes the first one from the API server.
-    fn pass(&mut self, name: &str, quote: impl FnOnce() -> Quote) {
-        if self.of_client.is_none() && name.starts_with(OF_CLIENT) {
-            self.of_client = Some(quote());
+    fn skip_unused(&mut self, name: &str, quote: impl FnOnce() -> Quote) {
+        if self.apiserver_sample.is_none() && name.starts_with(APISERVER_METRIC_PREFIX) {
+            self.apiserver_sample = Some(quote());
         }
     }
 
-    fn keep_asked(&mut self, name: &str, labels: impl FnOnce() -> Labels, value: f64, quote: impl FnOnce() -> Quote) {
-        let is_answers = name == ANSWERS;
-        if is_answers && value == 0.0 && self.has_answers {
+    fn keep_used(&mut self, name: &str, labels: impl FnOnce() -> Labels, value: f64, quote: impl FnOnce() -> Quote) {
+        let is_grpc_handled = name == GRPC_HANDLED_TOTAL;
+        if is_grpc_handled && value == 0.0 && self.has_grpc_handled {
             return;
         }
-        if self.samples == MOST_SAMPLES {
+        if self.samples == MAX_SAMPLES {
             self.dropped += 1;
             return;
         }
         self.samples += 1;
-        self.asked.forget();
-        self.has_answers |= is_answers;
+        self.histogram_cache.clear();
+        self.has_grpc_handled |= is_grpc_handled;
         let sample = |name| Sample { name, labels: labels(), value, quote: quote() };
         match self.families.get_mut(name) {
             Some(family) => {
@@ -258,34 +258,34 @@ impl Exposition {
     }
 
     /// Whether a sample belongs to a metric that is used. The last result is cached, since samples of one name are consecutive.
-    fn is_asked_for(&mut self, name: &str) -> bool {
-        if *self.last.0 != *name {
-            name.clone_into(&mut self.last.0);
-            self.last.1 = is_asked_for(name);
+    fn is_used_metric(&mut self, name: &str) -> bool {
+        if *self.last_lookup.0 != *name {
+            name.clone_into(&mut self.last_lookup.0);
+            self.last_lookup.1 = is_used_metric(name);
         }
-        self.last.1
+        self.last_lookup.1
     }
 
     fn tally(&mut self, reading: Reading, line: Line<'_>) {
         match reading {
-            Reading::Taken => self.taken += 1,
-            Reading::Mended => self.mended += 1,
+            Reading::Intact => self.intact += 1,
+            Reading::Repaired => self.repaired += 1,
             Reading::Broken => {
                 self.broken_count += 1;
-                if self.broken.len() < MOST_CITED {
+                if self.broken.len() < MAX_CITED_BROKEN_LINES {
                     self.broken.push(line.cite());
                 }
             }
             Reading::NotMetric => {}
         }
-        self.flowing = reading != Reading::NotMetric;
-        if self.flowing {
-            self.measures(line.number()..=line.number());
+        self.after_metric_line = reading != Reading::NotMetric;
+        if self.after_metric_line {
+            self.record_metric_lines(line.number()..=line.number());
         }
     }
 
     /// Removes and returns the samples from a time series database, grouped by member.
-    pub fn take_stored(&mut self) -> Vec<OfMember> {
+    pub fn take_stored(&mut self) -> Vec<MemberMetrics> {
         let stored = std::mem::take(&mut self.stored).finish();
         if !stored.is_empty() {
             self.unread.take_if(|(why, _)| *why == Unread::Unknown);
@@ -300,18 +300,18 @@ impl Exposition {
     }
 
     /// Returns a sample of the Kubernetes API server's metrics about etcd, if etcd's own metrics are missing.
-    pub fn of_client(&self) -> Option<&Quote> {
-        self.of_client.as_ref().filter(|_| !self.is_of_etcd())
+    pub fn apiserver_sample(&self) -> Option<&Quote> {
+        self.apiserver_sample.as_ref().filter(|_| !self.has_etcd_metrics())
     }
 
     /// Returns the number of intact metric lines.
-    pub fn taken(&self) -> u64 {
-        self.taken
+    pub fn intact(&self) -> u64 {
+        self.intact
     }
 
     /// Returns the number of lines that were read after removing progress meter fragments.
-    pub fn mended(&self) -> u64 {
-        self.mended
+    pub fn repaired(&self) -> u64 {
+        self.repaired
     }
 
     /// The first few metric lines that were unusable.
@@ -340,7 +340,7 @@ impl Exposition {
     }
 
     /// Whether any sample is etcd's own. Many programs export `go_…` and `process_…` metrics.
-    pub fn is_of_etcd(&self) -> bool {
+    pub fn has_etcd_metrics(&self) -> bool {
         self.families.keys().any(|name| name.starts_with("etcd_"))
     }
 
@@ -366,7 +366,7 @@ impl Exposition {
     pub fn gauge(&self, metric: Metric) -> Option<(f64, &Quote)> {
         let samples = self.labelled(metric);
         let last = samples.last()?;
-        samples.iter().all(|sample| sample.is_of_series(last)).then_some((last.value, &last.quote))
+        samples.iter().all(|sample| sample.is_same_series(last)).then_some((last.value, &last.quote))
     }
 
     /// Quotes the first sample in the text, as evidence that the process responded.
@@ -376,7 +376,7 @@ impl Exposition {
 
     /// Quotes the bucket with this upper bound; the last one if it was pasted more than once.
     pub fn bucket_quote(&self, metric: Metric, le: f64) -> Option<Quote> {
-        let is_bound = |sample: &&Sample| sample.part_label().and_then(|text| exposition::figure(text.raw())) == Some(le);
+        let is_bound = |sample: &&Sample| sample.part_label().and_then(|text| exposition::parse_number(text.raw())) == Some(le);
         let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
         names
             .filter_map(|name| self.family(&format!("{}_bucket", name.name)).iter().rfind(is_bound))
@@ -408,9 +408,9 @@ impl Exposition {
             let runs = names.map(|name| self.runs(name, "_bucket", labels)).find(|runs| !runs.is_empty())?;
             // Prefer the last complete histogram to a truncated one.
             let made = || runs.iter().rev().filter_map(|run| histogram_of(run));
-            made().find(|histogram| !histogram.is_cut()).or_else(|| made().next())
+            made().find(|histogram| !histogram.is_truncated()).or_else(|| made().next())
         };
-        self.asked.or_make(metric, labels, make)
+        self.histogram_cache.get_or_insert_with(metric, labels, make)
     }
 
     /// Returns the sorted values of a label across all series of a metric, such as the peers of the round-trip times.
@@ -429,26 +429,26 @@ impl Exposition {
         let mut samples: Vec<&Sample> = families.into_iter().flatten().filter(|sample| sample.has(filter)).collect();
         samples.sort_by(|a, b| a.quote.citation().cmp(b.quote.citation()));
         let Some(first) = samples.first() else { return Vec::new() };
-        if !samples.iter().all(|sample| sample.is_of_series(first)) {
+        if !samples.iter().all(|sample| sample.is_same_series(first)) {
             return Vec::new();
         }
-        part_runs(samples)
+        split_runs(samples)
     }
 }
 
 /// Whether a sample belongs to a metric that is used, under any of its names.
-fn is_asked_for(name: &str) -> bool {
+fn is_used_metric(name: &str) -> bool {
     static NAMES: LazyLock<BTreeSet<&str>> =
         LazyLock::new(|| Metric::ALL.iter().flat_map(|metric| metric.names()).map(|known| known.name).collect());
     let family = ["_bucket", "_count", "_sum"].iter().find_map(|suffix| name.strip_suffix(suffix));
     NAMES.contains(name) || family.is_some_and(|family| NAMES.contains(family))
 }
 
-fn read_as(mended: bool) -> Reading {
-    if mended { Reading::Mended } else { Reading::Taken }
+fn read_as(repaired: bool) -> Reading {
+    if repaired { Reading::Repaired } else { Reading::Intact }
 }
 
-fn part_runs(samples: Vec<&Sample>) -> Vec<Vec<&Sample>> {
+fn split_runs(samples: Vec<&Sample>) -> Vec<Vec<&Sample>> {
     let mut runs = Vec::new();
     let mut seen = BTreeSet::new();
     for sample in samples {
@@ -472,7 +472,7 @@ fn histogram_of(run: &[&Sample]) -> Option<Histogram> {
     let mut parts = Parts::default();
     for sample in run {
         match sample.part_label() {
-            Some(le) => parts.buckets.extend(exposition::figure(le.raw()).map(|le| (le, sample.value as u64))),
+            Some(le) => parts.buckets.extend(exposition::parse_number(le.raw()).map(|le| (le, sample.value as u64))),
             None if sample.name.ends_with("_sum") => parts.sum = Some(sample.value),
             None if sample.name.ends_with("_count") => parts.count = Some(sample.value as u64),
             None => {}

@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// The number of distinct messages from which a text counts as a list of them, such as a runbook or changelog.
-const COLLECTION: usize = 3;
+const MIN_MESSAGES_IN_LIST: usize = 3;
 
 /// The prose of a text.
 #[derive(Clone, Debug, Default)]
@@ -24,8 +24,8 @@ impl Prose {
     pub fn line(&mut self, line: Line<'_>) {
         let text = line.text().trim();
         self.is_guide |= is_guide(text);
-        if let Some(hit) = find_quoted(text, lead(&self.before)) {
-            self.quoted.get_or_insert_default().note_quoted(&hit, Mark::of(line, None));
+        if let Some(hit) = find_quoted(text, unfinished_sentence(&self.before)) {
+            self.quoted.get_or_insert_default().note_quoted(&hit, Mark::new(line, None));
         }
         text.clone_into(&mut self.before);
     }
@@ -39,12 +39,12 @@ impl Prose {
     pub fn quoted(&self) -> Option<&Log> {
         let quoted = self.quoted.as_deref()?;
         let distinct = quoted.sightings().count();
-        (distinct > 0 && distinct < COLLECTION && !self.is_guide).then_some(quoted)
+        (distinct > 0 && distinct < MIN_MESSAGES_IN_LIST && !self.is_guide).then_some(quoted)
     }
 }
 
 /// Returns the last sentence of the previous line, if it is unfinished.
-fn lead(before: &str) -> &str {
+fn unfinished_sentence(before: &str) -> &str {
     let is_over = before.ends_with(['.', '?', '!', '。', '？']);
     if is_over { "" } else { before.rsplit(". ").next().unwrap_or_default() }
 }
@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_report_quotes_is_kept_and_what_a_guide_quotes_is_not() {
+    fn messages_quoted_in_reports_are_kept_but_not_those_in_guides() {
         assert_eq!(quoted("Hi all,\nsince today we get etcdserver: request is too large"), ["client-request-too-large"]);
         assert_eq!(quoted("I am not sure if it matters.\nError: etcdserver: request is too large"), ["client-request-too-large"]);
         for text in [

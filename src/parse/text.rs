@@ -14,16 +14,16 @@ use super::{
     config::setup::Setups,
     etcdctl::{self, Place},
     extract::{Extract, Passage},
-    host::rows::{Opening, Row, row},
+    host::rows::{LeadingRows, Row, row},
     journal,
     log::{
-        LogLine, Part, Span, Spread,
+        GrpcErrorJoiner, LogLine, Part, Span,
         container_runtime::{Unwrapped, Unwrapper},
         stack_trace::is_stack,
     },
-    metrics::{OfMember, diagnosis_report::Reported, is_progress_meter, json_behind_meter},
+    metrics::{MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter},
     repeated::RepeatedLines,
-    tool_output::{Pod, Screens},
+    tool_output::{Pod, ToolOutputParser},
 };
 use crate::{bundle::Line, text::Untrusted};
 
@@ -39,33 +39,33 @@ fn is_dated(text: &str) -> bool {
 }
 
 /// Maximum number of passages per text; a pasted terminal session has a few dozen.
-const MOST_PASSAGES: usize = 2_000;
+const MAX_PASSAGES: usize = 2_000;
 
 /// Maximum number of lines kept as examples of lines that were not understood.
-const MOST_MISSED: usize = 5;
+const MAX_MISSED_LINES: usize = 5;
 
 /// Reads a text line by line.
 pub struct Reader {
     extract: Extract,
     passage: Passage,
     etcdctl: etcdctl::Reader,
-    screens: Screens,
+    screens: ToolOutputParser,
     setups: Setups,
     commands: commands::Table,
-    reported: Reported,
+    reported: ReportMetrics,
     alerts: Alerts,
     unwrapper: Unwrapper,
-    spread: Spread,
+    spread: GrpcErrorJoiner,
     blocks: journal::Blocks,
     repeated: RepeatedLines,
     /// The logged arguments behind the passage's newest command line. Most starts have the same ones, so they are not parsed again.
     args: Option<Box<str>>,
     /// The numbers and byte ranges of the last run's lines that the heuristics scan.
-    aloud: Vec<(u64, Range<usize>)>,
+    to_scan: Vec<(u64, Range<usize>)>,
     /// The kind of the most recent lines, which selects the fast path.
-    behind: Behind,
+    context: LineContext,
     /// The value of `context` before the current line.
-    before: Behind,
+    previous_context: LineContext,
     /// Whether the fast paths are disabled.
     is_full: bool,
     /// The time range of the current journal.
@@ -74,7 +74,7 @@ pub struct Reader {
 
 /// The kind of the lines directly before the current one.
 #[derive(Clone, Copy, Debug, Default)]
-struct Behind {
+struct LineContext {
     /// The previous line was a log line.
     log: bool,
     /// Only log lines have followed a text log line, so no table or block of fields is open.
@@ -91,19 +91,19 @@ impl Default for Reader {
             extract: Extract::default(),
             passage: Passage::default(),
             etcdctl: etcdctl::Reader::new(),
-            screens: Screens::default(),
+            screens: ToolOutputParser::default(),
             setups: Setups::default(),
             commands: commands::Table::default(),
-            reported: Reported::default(),
+            reported: ReportMetrics::default(),
             alerts: Alerts::default(),
             unwrapper: Unwrapper::default(),
-            spread: Spread::default(),
+            spread: GrpcErrorJoiner::default(),
             blocks: journal::Blocks::default(),
             repeated: RepeatedLines::default(),
             args: None,
-            aloud: Vec::new(),
-            behind: Behind::default(),
-            before: Behind::default(),
+            to_scan: Vec::new(),
+            context: LineContext::default(),
+            previous_context: LineContext::default(),
             is_full: false,
             span: None,
         }
@@ -113,14 +113,14 @@ impl Default for Reader {
 impl Reader {
     /// Starts a passage at a prompt. The following lines are the output of `command`.
     pub fn prompt(&mut self, host: Option<&str>, command: &str, line: Line<'_>) {
-        self.edge();
+        self.end_passage();
         self.extract.lines += 1;
         self.extract.understood += 1;
         self.passage.host = host.map(Untrusted::from);
         if !command.is_empty() {
             self.passage.command = Some(line.quote());
             self.passage.typed = Some(command.into());
-            self.screens.typed(command);
+            self.screens.set_command(command);
             self.setups.line(line.with_text(command));
         }
     }
@@ -132,16 +132,16 @@ impl Reader {
 
     /// Starts a passage of a container whose lines do not name it.
     pub fn container(&mut self, name: &str) {
-        self.edge();
+        self.end_passage();
         self.extract.lines += 1;
         self.extract.understood += 1;
         self.passage.container = Some(name.into());
     }
 
     /// Ends the current passage.
-    pub fn edge(&mut self) {
+    pub fn end_passage(&mut self) {
         self.span = None;
-        self.behind = Behind::default();
+        self.context = LineContext::default();
         self.args = None;
         self.repeated.forget();
         let taken = self.blocks.finish();
@@ -153,18 +153,18 @@ impl Reader {
 
     fn close(&mut self, mut passage: Passage) {
         let reading = std::mem::take(&mut self.etcdctl).finish();
-        passage.answers = reading.said;
+        passage.answers = reading.answers;
         if let Some(held) = reading.unknown {
             passage.metrics.json(&held.text, &Place::Lines(&held));
         }
-        self.extract.measured.extend(passage.metrics.take_places());
-        for OfMember { instance, taken, metrics } in passage.metrics.take_stored() {
+        self.extract.measured.extend(passage.metrics.take_metric_ranges());
+        for MemberMetrics { instance, taken, metrics } in passage.metrics.take_stored() {
             let (host, typed) = (passage.host.clone(), passage.typed.clone());
             self.keep(Passage { host, typed, metrics, instance, measured: taken, ..Passage::default() });
         }
         passage.screens = std::mem::take(&mut self.screens).finish();
         passage.setups = std::mem::take(&mut self.setups).finish();
-        let says = passage.command.is_some()
+        let has_content = passage.command.is_some()
             || !passage.answers.is_empty()
             || !passage.http.is_empty()
             || passage.ps.header.is_some()
@@ -180,14 +180,14 @@ impl Reader {
             || !passage.setups.is_empty()
             || !passage.metrics.is_empty()
             || passage.metrics.unread().is_some()
-            || passage.metrics.of_client().is_some();
-        if says {
+            || passage.metrics.apiserver_sample().is_some();
+        if has_content {
             self.keep(passage);
         }
     }
 
     fn keep(&mut self, passage: Passage) {
-        if self.extract.passages.len() < MOST_PASSAGES {
+        if self.extract.passages.len() < MAX_PASSAGES {
             if self.extract.passages.is_empty() {
                 // Most texts have one passage, and a passage is large.
                 self.extract.passages.reserve_exact(1);
@@ -199,7 +199,7 @@ impl Reader {
     }
 
     /// Whether no parser is in the middle of a multi-line item.
-    fn is_calm(&self) -> bool {
+    fn is_idle(&self) -> bool {
         self.blocks.is_idle()
             && self.unwrapper.is_idle()
             && self.spread.is_idle()
@@ -209,20 +209,20 @@ impl Reader {
 
     /// Reads a line of command output, log or prose.
     pub fn line(&mut self, line: Line<'_>) {
-        self.before = if self.is_full { Behind::default() } else { self.behind };
-        self.behind = Behind::default();
+        self.previous_context = if self.is_full { LineContext::default() } else { self.context };
+        self.context = LineContext::default();
         self.alerts.line(line);
-        self.full(line);
-        self.behind.text |= self.before.text && self.behind.log;
+        self.parse_in_full(line);
+        self.context.text |= self.previous_context.text && self.context.log;
     }
 
     /// Creates a reader without fast paths. It gives the same result.
-    pub fn in_full() -> Self {
+    pub fn without_fast_paths() -> Self {
         Self { is_full: true, ..Self::default() }
     }
 
     /// Reads a line in full.
-    fn full(&mut self, line: Line<'_>) {
+    fn parse_in_full(&mut self, line: Line<'_>) {
         let taken = self.blocks.line(line);
         let is_part = taken.is_part;
         self.take_entry(taken);
@@ -231,29 +231,29 @@ impl Reader {
             self.extract.understood += u64::from(!line.text().trim().is_empty());
         } else if line.text().contains('\r') && line.text().split('\r').any(is_dated) {
             // In a recorded console, a program overwrote its own line and a log line came in between.
-            line.text().split('\r').for_each(|piece| self.whole(line.with_text(piece)));
+            line.text().split('\r').for_each(|piece| self.parse_single_line(line.with_text(piece)));
         } else {
-            self.whole(line);
+            self.parse_single_line(line);
         }
     }
 
     /// Records a journal entry that was assembled from several lines.
-    fn take_entry(&mut self, taken: journal::Taken) {
+    fn take_entry(&mut self, taken: journal::LineOutcome) {
         if let Some((entry, kept)) = taken.entry
             && let Some(read) = entry.line()
         {
             self.passage.output_lines += 1;
             self.keep_log(kept.line(), &read);
         }
-        if let Some(kept) = taken.before {
+        if let Some(kept) = taken.released {
             self.extract.lines -= 1;
             self.extract.understood -= 1;
-            self.whole(kept.line());
+            self.parse_single_line(kept.line());
         }
     }
 
     /// Parses a line that is not part of a multi-line journal entry.
-    fn whole(&mut self, line: Line<'_>) {
+    fn parse_single_line(&mut self, line: Line<'_>) {
         let line = json_behind_meter(line.text()).map_or(line, |json| line.with_text(json));
         if line.text().trim().is_empty() {
             self.etcdctl.line(line);
@@ -301,30 +301,30 @@ impl Reader {
 
     fn count(&mut self, line: Line<'_>, is_known: bool) {
         self.extract.understood += u64::from(is_known);
-        if !is_known && self.extract.missed.len() < MOST_MISSED {
+        if !is_known && self.extract.missed.len() < MAX_MISSED_LINES {
             self.extract.missed.push(line.quote());
         }
     }
 
     /// Counts a line of a pod description, which is parsed separately as a whole.
-    pub fn passed(&mut self, line: Line<'_>) {
+    pub fn count_pod_line(&mut self, line: Line<'_>) {
         let is_any = u64::from(!line.text().trim().is_empty());
         self.extract.lines += is_any;
         self.extract.understood += is_any;
         self.passage.output_lines += is_any;
-        self.behind = Behind::default();
+        self.context = LineContext::default();
     }
 
     /// Adds a pod as a separate passage of its node, with the last lines that its containers logged.
     pub fn pod(&mut self, pod: Pod) {
         let (host, typed) = (self.passage.host.clone(), self.passage.typed.clone());
         let (lines, understood) = (self.extract.lines, self.extract.understood);
-        self.edge();
+        self.end_passage();
         self.passage.host = pod.node.or_else(|| host.clone());
         self.passage.flags.extend(pod.flags);
         pod.lines.iter().for_each(|held| self.line(held.line()));
         pod.container.into_iter().for_each(|said| self.screens.add(said));
-        self.edge();
+        self.end_passage();
         // These lines were already counted when they were first read.
         (self.extract.lines, self.extract.understood) = (lines, understood);
         (self.passage.host, self.passage.typed) = (host, typed);

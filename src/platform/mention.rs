@@ -60,7 +60,7 @@ const OTHER_PODS: &[&str] = &[
 ];
 
 /// Substrings that are common in the names of control plane nodes.
-const NODES: &[&str] = &["master", "control", "cp", "node", "server", "k8s", "kube"];
+const NODE_NAME_PARTS: &[&str] = &["master", "control", "cp", "node", "server", "k8s", "kube"];
 
 impl Platform {
     /// Returns the ids of the platforms that a line names. An empty id means a program that brings its own etcd.
@@ -83,10 +83,10 @@ impl Platform {
     }
 
     /// Whether a journal line or a `systemctl` command refers to etcd's own systemd unit.
-    pub fn is_unit_in(text: &str) -> bool {
-        const SAID: &[&str] =
+    pub fn mentions_etcd_unit(text: &str) -> bool {
+        const MARKERS: &[&str] =
             &[" etcd[", "]: Started etcd", "]: Starting etcd", "systemctl start etcd", "systemctl restart etcd"];
-        !text.contains("not found") && SAID.iter().any(|said| text.contains(said))
+        !text.contains("not found") && MARKERS.iter().any(|marker| text.contains(marker))
     }
 
     /// Returns the platform with this id.
@@ -125,7 +125,7 @@ impl Platform {
             let (node, rest) = behind.split_at(end);
             let has_name =
                 node.contains(|c: char| c.is_ascii_alphabetic()) && !OTHER_PODS.iter().any(|other| node.starts_with(other));
-            has_name && (is_of_system || is_row(rest) && NODES.iter().any(|part| node.contains(part)))
+            has_name && (is_of_system || is_row(rest) && NODE_NAME_PARTS.iter().any(|part| node.contains(part)))
         })
     }
 }
@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_platform_is_called_by_a_word_of_its_own() {
+    fn platform_names_match_whole_words_only() {
         let named = Platform::named_in;
         assert_eq!(named("We run RKE2 v1.21 on el7"), ["rke2"]);
         assert_eq!(named("name=k3s-vm-c-gpu"), ["k3s"]);
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn the_pod_of_a_member_is_told_from_others_of_etcd() {
+    fn member_pods_are_distinguished_from_other_etcd_pods() {
         for pod in [
             "failed container=etcd pod=etcd-k8s-master_kube-system(0d3)",
             "$ kubectl logs -n kube-system etcd-kn05",

@@ -11,7 +11,7 @@ use aho_corasick::AhoCorasick;
 
 pub use kinds::Kind;
 pub use settings::{Flag, flags_in};
-pub use shell::word;
+pub use shell::shell_quote;
 
 /// A command name used in the rule pages, and the command itself. Its placeholders are filled like those of the pages.
 pub type Command = (&'static str, &'static str);

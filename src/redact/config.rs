@@ -14,10 +14,10 @@ pub(crate) const SETTINGS: &str = include_str!("settings.txt");
 /// The name of the configuration file in a bundle.
 const FILE: &str = "etcd-config.txt";
 /// The replacement for a comment.
-const COMMENT: &[u8] = b"# [comment removed]";
+const COMMENT_MARK: &[u8] = b"# [comment removed]";
 
 /// The start of the marker that replaces a whole line.
-const LINE: &[u8] = b"[line removed";
+const LINE_MARK: &[u8] = b"[line removed";
 
 /// Whether `name` is an etcd setting, written as a flag, a configuration key or a variable.
 pub(super) fn is_setting(name: &[u8]) -> bool {
@@ -30,14 +30,14 @@ pub(super) fn is_setting(name: &[u8]) -> bool {
 
 /// Filters the configuration file line by line, before the search for secrets.
 #[derive(Debug, Default)]
-pub(crate) struct Config {
+pub(crate) struct ConfigFilter {
     /// The indentation of the current non-etcd key. Lines that are indented further belong to it.
-    others: Option<usize>,
+    foreign_indent: Option<usize>,
 }
 
-impl Config {
+impl ConfigFilter {
     /// Returns a filter if `path` is the collected configuration file.
-    pub(crate) fn of(path: &Path) -> Option<Self> {
+    pub(crate) fn for_path(path: &Path) -> Option<Self> {
         (path.file_name()?.to_str()? == FILE).then(Self::default)
     }
 
@@ -45,27 +45,27 @@ impl Config {
     pub(crate) fn line<'l>(&mut self, line: &'l [u8]) -> Cow<'l, [u8]> {
         let blanks = skip(line, 0, shape::is_blank);
         let text = rest(line, blanks).trim_ascii_end();
-        let is_sign = |b: &u8| !b.is_ascii_alphanumeric() && b.is_ascii() && *b != b'#';
-        if text.iter().all(is_sign) || text.starts_with(LINE) {
+        let is_punctuation = |b: &u8| !b.is_ascii_alphanumeric() && b.is_ascii() && *b != b'#';
+        if text.iter().all(is_punctuation) || text.starts_with(LINE_MARK) {
             return Cow::Borrowed(line);
         }
         if text.starts_with(b"#") {
-            return Cow::Owned([part(line, 0..blanks), COMMENT].concat());
+            return Cow::Owned([part(line, 0..blanks), COMMENT_MARK].concat());
         }
         if text.starts_with(b"{") {
-            return Cow::Owned(of_json(text));
+            return Cow::Owned(filter_json(text));
         }
         let is_item = text.starts_with(b"- ");
-        if self.others.is_some_and(|others| blanks > others || (blanks == others && is_item)) {
+        if self.foreign_indent.is_some_and(|others| blanks > others || (blanks == others && is_item)) {
             return Cow::Owned(without_value(line));
         }
         let name = name(line);
         let is_continued = name.is_none() && blanks > 0;
         if is_item || is_continued || name.is_some_and(|(name, _)| is_setting(name)) {
-            self.others = None;
+            self.foreign_indent = None;
             return Cow::Borrowed(without_comment(line));
         }
-        self.others = Some(blanks);
+        self.foreign_indent = Some(blanks);
         Cow::Owned(without_value(line))
     }
 }
@@ -73,7 +73,7 @@ impl Config {
 /// Returns the name of a setting and the start of its value: `name: value`, `"name":"value"`, `NAME=value`.
 fn name(line: &[u8]) -> Option<(&[u8], usize)> {
     let from = skip(line, 0, |b| shape::is_blank(b) || matches!(b, b'-' | b'"' | b'\''));
-    let end = skip(line, from, |b| shape::is_of_name(b) || !b.is_ascii());
+    let end = skip(line, from, |b| shape::is_name_byte(b) || !b.is_ascii());
     let sign = skip(line, end, |b| shape::is_blank(b) || matches!(b, b'"' | b'\''));
     let is_quoted = part(line, end..sign).iter().any(|b| !shape::is_blank(*b));
     let is_name = match shape::byte(line, sign) {
@@ -89,7 +89,7 @@ fn name(line: &[u8]) -> Option<(&[u8], usize)> {
 fn without_value(line: &[u8]) -> Vec<u8> {
     let from = name(line).map_or_else(|| skip(line, 0, |b| shape::is_blank(b) || b == b'-'), |(_, from)| from);
     let value = rest(line, from).trim_ascii();
-    let is_mark = value.starts_with(Kind::Value.mark().as_bytes()) || value.starts_with(LINE);
+    let is_mark = value.starts_with(Kind::Value.mark().as_bytes()) || value.starts_with(LINE_MARK);
     if is_mark || value.iter().all(|b| !b.is_ascii_alphanumeric() && b.is_ascii() && *b != b'#') {
         return line.to_vec();
     }
@@ -112,7 +112,7 @@ fn without_comment(line: &[u8]) -> &[u8] {
 }
 
 /// Filters a configuration that is written as one line of JSON.
-fn of_json(text: &[u8]) -> Vec<u8> {
+fn filter_json(text: &[u8]) -> Vec<u8> {
     let Ok(Value::Object(mut settings)) = serde_json::from_slice(text) else {
         return b"[line removed: its settings cannot be told apart]".to_vec();
     };

@@ -42,12 +42,12 @@ impl Kind {
 }
 
 /// The kinds with a fixed marker. Text that starts with one has already been redacted.
-const ALL: [Kind; 5] = [Kind::Password, Kind::Token, Kind::PrivateKey, Kind::Value, Kind::User];
+const MARKED_KINDS: [Kind; 5] = [Kind::Password, Kind::Token, Kind::PrivateKey, Kind::Value, Kind::User];
 
 /// Returns the end of the marker that starts at `at`, if there is one.
 pub(super) fn mark_end(line: &[u8], at: usize) -> Option<usize> {
     let here = rest(line, at);
-    ALL.iter().find(|kind| here.starts_with(kind.mark().as_bytes())).map(|kind| at + kind.mark().len())
+    MARKED_KINDS.iter().find(|kind| here.starts_with(kind.mark().as_bytes())).map(|kind| at + kind.mark().len())
 }
 
 /// A line that is being redacted. Replacements must be made from left to right.
@@ -61,19 +61,19 @@ pub(super) struct Cut<'l, 'c> {
     last: Option<Range<usize>>,
     /// The offset where the current piece of a split line starts, after the context from the previous piece. `output_seam` is that offset in the output.
     seam: usize,
-    seam_left: Option<usize>,
+    output_seam: Option<usize>,
     /// The end of the current piece, if the line continues in another one.
-    pub(super) torn: Option<usize>,
+    pub(super) split_at: Option<usize>,
     counts: &'c mut BTreeMap<&'static str, u64>,
 }
 
 impl<'l, 'c> Cut<'l, 'c> {
     pub(super) fn new(line: &'l [u8], counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
-        Self { line, out: Vec::new(), copied: 0, is_cut: false, last: None, seam: 0, seam_left: None, torn: None, counts }
+        Self { line, out: Vec::new(), copied: 0, is_cut: false, last: None, seam: 0, output_seam: None, split_at: None, counts }
     }
 
     /// Starts on a line whose current piece begins at `seam`. The text before it is only context.
-    pub(super) fn behind(line: &'l [u8], seam: usize, counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
+    pub(super) fn with_context(line: &'l [u8], seam: usize, counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
         Self { seam, ..Self::new(line, counts) }
     }
 
@@ -101,14 +101,14 @@ impl<'l, 'c> Cut<'l, 'c> {
 
     /// Replaces a span without counting it.
     pub(super) fn swap(&mut self, span: Range<usize>, with: &[u8]) {
-        if self.seam_left.is_none() && self.seam <= span.start {
-            self.seam_left = Some(self.out.len() + self.seam - self.copied);
+        if self.output_seam.is_none() && self.seam <= span.start {
+            self.output_seam = Some(self.out.len() + self.seam - self.copied);
         }
         self.out.extend_from_slice(part(self.line, self.copied..span.start));
         self.out.extend_from_slice(with);
         // If the secret started in the previous piece, that piece already has the marker.
-        if self.seam_left.is_none() && self.seam <= span.end {
-            self.seam_left = Some(self.out.len());
+        if self.output_seam.is_none() && self.seam <= span.end {
+            self.output_seam = Some(self.out.len());
         }
         self.copied = span.end;
         self.is_cut = true;
@@ -121,7 +121,7 @@ impl<'l, 'c> Cut<'l, 'c> {
 
     /// Returns the start of the current piece in the output.
     pub(super) fn seam(&self) -> usize {
-        self.seam_left.unwrap_or_else(|| self.out.len() + self.seam - self.copied)
+        self.output_seam.unwrap_or_else(|| self.out.len() + self.seam - self.copied)
     }
 
     /// Returns the redacted line.

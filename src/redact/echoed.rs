@@ -5,20 +5,20 @@ use std::ops::Range;
 use super::{
     commands, config,
     cut::{Cut, Kind, mark_end},
-    secrets::squeeze,
-    shape::{self, Place, byte, part, rest, skip},
+    secrets::normalize_name,
+    shape::{self, ValueSpan, byte, part, rest, skip},
 };
 
 /// The number of bytes searched around a trigger for the rest of its message.
-const NEAR: usize = 512;
+const CONTEXT_BYTES: usize = 512;
 /// Values of etcd's settings. They are harmless when typed in the wrong place.
-const VALUES: &str = "jwt simple true false yes no on off enable enabled disable disabled new existing periodic revision \
+const SETTING_VALUES: &str = "jwt simple true false yes no on off enable enabled disable disabled new existing periodic revision \
      exit zap capnslog basic extensive not-yet write-only debug info warn error stderr stdout default readonly etcd 0 1";
 /// Settings of systemd units, which a stray backslash turns into arguments.
-const OF_UNITS: &str = "Type User Group Restart RestartSec LimitNOFILE LimitNPROC LimitCORE Nice IOSchedulingClass \
+const UNIT_SETTINGS: &str = "Type User Group Restart RestartSec LimitNOFILE LimitNPROC LimitCORE Nice IOSchedulingClass \
      IOSchedulingPriority TimeoutStartSec TimeoutStopSec KillMode WantedBy After Wants Requires";
 /// Request headers whose values come from etcd or gRPC and are safe to keep.
-const HEADERS: [&str; 14] = [
+const SAFE_HEADERS: [&str; 14] = [
     ":method",
     ":scheme",
     ":status",
@@ -39,22 +39,22 @@ const HEADERS: [&str; 14] = [
 pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let (at, end) = if byte(line, found.end - 1) == Some(b' ') {
-        (found.end, sentence_end(line, found.end))
+        (found.end, message_end(line, found.end))
     } else {
         match shape::value_of(line, found)? {
-            Place::Text { span, .. } | Place::Word { span, .. } | Place::Rest { span } => (span.start, span.end),
-            Place::Naked { .. } | Place::List { .. } => return None,
+            ValueSpan::Text { span, .. } | ValueSpan::Word { span, .. } | ValueSpan::Rest { span } => (span.start, span.end),
+            ValueSpan::Literal { .. } | ValueSpan::List { .. } => return None,
         }
     };
-    let sign = at + memchr::memchr(b'=', part(line, at..end))?;
+    let equals = at + memchr::memchr(b'=', part(line, at..end))?;
     // More text may follow a marker, because scripts from older releases stopped at the first space.
-    let from = mark_end(line, sign + 1).filter(|from| *from < end).unwrap_or(sign + 1);
-    Some(cut.remove(from..end, kind_of(part(line, at..sign))))
+    let from = mark_end(line, equals + 1).filter(|from| *from < end).unwrap_or(equals + 1);
+    Some(cut.remove(from..end, kind_of(part(line, at..equals))))
 }
 
 /// Classifies a value by the name of its variable.
 fn kind_of(name: &[u8]) -> Kind {
-    let squeezed = squeeze(name);
+    let squeezed = normalize_name(name);
     if ["password", "passwd", "passphrase", "secret", "pwd"].iter().any(|word| squeezed.contains(word)) {
         Kind::Password
     } else if squeezed.ends_with("token") || squeezed.ends_with("apikey") {
@@ -67,11 +67,11 @@ fn kind_of(name: &[u8]) -> Kind {
 /// Redacts `http2: Framer 0xc0001: wrote DATA … data="…"`, in which `GODEBUG=http2debug=2` logs whole requests.
 pub(super) fn frame(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
-    let before = part(line, found.start.saturating_sub(NEAR)..found.start);
-    let Some(frame) = memchr::memmem::rfind(before, b"http2: ") else { return commands::typed(cut, found) };
+    let before = part(line, found.start.saturating_sub(CONTEXT_BYTES)..found.start);
+    let Some(frame) = memchr::memmem::rfind(before, b"http2: ") else { return commands::audit_input(cut, found) };
     let frame = rest(before, frame);
     memchr::memmem::find(frame, b" DATA ")?;
-    Some(cut.remove(found.end..sentence_end(line, found.end), Kind::Value))
+    Some(cut.remove(found.end..message_end(line, found.end), Kind::Value))
 }
 
 /// Redacts the value in `http2: decoded hpack field header field "token" = "…"`.
@@ -82,8 +82,8 @@ pub(super) fn header(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usiz
     let name = part(line, from..end);
     let sign = rest(line, next).starts_with(b" = ").then_some(next + 3)?;
     let (quote, from) = shape::quote_at(line, sign)?;
-    let is_own = HEADERS.iter().any(|own| own.as_bytes() == name);
-    (!is_own).then(|| cut.remove(from..shape::quoted(line, quote, from).0, Kind::Value))
+    let is_safe = SAFE_HEADERS.iter().any(|own| own.as_bytes() == name);
+    (!is_safe).then(|| cut.remove(from..shape::quoted(line, quote, from).0, Kind::Value))
 }
 
 /// Redacts WORD in `invalid boolean value "WORD" for -flag` and, for numeric flags, in `invalid value "WORD" for flag -flag: parse error`.
@@ -91,10 +91,10 @@ pub(super) fn wrong_value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     let line = cut.line;
     let (quote, from) = shape::quote_at(line, found.end)?;
     let (end, next) = shape::quoted(line, quote, from);
-    let behind = part(line, next..line.len().min(next + NEAR));
-    let says = |text: &str| memchr::memmem::find(behind, text.as_bytes()).is_some();
+    let behind = part(line, next..line.len().min(next + CONTEXT_BYTES));
+    let followed_by = |text: &str| memchr::memmem::find(behind, text.as_bytes()).is_some();
     let is_boolean = part(line, found.clone()).to_ascii_lowercase().ends_with(b"boolean value ");
-    let is_number = behind.starts_with(b" for flag -") && (says(": parse error") || says(": strconv."));
+    let is_number = behind.starts_with(b" for flag -") && (followed_by(": parse error") || followed_by(": strconv."));
     let word = part(line, from..end);
     // `5GB`, `10 s`, `$QUOTA`.
     let is_quantity = word.len() <= 12 && matches!(word.first(), Some(b'0'..=b'9' | b'-' | b'+' | b'.' | b'$'));
@@ -102,9 +102,9 @@ pub(super) fn wrong_value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
 }
 
 /// Redacts WORD in `'WORD' is not a valid flag`.
-pub(super) fn no_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn invalid_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
-    let from = found.start.saturating_sub(NEAR);
+    let from = found.start.saturating_sub(CONTEXT_BYTES);
     let before = part(line, from..found.start);
     let opens = |at: &usize| at.checked_sub(1).and_then(|at| byte(before, at)).is_none_or(|b| matches!(b, b' ' | b'"'));
     let quote = memchr::memchr_iter(b'\'', before).find(opens)?;
@@ -116,11 +116,11 @@ pub(super) fn token_type(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
     let line = cut.line;
     if rest(line, found.end).starts_with(b": ") {
         let from = found.end + 2;
-        return remove_unknown(cut, from..sentence_end(line, from));
+        return remove_unknown(cut, from..message_end(line, from));
     }
     let at = skip(line, found.end, |b| matches!(b, b'"' | b'\\' | b',' | b' '));
-    let name = at..skip(line, at, shape::is_of_name);
-    let Place::Text { span, .. } = shape::value_of(line, &name).filter(|_| part(line, name) == b"type")? else { return None };
+    let name = at..skip(line, at, shape::is_name_byte);
+    let ValueSpan::Text { span, .. } = shape::value_of(line, &name).filter(|_| part(line, name) == b"type")? else { return None };
     remove_unknown(cut, span)
 }
 
@@ -128,7 +128,7 @@ pub(super) fn token_type(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
 pub(super) fn arguments(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
-    let Place::List { from: mut at, name } = shape::value_of(line, &name).filter(|_| part(line, name) == b"args")? else {
+    let ValueSpan::List { from: mut at, name } = shape::value_of(line, &name).filter(|_| part(line, name) == b"args")? else {
         return None;
     };
     let (mut is_program, mut takes_next) = (true, false);
@@ -155,14 +155,14 @@ pub(super) fn ignored(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     if let Some(end) = mark_end(line, found.end) {
         return Some(end);
     }
-    let before = part(line, found.start.saturating_sub(NEAR)..found.start);
+    let before = part(line, found.start.saturating_sub(CONTEXT_BYTES)..found.start);
     let is_number = |at: usize| {
         let digits = part(before, 0..at).iter().rev().take_while(|b| b.is_ascii_digit()).count();
         let colon = at.checked_sub(digits + 1).filter(|colon| digits > 0 && byte(before, *colon) == Some(b':'));
         colon.and_then(|colon| byte(before, colon.checked_sub(1)?)).is_some_and(|b| b.is_ascii_alphabetic())
     };
     let is_of_file = memchr::memmem::find_iter(before, b": ").any(is_number) || before.ends_with(b"environment assignment");
-    is_of_file.then(|| cut.remove(found.end..sentence_end(line, found.end), Kind::Value))
+    is_of_file.then(|| cut.remove(found.end..message_end(line, found.end), Kind::Value))
 }
 
 /// Redacts WORD in `etcd.service:11: Unknown key name 'WORD' in section 'Service', ignoring.`; older systemd prints `lvalue`. If a line was broken inside a secret, WORD is the rest of that secret.
@@ -174,20 +174,20 @@ pub(super) fn unknown_key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
 
 /// Redacts a span unless it is known to be harmless.
 fn remove_unknown(cut: &mut Cut<'_, '_>, span: Range<usize>) -> Option<usize> {
-    let is_known = is_own(part(cut.line, span.clone())) || mark_end(cut.line, span.start).is_some();
+    let is_known = is_harmless(part(cut.line, span.clone())) || mark_end(cut.line, span.start).is_some();
     (!is_known).then(|| cut.remove(span, Kind::Value))
 }
 
 /// Whether a word is empty, an etcd flag with or without a value, a known setting value, a unit setting or an address.
-fn is_own(word: &[u8]) -> bool {
+fn is_harmless(word: &[u8]) -> bool {
     let Ok(word) = std::str::from_utf8(word) else { return false };
     // Editors turn `--` into a long dash.
     let word = word.trim_start_matches(['-', '\u{2013}', '\u{2014}', '\\', ' ']);
     let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
     word.is_empty()
         || config::is_setting(name.as_bytes())
-        || VALUES.split_whitespace().any(|own| word.eq_ignore_ascii_case(own))
-        || (value.is_some() && OF_UNITS.split_whitespace().any(|own| name == own))
+        || SETTING_VALUES.split_whitespace().any(|own| word.eq_ignore_ascii_case(own))
+        || (value.is_some() && UNIT_SETTINGS.split_whitespace().any(|own| name == own))
         || word.split(',').all(is_address)
 }
 
@@ -200,7 +200,7 @@ fn is_address(word: &str) -> bool {
 }
 
 /// Returns the end of the message that contains `at`, excluding the escaped newline that Docker's log driver adds.
-fn sentence_end(line: &[u8], at: usize) -> usize {
+fn message_end(line: &[u8], at: usize) -> usize {
     let text = part(line, at..shape::text_end(line, at)).trim_ascii_end();
     let newline = text.strip_suffix(b"n").filter(|text| text.ends_with(b"\\"));
     let slashes = newline.map_or(0, |text| text.iter().rev().take_while(|b| **b == b'\\').count());

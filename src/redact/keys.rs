@@ -14,7 +14,7 @@ const FOLDERS: [&str; 8] = ["/etc/", "/var/", "/opt/", "/usr/", "/run/", "/srv/"
 /// The names of fields that hold a key in protobuf text, traces and JSON.
 const FIELDS: [&str; 8] = ["key", "keys", "range_begin", "range_end", "rangeEnd", "range-begin", "range-end", "Key"];
 /// The fields other than `range_end` that can follow a key in a trace of etcd 3.4 and later.
-const OF_A_TRACE: [&str; 12] = [
+const TRACE_FIELDS: [&str; 12] = [
     "req_size",
     "req_type",
     "response_count",
@@ -44,18 +44,18 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
         && is_quoted
         && lead.is_none_or(|lead| lead == quote)
     {
-        return of_json(cut, quote, behind, salt);
+        return in_json(cut, quote, behind, salt);
     }
     if byte(line, name.end) != Some(b':') {
         return None;
     }
     let at = name.end + 1;
-    let mark = shape::sign_before(line, name.start);
+    let mark = shape::char_before(line, name.start);
     let is_of_trace = matches!(mark, Some(b'{' | b';')) || part(line, 0..name.start).ends_with(b"put ");
     if let Some((quote, from)) = shape::opening(line, at) {
         let (end, next) = shape::quoted(line, quote, from);
         // A key in a trace is unquoted, but may itself start with a quote.
-        if !is_of_trace || !goes_on_as_key(line, next) {
+        if !is_of_trace || !key_continues(line, next) {
             hide(cut, from..end, salt);
             return Some(next);
         }
@@ -64,34 +64,34 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
     let spaced = skip(line, at, shape::is_blank);
     if spaced > at {
         let Some((quote, from)) = shape::opening(line, spaced).filter(|_| matches!(mark, Some(b'<' | b'{'))) else {
-            return of_cipher(cut, &name, spaced);
+            return encryption_key(cut, &name, spaced);
         };
         let (end, next) = shape::quoted(line, quote, from);
         hide(cut, from..end, salt);
         return Some(next);
     }
     if is_of_trace {
-        return Some(of_trace(cut, name.start, at, salt));
+        return Some(in_trace(cut, name.start, at, salt));
     }
     // kube-apiserver's traces: `audit-id:5f,key:/secrets/a/b,type:*core.Secret`.
-    (byte(line, at) == Some(b'/')).then(|| of_sentence(cut, at, salt)).flatten()
+    (byte(line, at) == Some(b'/')).then(|| hide_path(cut, at, salt)).flatten()
 }
 
 /// Redacts an encryption key: a line with only `key: …` and a long base64 value.
-fn of_cipher(cut: &mut Cut<'_, '_>, name: &Range<usize>, at: usize) -> Option<usize> {
-    const SHORTEST: usize = 20;
+fn encryption_key(cut: &mut Cut<'_, '_>, name: &Range<usize>, at: usize) -> Option<usize> {
+    const MIN_LEN: usize = 20;
     let line = cut.line;
     let word = rest(line, at).trim_ascii_end();
     let is_alone = part(line, 0..name.start).iter().all(|b| shape::is_blank(*b) || *b == b'-');
-    let is_one = word.len() >= SHORTEST
+    let is_key = word.len() >= MIN_LEN
         && word.iter().all(|b| b.is_ascii_alphanumeric() || matches!(b, b'+' | b'/' | b'='))
         && word.iter().any(u8::is_ascii_digit)
         && !word.starts_with(b"/");
-    (is_alone && is_one).then(|| cut.remove(at..at + word.len(), Kind::Token))
+    (is_alone && is_key).then(|| cut.remove(at..at + word.len(), Kind::Token))
 }
 
 /// Hides the key in `"key":"…"`, or an array of keys. The path of a key file is kept.
-fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Option<usize> {
+fn in_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let sign = skip(line, behind, shape::is_blank);
     if byte(line, sign) != Some(b':') {
@@ -104,7 +104,7 @@ fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Op
         && quote.is_within(name)
     {
         let (end, next) = shape::quoted(line, quote, from);
-        if !is_file(part(line, from..end)) {
+        if !is_key_file_path(part(line, from..end)) {
             hide(cut, from..end, salt);
         }
         at = skip(line, next, |b| b == b',' || b == b' ');
@@ -124,16 +124,16 @@ fn of_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Op
 }
 
 /// Whether `text` is the path of a key or certificate file.
-fn is_file(text: &[u8]) -> bool {
-    FOLDERS.iter().any(|folder| text.starts_with(folder.as_bytes())) && is_of_key_file(text)
+fn is_key_file_path(text: &[u8]) -> bool {
+    FOLDERS.iter().any(|folder| text.starts_with(folder.as_bytes())) && has_key_file_extension(text)
 }
 
-fn is_of_key_file(text: &[u8]) -> bool {
+fn has_key_file_extension(text: &[u8]) -> bool {
     [".key", ".pem", ".crt"].iter().any(|end| text.ends_with(end.as_bytes()))
 }
 
 /// Whether the key continues after its quoted start, that is, neither a delimiter nor another field follows.
-fn goes_on_as_key(line: &[u8], at: usize) -> bool {
+fn key_continues(line: &[u8], at: usize) -> bool {
     let next = skip(line, at, shape::is_blank);
     let ends = |b: u8| matches!(b, b'}' | b'>' | b',' | b']' | b')' | b'"' | b'\\' | b'\'');
     let is_field = shape::begins_setting(line, next);
@@ -141,16 +141,16 @@ fn goes_on_as_key(line: &[u8], at: usize) -> bool {
 }
 
 /// Hides the unquoted keys in a trace like `{range_begin:/a; range_end:/b; response_count:1; }`, and returns the end of the trace. A key can contain any delimiter, so the trace is parsed from its end: everything before the known fields is key text.
-fn of_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize {
+fn in_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize {
     let line = cut.line;
     let all = part(line, at..shape::text_end(line, name).max(at));
     let all = part(all, 0..memchr::memmem::rfind(all, b"; }").unwrap_or(all.len()));
     // In text copied from a web page, `put:<key:a; value_size:5 >` has HTML-escaped brackets and is not a trace.
     let is_page = part(line, 0..name).ends_with(b"&lt;");
-    let ends = |at: &usize| rest(all, at + 1).split(|b| *b == b' ').nth(1).is_some_and(is_number_of_trace);
+    let ends = |at: &usize| rest(all, at + 1).split(|b| *b == b' ').nth(1).is_some_and(is_trace_field);
     let all = if is_page { part(all, 0..memchr::memchr_iter(b';', all).find(ends).unwrap_or(all.len())) } else { all };
     let mut keys = all;
-    while let Some(sign) = memchr::memrchr(b';', keys).filter(|sign| is_number_of_trace(rest(keys, sign + 1))) {
+    while let Some(sign) = memchr::memrchr(b';', keys).filter(|sign| is_trace_field(rest(keys, sign + 1))) {
         keys = part(keys, 0..sign);
     }
     const END: &[u8] = b"; range_end:";
@@ -164,15 +164,15 @@ fn of_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize
 }
 
 /// Whether `text` is empty or a known trace field like ` response_count:1`.
-fn is_number_of_trace(text: &[u8]) -> bool {
+fn is_trace_field(text: &[u8]) -> bool {
     let text = text.trim_ascii();
     let Some(colon) = memchr::memchr(b':', text) else { return text.is_empty() };
     let is_word = rest(text, colon + 1).iter().all(|b| b.is_ascii_alphanumeric() || *b == b'_');
-    is_word && OF_A_TRACE.iter().any(|field| field.as_bytes() == part(text, 0..colon))
+    is_word && TRACE_FIELDS.iter().any(|field| field.as_bytes() == part(text, 0..colon))
 }
 
 /// Hides a key path in another program's message: `unable to transform key "/registry/secrets/a/b"`.
-pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_message(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let behind = if byte(line, found.end - 1) == Some(b'/') { found.end - 1 } else { found.end };
     let at = skip(line, behind, |b| matches!(b, b'"' | b'\'' | b'\\'));
@@ -180,7 +180,7 @@ pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> 
     if (byte(line, at) != Some(b'/') && !is_named) || part(line, 0..found.start).ends_with(b"private ") {
         return None;
     }
-    let end = of_sentence(cut, at, salt)?;
+    let end = hide_path(cut, at, salt)?;
     // A panic message includes the value too.
     if !rest(line, end).starts_with(b" value ") {
         return Some(end);
@@ -190,12 +190,13 @@ pub(super) fn said(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> 
 }
 
 /// Hides the path at `at` unless it is a file path.
-fn of_sentence(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
+fn hide_path(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
-    let end = mark_or(line, at, |b| !is_url_end(b) && !matches!(b, b',' | b';' | b']' | b'}'));
+    let end = skip_with_marks(line, at, |b| !is_url_end(b) && !matches!(b, b',' | b';' | b']' | b'}'));
     let end = end - part(line, at..end).iter().rev().take_while(|b| matches!(b, b':' | b'.')).count();
     let path = part(line, at..end);
-    if is_file(path) || FOLDERS.iter().any(|folder| path.starts_with(folder.as_bytes())) || is_of_key_file(path) {
+    if is_key_file_path(path) || FOLDERS.iter().any(|folder| path.starts_with(folder.as_bytes())) || has_key_file_extension(path)
+    {
         return None;
     }
     hide(cut, at..end, salt);
@@ -203,12 +204,12 @@ fn of_sentence(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
 }
 
 /// Redacts the arguments of `etcdctl put KEY VALUE` and similar commands, as shells and sudo log them.
-pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
-    const NEAR: usize = 512;
+pub(super) fn in_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+    const CONTEXT_BYTES: usize = 512;
     let line = cut.line;
     let command = part(line, found.clone());
     const PROGRAM: &[u8] = b"etcdctl ";
-    let before = part(line, found.start.saturating_sub(NEAR)..found.start + 1);
+    let before = part(line, found.start.saturating_sub(CONTEXT_BYTES)..found.start + 1);
     let options = rest(before, memchr::memmem::rfind(before, PROGRAM)? + PROGRAM.len());
     if command.iter().any(u8::is_ascii_uppercase) || !are_options(options) {
         return None;
@@ -238,7 +239,7 @@ pub(super) fn of_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
                 (from..end, next)
             }
             None => {
-                let end = mark_or(line, at, |b| !is_url_end(b) && !matches!(b, b'|' | b';' | b'&'));
+                let end = skip_with_marks(line, at, |b| !is_url_end(b) && !matches!(b, b'|' | b';' | b'&'));
                 (at..end, end)
             }
         };
@@ -272,36 +273,36 @@ fn are_options(words: &[u8]) -> bool {
 }
 
 /// Hides a Kubernetes key anywhere in a line: `/registry/pods/a/b`.
-pub(super) fn of_registry(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_registry_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let before = found.start.checked_sub(1).and_then(|at| byte(cut.line, at));
     // `/var/lib/registry/docker` is a folder, `10.0.0.1/registry/etcd` an image.
-    if before.is_some_and(|b| shape::is_of_name(b) || b == b'/') {
+    if before.is_some_and(|b| shape::is_name_byte(b) || b == b'/') {
         return None;
     }
-    of_sentence(cut, found.start, salt)
+    hide_path(cut, found.start, salt)
 }
 
 /// Hides the name of a Secret in a Kubernetes URL: `/namespaces/prod/secrets/NAME`.
-pub(super) fn of_secret(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_secret_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..found.start);
-    let namespace = before.iter().rev().take(64).take_while(|b| shape::is_of_name(**b)).count();
+    let namespace = before.iter().rev().take(64).take_while(|b| shape::is_name_byte(**b)).count();
     if !part(before, 0..before.len() - namespace).ends_with(b"/namespaces/") {
         return None;
     }
-    let end = mark_or(line, found.end, |b| shape::is_of_name(b) && b != b'/');
+    let end = skip_with_marks(line, found.end, |b| shape::is_name_byte(b) && b != b'/');
     hide(cut, found.end..end, salt);
     Some(end)
 }
 
 /// Hides the key in a v2 URL like `/v2/keys/foo/bar?wait=true`, and redacts values in its query.
-pub(super) fn of_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let from = found.end;
     if byte(line, from) != Some(b'/') {
         return None;
     }
-    let end = mark_or(line, from, |b| !is_url_end(b) && b != b'?');
+    let end = skip_with_marks(line, from, |b| !is_url_end(b) && b != b'?');
     let end = end - part(line, from..end).iter().rev().take_while(|b| matches!(b, b':' | b',' | b'.' | b';')).count();
     hide(cut, from..end, salt);
     if byte(line, end) != Some(b'?') {
@@ -309,7 +310,7 @@ pub(super) fn of_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -
     }
     let mut at = end + 1;
     loop {
-        let next = mark_or(line, at, |b| !is_url_end(b) && b != b'&');
+        let next = skip_with_marks(line, at, |b| !is_url_end(b) && b != b'&');
         let setting = part(line, at..next);
         for name in ["value=", "prevValue="] {
             if setting.starts_with(name.as_bytes()) {
@@ -324,7 +325,7 @@ pub(super) fn of_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -
 }
 
 /// Skips bytes that satisfy `test`, as well as pseudonyms and redaction markers. Returns the offset after them.
-fn mark_or(line: &[u8], from: usize, test: impl Fn(u8) -> bool) -> usize {
+fn skip_with_marks(line: &[u8], from: usize, test: impl Fn(u8) -> bool) -> usize {
     let mut at = from;
     loop {
         at = skip(line, at, &test);
@@ -343,7 +344,7 @@ fn is_url_end(byte: u8) -> bool {
 }
 
 /// Hides the path of a v2 request: `Path:"/1/foo"`, or `"path":"/foo"` next to a method.
-pub(super) fn of_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
     let written = part(line, name.clone());
@@ -377,7 +378,7 @@ pub(super) fn of_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) 
 }
 
 /// Hides the key in a v2 error like `Key not found (/foo) [5]`. Compared values are removed entirely.
-pub(super) fn of_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let (line, from) = (cut.line, found.end);
     let is_value =
         byte(line, from) == Some(b'[') && line.get(found.clone()).is_some_and(|t| t.eq_ignore_ascii_case(b"compare failed ("));
@@ -394,7 +395,7 @@ pub(super) fn of_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8])
 }
 
 /// Hides the key of a role permission, as etcd up to 3.4 prints it: `role r's permission of key /foo is updated as READ`.
-pub(super) fn of_role(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_role_permission(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b" is updated as ").unwrap_or(here.len());
     hide(cut, found.end..end, salt);
@@ -402,7 +403,7 @@ pub(super) fn of_role(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) 
 }
 
 /// Hides the key in a v2 error in JSON: `"cause":"/foo"`.
-pub(super) fn of_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
     let (_, behind) = shape::quote_at(line, found.end)?;
     if byte(line, behind) != Some(b':') {
@@ -420,7 +421,7 @@ pub(super) fn of_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8])
 }
 
 /// Hides the keys of a lease: `attached keys([a b])`. Spaces separate the keys but may also occur in them, so the list gets one pseudonym.
-pub(super) fn of_lease(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_lease(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b"])").unwrap_or(here.len());
     hide(cut, found.end..end, salt);

@@ -6,39 +6,40 @@ use super::{
     base64,
     cut::{Cut, Kind},
     secrets,
-    shape::{self, Place, byte, part, rest, skip},
+    shape::{self, ValueSpan, byte, part, rest, skip},
 };
 
 /// The minimum length of a token after its prefix.
-const SHORTEST: usize = 16;
+const MIN_TOKEN_LEN: usize = 16;
 /// The minimum length of a password hash. An MD5 hash has 22 characters.
-const SHORTEST_HASH: usize = 20;
+const MIN_HASH_LEN: usize = 20;
 
 /// Redacts a token that starts with the case-sensitive `prefix`.
-pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>, spelled: &[u8]) -> Option<usize> {
+pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>, prefix: &[u8]) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.' | b'+' | b'=' | b'~'));
     let word = part(line, found.end..end);
     // A trailing full stop is not part of the token.
     let end = end - word.iter().rev().take_while(|b| **b == b'.').count();
-    let is_one = part(line, found.clone()) == spelled && !is_inside(line, found.start) && end - found.end.min(end) >= SHORTEST;
+    let is_token =
+        part(line, found.clone()) == prefix && !is_inside_word(line, found.start) && end - found.end.min(end) >= MIN_TOKEN_LEN;
     let is_mixed = word.iter().any(|b| b.is_ascii_digit() || b.is_ascii_uppercase());
-    (is_one && is_mixed).then(|| cut.remove(found.start..end, Kind::Token))
+    (is_token && is_mixed).then(|| cut.remove(found.start..end, Kind::Token))
 }
 
 /// Redacts the path of a webhook URL, because anyone who knows it can post.
 pub(super) fn webhook(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'/' | b'-' | b'_'));
-    (end - found.end >= SHORTEST).then(|| cut.remove(found.end..end, Kind::Token))
+    (end - found.end >= MIN_TOKEN_LEN).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
 /// Redacts a k3s or RKE2 token: `K10`, a hash, `::`, the user and the secret.
 pub(super) fn k3s(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let hash = skip(line, found.end, |b| b.is_ascii_hexdigit());
-    let is_one = hash - found.end >= 32 && rest(line, hash).starts_with(b"::") && !is_inside(line, found.start);
-    is_one.then(|| cut.remove(found.start..shape::word_end(line, hash, true), Kind::Token))
+    let is_token = hash - found.end >= 32 && rest(line, hash).starts_with(b"::") && !is_inside_word(line, found.start);
+    is_token.then(|| cut.remove(found.start..shape::word_end(line, hash, true), Kind::Token))
 }
 
 /// Redacts a password hash in the format of crypt(3), bcrypt, Apache or LDAP.
@@ -47,7 +48,7 @@ pub(super) fn hash(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize>
     let is_of_hash = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'/' | b'$' | b'=' | b',' | b'+' | b'}');
     let end = skip(line, found.end, is_of_hash);
     let last = part(line, found.end..end).rsplit(|b| matches!(b, b'$' | b'}')).next().unwrap_or_default();
-    (last.len() >= SHORTEST_HASH).then(|| cut.remove(found.start..end, Kind::Password))
+    (last.len() >= MIN_HASH_LEN).then(|| cut.remove(found.start..end, Kind::Password))
 }
 
 /// Redacts `AccountKey=…`, `SharedAccessKey=…` and `"private_key_id":"…"`.
@@ -56,14 +57,14 @@ pub(super) fn key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> 
     if name.end != found.end {
         return None;
     }
-    secrets::take(cut, shape::value_of(cut.line, &name)?, Kind::Token)
+    secrets::redact_value(cut, shape::value_of(cut.line, &name)?, Kind::Token)
 }
 
 /// Redacts the signature of a pre-signed URL: `&sig=…`.
 pub(super) fn signature(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let end = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'%' | b'+' | b'/' | b'=' | b'-' | b'_'));
-    (end - found.end >= SHORTEST).then(|| cut.remove(found.end..end, Kind::Token))
+    (end - found.end >= MIN_TOKEN_LEN).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
 /// Redacts the whole value of `Cookie: NAME=VALUE; …` and `"Set-Cookie":["…"]`.
@@ -75,14 +76,14 @@ pub(super) fn cookie(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usiz
         return None;
     }
     match shape::value_of(line, &name)? {
-        Place::Word { span, .. } | Place::Rest { span } => {
+        ValueSpan::Word { span, .. } | ValueSpan::Rest { span } => {
             let end = shape::string_end(line, span.start);
             let all = part(line, span.start..end).trim_ascii_end();
             memchr::memchr(b'=', part(line, span.start..end))?;
             Some(cut.remove(span.start..span.start + all.len(), Kind::Token))
         }
-        place @ (Place::Text { .. } | Place::List { .. }) => secrets::take(cut, place, Kind::Token),
-        Place::Naked { .. } => None,
+        place @ (ValueSpan::Text { .. } | ValueSpan::List { .. }) => secrets::redact_value(cut, place, Kind::Token),
+        ValueSpan::Literal { .. } => None,
     }
 }
 
@@ -94,13 +95,13 @@ pub(super) fn registry_login(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opt
         return None;
     }
     let place = shape::value_of(line, &name)?;
-    let Place::Text { span, .. } = &place else { return None };
-    let login = base64::printable(part(line, span.clone()))?;
+    let ValueSpan::Text { span, .. } = &place else { return None };
+    let login = base64::decode_printable(part(line, span.clone()))?;
     memchr::memchr(b':', &login)?;
-    secrets::take(cut, place, Kind::Password)
+    secrets::redact_value(cut, place, Kind::Password)
 }
 
 /// Whether a letter or digit precedes `at`.
-fn is_inside(line: &[u8], at: usize) -> bool {
+fn is_inside_word(line: &[u8], at: usize) -> bool {
     at.checked_sub(1).and_then(|before| byte(line, before)).is_some_and(|b| b.is_ascii_alphanumeric())
 }

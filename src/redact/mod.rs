@@ -27,16 +27,16 @@ use std::{borrow::Cow, collections::BTreeMap, ops::Range, sync::LazyLock};
 use aho_corasick::{AhoCorasick, AhoCorasickKind, Input, MatchKind};
 
 pub(crate) use commands::COMMANDS;
-pub(crate) use config::{Config, SETTINGS};
+pub(crate) use config::{ConfigFilter, SETTINGS};
 use cut::Cut;
-pub use detect::recognise;
+pub use detect::detect_secret;
 pub use masks::{Hide, MapError, Masks};
-use pem::Open;
+use pem::OpenBlock;
 use pending::Pending;
-use split::{Piece, Torn};
+use split::{PartialLines, Piece};
 
 /// A redacted line is scanned again until nothing changes, at most this many times. Only contrived lines need more.
-const MOST_LOOKS: usize = 8;
+const MAX_RESCANS: usize = 8;
 
 /// The kind of sensitive text that a trigger string may introduce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,29 +48,29 @@ enum Trigger {
     KeyInCause,
     KeysOfLease,
     KeyOfRole,
-    KeySaid,
+    KeyInMessage,
     KeyOfRegistry,
     KeyOfSecret,
-    Refused,
+    RefusedUser,
     Value,
     Password,
     UserInfo,
     UserOption,
     BeforeHost,
-    Short,
+    ShortPasswordFlag,
     Passphrase,
     Piped,
     Command,
     Variable,
-    Named,
-    Foreign,
+    SecretName,
+    NonEnglishPassword,
     Token,
     Authorization,
     Bearer,
     JsonWebToken,
     AccessKey,
-    CodeHost,
-    Known,
+    GitHubToken,
+    KnownTokenPrefix,
     Webhook,
     K3s,
     Hash,
@@ -87,7 +87,7 @@ enum Trigger {
     Frame,
     Header,
     WrongValue,
-    NoFlag,
+    InvalidFlag,
     TokenType,
     Arguments,
     Ignored,
@@ -99,21 +99,21 @@ enum Trigger {
 const TRIGGERS: &[(&str, Trigger)] = &[
     ("keys([", Trigger::KeysOfLease),
     ("permission of key ", Trigger::KeyOfRole),
-    ("key \"", Trigger::KeySaid),
-    ("key \\", Trigger::KeySaid),
-    ("key /", Trigger::KeySaid),
-    ("cannot get key ", Trigger::KeySaid),
-    ("etcd key: ", Trigger::KeySaid),
-    ("data from etcd: ", Trigger::KeySaid),
+    ("key \"", Trigger::KeyInMessage),
+    ("key \\", Trigger::KeyInMessage),
+    ("key /", Trigger::KeyInMessage),
+    ("cannot get key ", Trigger::KeyInMessage),
+    ("etcd key: ", Trigger::KeyInMessage),
+    ("data from etcd: ", Trigger::KeyInMessage),
     ("/registry/", Trigger::KeyOfRegistry),
     ("/secrets/", Trigger::KeyOfSecret),
-    ("invalid password for user ", Trigger::Refused),
-    ("invalid password\"", Trigger::Refused),
-    ("invalid password\\", Trigger::Refused),
-    ("invalid authentication request to user ", Trigger::Refused),
-    ("invalid authentication was requested", Trigger::Refused),
-    ("cannot find a user for permission check", Trigger::Refused),
-    ("invalid user name ", Trigger::Refused),
+    ("invalid password for user ", Trigger::RefusedUser),
+    ("invalid password\"", Trigger::RefusedUser),
+    ("invalid password\\", Trigger::RefusedUser),
+    ("invalid authentication request to user ", Trigger::RefusedUser),
+    ("invalid authentication was requested", Trigger::RefusedUser),
+    ("cannot find a user for permission check", Trigger::RefusedUser),
+    ("invalid user name ", Trigger::RefusedUser),
     ("key:", Trigger::Key),
     ("key\"", Trigger::Key),
     ("key\\", Trigger::Key),
@@ -147,32 +147,32 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("passphrase", Trigger::Password),
     ("secret", Trigger::Password),
     ("pwd", Trigger::Password),
-    ("pass", Trigger::Named),
-    ("phrase", Trigger::Named),
-    ("credential", Trigger::Named),
-    ("license", Trigger::Named),
-    ("pw:", Trigger::Named),
-    ("pw=", Trigger::Named),
-    ("accesskey", Trigger::Named),
-    ("access_key", Trigger::Named),
-    ("access-key", Trigger::Named),
-    ("encryption_key", Trigger::Named),
-    ("encryption-key", Trigger::Named),
-    ("encryptionkey", Trigger::Named),
-    ("enc-key", Trigger::Named),
-    ("enc_key", Trigger::Named),
-    ("customer-key", Trigger::Named),
-    ("customer_key", Trigger::Named),
-    ("customerkey", Trigger::Named),
-    ("_key=", Trigger::Named),
-    ("_key,", Trigger::Named),
-    ("\u{5bc6}\u{7801}", Trigger::Foreign),
-    ("\u{53e3}\u{4ee4}", Trigger::Foreign),
-    ("\u{43f}\u{430}\u{440}\u{43e}\u{43b}\u{44c}", Trigger::Foreign),
-    ("\u{41f}\u{430}\u{440}\u{43e}\u{43b}\u{44c}", Trigger::Foreign),
+    ("pass", Trigger::SecretName),
+    ("phrase", Trigger::SecretName),
+    ("credential", Trigger::SecretName),
+    ("license", Trigger::SecretName),
+    ("pw:", Trigger::SecretName),
+    ("pw=", Trigger::SecretName),
+    ("accesskey", Trigger::SecretName),
+    ("access_key", Trigger::SecretName),
+    ("access-key", Trigger::SecretName),
+    ("encryption_key", Trigger::SecretName),
+    ("encryption-key", Trigger::SecretName),
+    ("encryptionkey", Trigger::SecretName),
+    ("enc-key", Trigger::SecretName),
+    ("enc_key", Trigger::SecretName),
+    ("customer-key", Trigger::SecretName),
+    ("customer_key", Trigger::SecretName),
+    ("customerkey", Trigger::SecretName),
+    ("_key=", Trigger::SecretName),
+    ("_key,", Trigger::SecretName),
+    ("\u{5bc6}\u{7801}", Trigger::NonEnglishPassword),
+    ("\u{53e3}\u{4ee4}", Trigger::NonEnglishPassword),
+    ("\u{43f}\u{430}\u{440}\u{43e}\u{43b}\u{44c}", Trigger::NonEnglishPassword),
+    ("\u{41f}\u{430}\u{440}\u{43e}\u{43b}\u{44c}", Trigger::NonEnglishPassword),
     ("@", Trigger::BeforeHost),
-    (" -p", Trigger::Short),
-    ("\"-p\"", Trigger::Short),
+    (" -p", Trigger::ShortPasswordFlag),
+    ("\"-p\"", Trigger::ShortPasswordFlag),
     (" -k ", Trigger::Passphrase),
     ("echo ", Trigger::Piped),
     (" put ", Trigger::Command),
@@ -205,12 +205,12 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("bearer ", Trigger::Bearer),
     ("eyj", Trigger::JsonWebToken),
     ("akia", Trigger::AccessKey),
-    ("ghp_", Trigger::CodeHost),
-    ("gho_", Trigger::CodeHost),
-    ("ghu_", Trigger::CodeHost),
-    ("ghs_", Trigger::CodeHost),
-    ("ghr_", Trigger::CodeHost),
-    ("github_pat_", Trigger::CodeHost),
+    ("ghp_", Trigger::GitHubToken),
+    ("gho_", Trigger::GitHubToken),
+    ("ghu_", Trigger::GitHubToken),
+    ("ghs_", Trigger::GitHubToken),
+    ("ghr_", Trigger::GitHubToken),
+    ("github_pat_", Trigger::GitHubToken),
     ("asia", Trigger::AccessKey),
     ("hooks.slack.com/services/", Trigger::Webhook),
     ("k10", Trigger::K3s),
@@ -245,7 +245,7 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("encoding header ", Trigger::Header),
     ("invalid boolean value ", Trigger::WrongValue),
     ("invalid value ", Trigger::WrongValue),
-    ("' is not a valid flag", Trigger::NoFlag),
+    ("' is not a valid flag", Trigger::InvalidFlag),
     ("unknown token type", Trigger::TokenType),
     ("args\"", Trigger::Arguments),
     ("args\\", Trigger::Arguments),
@@ -260,7 +260,7 @@ const TRIGGERS: &[(&str, Trigger)] = &[
 ];
 
 /// The case-sensitive prefixes of well-known tokens. Each comes from the documentation of the service that issues them.
-const KNOWN: &[&str] = &[
+const TOKEN_PREFIXES: &[&str] = &[
     "glpat-",
     "glrt-",
     "gldt-",
@@ -288,7 +288,7 @@ static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
         .ascii_case_insensitive(true)
         .match_kind(MatchKind::LeftmostFirst)
         .kind(Some(AhoCorasickKind::DFA))
-        .build(TRIGGERS.iter().map(|(word, _)| word).chain(KNOWN))
+        .build(TRIGGERS.iter().map(|(word, _)| word).chain(TOKEN_PREFIXES))
         .ok()
 });
 
@@ -297,25 +297,31 @@ static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
 pub struct Redactor {
     salt: Vec<u8>,
     counts: BTreeMap<&'static str, u64>,
-    open: Option<Open>,
+    open_pem: Option<OpenBlock>,
     pending: Option<Pending>,
-    torn: Torn,
+    partial_lines: PartialLines,
 }
 
 impl Redactor {
     /// Creates a redactor. A pseudonym is the first ten hexadecimal digits of the SHA-256 of `salt` and the key name.
     pub fn new(salt: &[u8]) -> Self {
-        Self { salt: salt.to_vec(), counts: BTreeMap::new(), open: None, pending: None, torn: Torn::default() }
+        Self {
+            salt: salt.to_vec(),
+            counts: BTreeMap::new(),
+            open_pem: None,
+            pending: None,
+            partial_lines: PartialLines::default(),
+        }
     }
 
     /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes are preserved, and valid JSON stays valid. Redacting a line twice has no further effect.
     pub fn line<'a>(&mut self, line: &'a [u8]) -> Cow<'a, [u8]> {
-        let Some(piece) = split::piece(line, !self.torn.is_empty()) else { return self.read(line, 0, None).0 };
-        let (open, before) = (self.open, self.torn.before(&piece));
+        let Some(piece) = split::piece(line, !self.partial_lines.is_empty()) else { return self.redact_joined(line, 0, None).0 };
+        let (open, before) = (self.open_pem, self.partial_lines.take_carryover(&piece));
         let text = shape::part(line, piece.text.clone());
-        let slashes = if piece.goes_on { split::slashes_at_end(text) } else { 0 };
+        let slashes = if piece.continues { split::slashes_at_end(text) } else { 0 };
         if before.is_none() && slashes == 0 {
-            let (clean, _, last) = self.read(line, 0, piece.goes_on.then_some(piece.text.end));
+            let (clean, _, last) = self.redact_joined(line, 0, piece.continues.then_some(piece.text.end));
             self.hold(&piece, line, piece.text.clone(), last, open, 0);
             return clean;
         }
@@ -325,9 +331,9 @@ impl Redactor {
         let joined = [header, &before.text, &own, shape::rest(line, piece.text.end)].concat();
         let seam = header.len() + before.text.len();
         let end = seam + own.len();
-        let (clean, seam, last) = self.read(&joined, seam, piece.goes_on.then_some(end));
+        let (clean, seam, last) = self.redact_joined(&joined, seam, piece.continues.then_some(end));
         self.hold(&piece, &joined, header.len()..end, last, open, slashes);
-        let header = self.read(header, 0, None).0;
+        let header = self.redact_joined(header, 0, None).0;
         Cow::Owned([&*header, shape::rest(&clean, seam)].concat())
     }
 
@@ -338,40 +344,45 @@ impl Redactor {
         line: &[u8],
         text: Range<usize>,
         last: Option<Range<usize>>,
-        open: Option<Open>,
+        open: Option<OpenBlock>,
         slashes: usize,
     ) {
-        if piece.goes_on {
+        if piece.continues {
             let last = last.filter(|last| last.start >= text.start).map(|last| last.start - text.start..last.end - text.start);
-            self.torn.keep(piece, shape::part(line, text), last, slashes);
+            self.partial_lines.keep(piece, shape::part(line, text), last, slashes);
             // An open PEM block or pending secret is detected again with the next piece.
-            (self.open, self.pending) = (open, None);
+            (self.open_pem, self.pending) = (open, None);
         }
     }
 
     /// Redacts a line in which the current piece starts at `seam` and, if the line continues, ends at `torn`. Returns the redacted line, the start of the piece in it, and the last span removed.
-    fn read<'a>(&mut self, line: &'a [u8], seam: usize, torn: Option<usize>) -> (Cow<'a, [u8]>, usize, Option<Range<usize>>) {
+    fn redact_joined<'a>(
+        &mut self,
+        line: &'a [u8],
+        seam: usize,
+        torn: Option<usize>,
+    ) -> (Cow<'a, [u8]>, usize, Option<Range<usize>>) {
         let mut counts = std::mem::take(&mut self.counts);
-        let mut cut = Cut::behind(line, seam, &mut counts);
-        cut.torn = torn;
+        let mut cut = Cut::with_context(line, seam, &mut counts);
+        cut.split_at = torn;
         let mut at = 0;
-        if let Some(open) = self.open.take() {
-            (at, self.open) = pem::within(&mut cut, open);
+        if let Some(open) = self.open_pem.take() {
+            (at, self.open_pem) = pem::within(&mut cut, open);
         }
         if let Some(pending) = self.pending.take() {
             at = pending::take(&mut cut, pending).max(at);
-            self.pending = pending::still(line, pending);
+            self.pending = pending::continued(line, pending);
         }
-        if self.walk(&mut cut, at) {
-            self.pending = pending::of(line);
+        if self.scan(&mut cut, at) {
+            self.pending = pending::expected_after(line);
         }
         let (last, mut seam) = (cut.last(), cut.seam());
         let mut redacted = cut.finish();
         // A redaction can reveal a secret that the previous pass missed.
-        for _ in 0..MOST_LOOKS {
+        for _ in 0..MAX_RESCANS {
             let Cow::Owned(before) = &redacted else { break };
-            let mut cut = Cut::behind(before, seam, &mut counts);
-            self.walk(&mut cut, 0);
+            let mut cut = Cut::with_context(before, seam, &mut counts);
+            self.scan(&mut cut, 0);
             seam = cut.seam();
             let Cow::Owned(after) = cut.finish() else { break };
             redacted = Cow::Owned(after);
@@ -383,42 +394,42 @@ impl Redactor {
     }
 
     /// Redacts a line starting at `from`. Returns whether it contains a name whose secret may follow on the next line.
-    fn walk(&mut self, cut: &mut Cut<'_, '_>, from: usize) -> bool {
+    fn scan(&mut self, cut: &mut Cut<'_, '_>, from: usize) -> bool {
         let mut at = from;
         let mut names_a_secret = false;
-        while let Some((trigger, found)) = next(cut.line, at) {
-            names_a_secret |= matches!(trigger, Trigger::Password | Trigger::Token | Trigger::Named);
-            let after = self.meet(cut, trigger, &found);
+        while let Some((trigger, found)) = next_trigger(cut.line, at) {
+            names_a_secret |= matches!(trigger, Trigger::Password | Trigger::Token | Trigger::SecretName);
+            let after = self.handle_trigger(cut, trigger, &found);
             // A trigger that matched nothing may overlap the start of another one.
             at = after.unwrap_or(0).max(found.start + 1);
         }
-        commands::listed(cut);
+        commands::file_listing(cut);
         names_a_secret
     }
 
     /// Runs the handler for a trigger. Returns the offset to resume at, or `None` if the trigger was a false match.
-    fn meet(&mut self, cut: &mut Cut<'_, '_>, trigger: Trigger, found: &Range<usize>) -> Option<usize> {
+    fn handle_trigger(&mut self, cut: &mut Cut<'_, '_>, trigger: Trigger, found: &Range<usize>) -> Option<usize> {
         let salt = &self.salt;
         match trigger {
             Trigger::Key => keys::field(cut, found, salt),
-            Trigger::KeyInUrl => keys::of_url(cut, found, salt),
-            Trigger::KeyInPath => keys::of_path(cut, found, salt),
-            Trigger::KeyInError => keys::of_error(cut, found, salt),
-            Trigger::KeyInCause => keys::of_cause(cut, found, salt),
-            Trigger::KeysOfLease => keys::of_lease(cut, found, salt),
-            Trigger::KeyOfRole => keys::of_role(cut, found, salt),
-            Trigger::KeySaid => keys::said(cut, found, salt),
-            Trigger::KeyOfRegistry => keys::of_registry(cut, found, salt),
-            Trigger::KeyOfSecret => keys::of_secret(cut, found, salt),
-            Trigger::Refused => others::refused(cut, found),
+            Trigger::KeyInUrl => keys::in_v2_url(cut, found, salt),
+            Trigger::KeyInPath => keys::in_v2_path(cut, found, salt),
+            Trigger::KeyInError => keys::in_v2_error(cut, found, salt),
+            Trigger::KeyInCause => keys::in_v2_cause(cut, found, salt),
+            Trigger::KeysOfLease => keys::in_lease(cut, found, salt),
+            Trigger::KeyOfRole => keys::in_role_permission(cut, found, salt),
+            Trigger::KeyInMessage => keys::in_message(cut, found, salt),
+            Trigger::KeyOfRegistry => keys::in_registry_path(cut, found, salt),
+            Trigger::KeyOfSecret => keys::in_secret_url(cut, found, salt),
+            Trigger::RefusedUser => others::refused_user(cut, found),
             Trigger::BeforeHost => tokens::before_host(cut, found),
-            Trigger::Short => others::short(cut, found),
+            Trigger::ShortPasswordFlag => others::short_password_flag(cut, found),
             Trigger::Passphrase => others::passphrase(cut, found),
             Trigger::Piped => others::piped(cut, found),
-            Trigger::Command => keys::of_command(cut, found, salt),
+            Trigger::Command => keys::in_command(cut, found, salt),
             Trigger::Variable => others::variable(cut, found),
-            Trigger::Named => others::named(cut, found),
-            Trigger::Foreign => others::foreign(cut, found),
+            Trigger::SecretName => others::named_setting(cut, found),
+            Trigger::NonEnglishPassword => others::non_english_password(cut, found),
             Trigger::Value => secrets::value(cut, found),
             Trigger::Password => secrets::password(cut, found),
             Trigger::UserInfo => tokens::user_info(cut, found),
@@ -428,8 +439,8 @@ impl Redactor {
             Trigger::Bearer => secrets::bearer(cut, found),
             Trigger::JsonWebToken => tokens::json_web_token(cut, found),
             Trigger::AccessKey => tokens::access_key(cut, found),
-            Trigger::CodeHost => tokens::code_host(cut, found),
-            Trigger::Known => KNOWN
+            Trigger::GitHubToken => tokens::github_token(cut, found),
+            Trigger::KnownTokenPrefix => TOKEN_PREFIXES
                 .iter()
                 .find_map(|spelled| (spelled.len() == found.len()).then(|| known::token(cut, found, spelled.as_bytes()))?),
             Trigger::Webhook => known::webhook(cut, found),
@@ -444,22 +455,22 @@ impl Redactor {
             Trigger::Frame => echoed::frame(cut, found),
             Trigger::Header => echoed::header(cut, found),
             Trigger::WrongValue => echoed::wrong_value(cut, found),
-            Trigger::NoFlag => echoed::no_flag(cut, found),
+            Trigger::InvalidFlag => echoed::invalid_flag(cut, found),
             Trigger::TokenType => echoed::token_type(cut, found),
             Trigger::Arguments => echoed::arguments(cut, found),
             Trigger::Ignored => echoed::ignored(cut, found),
             Trigger::UnknownKey => echoed::unknown_key(cut, found),
-            Trigger::Audited => commands::audited(cut, found),
+            Trigger::Audited => commands::audit_record(cut, found),
             Trigger::PemEncoded => pem::encoded(cut, found),
             Trigger::KeyData => pem::key_data(cut, found),
             Trigger::PemBegin => {
                 let (after, open) = pem::begin(cut, found)?;
-                self.open = open.or(self.open);
+                self.open_pem = open.or(self.open_pem);
                 Some(after)
             }
             Trigger::ByteArray => {
                 let (bytes, span) = journal::bytes(cut.line, found.end)?;
-                if let Cow::Owned(redacted) = self.read(&bytes, 0, None).0 {
+                if let Cow::Owned(redacted) = self.redact_joined(&bytes, 0, None).0 {
                     cut.swap(span.clone(), journal::array(&redacted).as_bytes());
                 }
                 Some(span.end)
@@ -468,8 +479,8 @@ impl Redactor {
     }
 
     /// Resets the multi-line state, so that it does not carry over into the next file.
-    pub fn begin(&mut self) {
-        (self.open, self.pending, self.torn) = (None, None, Torn::default());
+    pub fn start_file(&mut self) {
+        (self.open_pem, self.pending, self.partial_lines) = (None, None, PartialLines::default());
     }
 
     /// Returns and resets the number of redactions by kind: `password`, `token`, `private key`, `key name`, `value`, `user name`.
@@ -479,8 +490,8 @@ impl Redactor {
 }
 
 /// Finds the next trigger at or after `from`.
-fn next(line: &[u8], from: usize) -> Option<(Trigger, Range<usize>)> {
+fn next_trigger(line: &[u8], from: usize) -> Option<(Trigger, Range<usize>)> {
     let found = SEARCH.as_ref()?.find(Input::new(line).range(from.min(line.len())..))?;
-    let trigger = TRIGGERS.get(found.pattern().as_usize()).map_or(Trigger::Known, |(_, trigger)| *trigger);
+    let trigger = TRIGGERS.get(found.pattern().as_usize()).map_or(Trigger::KnownTokenPrefix, |(_, trigger)| *trigger);
     Some((trigger, found.range()))
 }

@@ -13,7 +13,7 @@ use super::{
 /// The key prefixes under which Kubernetes and OpenShift store their resources.
 const PREFIXES: [&str; 3] = ["/registry", "/kubernetes.io", "/openshift.io"];
 /// The keys of etcd's health check and of kube-apiserver's compaction. They are not user data.
-const OF_THE_SYSTEM: [&str; 2] = ["health", "compact_rev_key"];
+const SYSTEM_KEYS: [&str; 2] = ["health", "compact_rev_key"];
 /// The number of hexadecimal digits in a pseudonym.
 const DIGITS: usize = 10;
 
@@ -26,9 +26,9 @@ pub(super) fn pseudonym_end(line: &[u8], at: usize) -> Option<usize> {
 /// Replaces the sensitive part of the key at `span` with a pseudonym.
 pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
     let written = part(cut.line, span.clone());
-    let decoded = base64::printable(written);
+    let decoded = base64::decode_printable(written);
     let name = decoded.as_deref().unwrap_or(written);
-    let kept = readable(name);
+    let kept = visible_prefix_len(name);
     let hidden = rest(name, kept);
     if hidden.is_empty() || is_pseudonym(hidden) {
         return;
@@ -39,8 +39,8 @@ pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
 }
 
 /// Returns the number of leading bytes of a key that are safe to show: up to the resource type, or the whole key.
-fn readable(name: &[u8]) -> usize {
-    if without_nul(name).is_empty() || OF_THE_SYSTEM.iter().any(|key| key.as_bytes() == name) {
+fn visible_prefix_len(name: &[u8]) -> usize {
+    if without_nul(name).is_empty() || SYSTEM_KEYS.iter().any(|key| key.as_bytes() == name) {
         return name.len();
     }
     let Some((prefix, below)) = PREFIXES.iter().find_map(|prefix| Some((prefix.len(), name.strip_prefix(prefix.as_bytes())?)))
@@ -121,12 +121,12 @@ fn unescaped(name: &[u8]) -> Cow<'_, [u8]> {
         if memchr::memchr(b'\\', &name).is_none() {
             break;
         }
-        name = Cow::Owned(one_level(&name));
+        name = Cow::Owned(unescape_once(&name));
     }
     name
 }
 
-fn one_level(name: &[u8]) -> Vec<u8> {
+fn unescape_once(name: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(name.len());
     let mut at = 0;
     while let Some(here) = byte(name, at) {

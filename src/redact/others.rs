@@ -4,20 +4,20 @@ use std::ops::Range;
 
 use super::{
     cut::{Cut, Kind},
-    secrets::{self, looks_random, squeeze},
-    shape::{self, Place, byte, part, rest, skip},
+    secrets::{self, looks_random, normalize_name},
+    shape::{self, ValueSpan, byte, part, rest, skip},
 };
 
 /// The maximum distance between an option and its program's name.
-const COMMAND: usize = 512;
+const CONTEXT_BYTES: usize = 512;
 /// Name suffixes that indicate a secret key.
-const KEYS: [&str; 4] = ["accesskey", "encryptionkey", "enckey", "customerkey"];
+const SECRET_KEY_SUFFIXES: [&str; 4] = ["accesskey", "encryptionkey", "enckey", "customerkey"];
 /// etcd's built-in user name, which is never a mistyped password.
 const ROOT: &[u8] = b"root";
 
 /// Whether a name ends with an abbreviation for a password, or names a secret key.
 pub(super) fn is_secret_name(name: &[u8]) -> bool {
-    let squeezed = squeeze(name);
+    let squeezed = normalize_name(name);
     let is_word = ["pass", "phrase", "pw"].iter().any(|word| {
         let Some(at) = name.len().checked_sub(word.len()) else { return false };
         let (before, written) = (at.checked_sub(1).and_then(|at| byte(name, at)), rest(name, at));
@@ -27,26 +27,28 @@ pub(super) fn is_secret_name(name: &[u8]) -> bool {
     });
     // Variables such as `BACKUP_KEY`. File paths are excluded later, by their value.
     let is_variable = name.ends_with(b"_KEY") && !name.starts_with(b"ETCD") && !name.iter().any(u8::is_ascii_lowercase);
-    is_word || is_variable || KEYS.iter().any(|key| squeezed.ends_with(key))
+    is_word || is_variable || SECRET_KEY_SUFFIXES.iter().any(|key| squeezed.ends_with(key))
 }
 
 /// Redacts a setting with such a name, or one for credentials or a license.
-pub(super) fn named(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn named_setting(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
     let written = part(line, name.clone());
     let is_secret = is_secret_name(written);
-    let squeezed = squeeze(written);
+    let squeezed = normalize_name(written);
     let is_license = matches!(&*squeezed, "license" | "licensekey");
     let is_setting = is_license || matches!(&*squeezed, "credential" | "credentials");
     if !is_secret && !is_setting {
         return None;
     }
-    let Some(place) = shape::value_of(line, &name) else { return beside(cut, &name) };
+    let Some(place) = shape::value_of(line, &name) else { return paired_value(cut, &name) };
     let (value, is_prose) = match &place {
-        Place::Text { span, .. } | Place::Rest { span } | Place::Naked { span, .. } => (part(line, span.clone()), false),
-        Place::Word { span, spaced } => (part(line, span.clone()), *spaced),
-        Place::List { .. } => (&b""[..], false),
+        ValueSpan::Text { span, .. } | ValueSpan::Rest { span } | ValueSpan::Literal { span, .. } => {
+            (part(line, span.clone()), false)
+        }
+        ValueSpan::Word { span, spaced } => (part(line, span.clone()), *spaced),
+        ValueSpan::List { .. } => (&b""[..], false),
     };
     let is_number = value.iter().all(u8::is_ascii_digit);
     // Keep a test result (`PASS:`) and the name of a license.
@@ -57,11 +59,11 @@ pub(super) fn named(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     {
         return None;
     }
-    secrets::take(cut, place, Kind::Password)
+    secrets::redact_value(cut, place, Kind::Password)
 }
 
 /// Redacts the value paired with a variable's name: `{name: DB_PASSWORD, value: x}`, `{Name:DB_PASSWORD,Value:x,ValueFrom:nil,}`.
-pub(super) fn beside(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
+pub(super) fn paired_value(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..name.start).trim_ascii_end();
     let is_named = rest(before, before.len().saturating_sub(5)).eq_ignore_ascii_case(b"name:");
@@ -84,7 +86,7 @@ pub(super) fn beside(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize
 /// Redacts a variable as Go prints it in a list, `{DB_PASSWORD x nil}`, even if its name does not suggest a secret.
 pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
-    let from = found.start.saturating_sub(COMMAND);
+    let from = found.start.saturating_sub(CONTEXT_BYTES);
     let name = from + memchr::memrchr(b'{', part(line, from..found.start))? + 1;
     let blank = skip(line, name, |b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_');
     let written = part(line, name..blank);
@@ -95,9 +97,9 @@ pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
 }
 
 /// Redacts `-p PASSWORD`, and MySQL's `-pPASSWORD`.
-pub(super) fn short(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn short_password_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
-    let before = part(line, found.start.saturating_sub(COMMAND)..found.start);
+    let before = part(line, found.start.saturating_sub(CONTEXT_BYTES)..found.start);
     let has = |program: &str| memchr::memmem::find(before, program.as_bytes()).is_some();
     let at = skip(line, found.end, |b| matches!(b, b' ' | b',' | 0));
     let is_known = has("mysql") || has("mariadb") || has("sshpass");
@@ -122,7 +124,7 @@ pub(super) fn short(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
 
 /// Redacts the password in `openssl enc -k PASSWORD`.
 pub(super) fn passphrase(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
-    let before = part(cut.line, found.start.saturating_sub(COMMAND)..found.start);
+    let before = part(cut.line, found.start.saturating_sub(CONTEXT_BYTES)..found.start);
     memchr::memmem::find(before, b"openssl ")?;
     let span = match shape::opening(cut.line, found.end) {
         Some((quote, from)) => from..shape::quoted(cut.line, quote, from).0,
@@ -149,7 +151,7 @@ pub(super) fn piped(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
 }
 
 /// Redacts a password after the Chinese or Russian word for "password".
-pub(super) fn foreign(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn non_english_password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let at = skip(line, found.end, shape::is_blank);
     let wide = "\u{ff1a}".as_bytes();
@@ -168,7 +170,7 @@ pub(super) fn foreign(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
 }
 
 /// Redacts the name of a user that etcd refused, because people type the password there by mistake. The rest of the line is kept.
-pub(super) fn refused(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn refused_user(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let span = if byte(line, found.end - 1) == Some(b' ') {
         let here = part(line, found.end..shape::string_end(line, found.end));
@@ -178,11 +180,11 @@ pub(super) fn refused(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usi
     } else {
         // `"msg":"invalid password","user-name":"app"`
         let at = skip(line, found.end, |b| matches!(b, b'"' | b'\\' | b',' | b' '));
-        let name = at..skip(line, at, shape::is_of_name);
+        let name = at..skip(line, at, shape::is_name_byte);
         if !matches!(part(line, name.clone()), b"user" | b"user-name") {
             return None;
         }
-        let Place::Text { span, .. } = shape::value_of(line, &name)? else { return None };
+        let ValueSpan::Text { span, .. } = shape::value_of(line, &name)? else { return None };
         span
     };
     (part(line, span.clone()) != ROOT).then(|| cut.remove(span, Kind::User))

@@ -4,29 +4,29 @@ use std::ops::Range;
 
 use super::{
     cut::{Cut, Kind},
-    shape::{self, Place, byte, part, rest, skip},
+    shape::{self, ValueSpan, byte, part, rest, skip},
 };
 
 /// The maximum length of the label between `-----BEGIN ` and the closing dashes.
-const LONGEST_LABEL: usize = 48;
+const MAX_LABEL_LEN: usize = 48;
 /// A longer block is assumed to be unclosed: a key of 16384 bits has 200 lines.
-const MOST_LINES: u32 = 256;
+const MAX_BLOCK_LINES: u32 = 256;
 /// A run of this many base64 characters cannot be an ordinary word.
 const LONG_RUN: usize = 40;
 /// The base64 that follows `-----BEGIN ` in certificates and public keys: `CERT`, `TRUSTED`, `PUBLIC`, `X509`.
-const PUBLIC: [&str; 4] = ["BDRVJU", "BUUlVTVEVE", "BQVUJMSU", "BYNTA5"];
+const PUBLIC_LABELS: [&str; 4] = ["BDRVJU", "BUUlVTVEVE", "BQVUJMSU", "BYNTA5"];
 
 /// A private key block whose `END` line has not been seen yet.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
+pub(super) struct OpenBlock {
     lines_left: u32,
 }
 
 /// Redacts the start of a private key block. Returns the offset to resume at, and the open block if it continues after this line.
-pub(super) fn begin(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<(usize, Option<Open>)> {
+pub(super) fn begin(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<(usize, Option<OpenBlock>)> {
     let line = cut.line;
     let from = found.end;
-    let label = skip(part(line, 0..line.len().min(from + LONGEST_LABEL)), from, |b| b.is_ascii_alphanumeric() || b == b' ');
+    let label = skip(part(line, 0..line.len().min(from + MAX_LABEL_LEN)), from, |b| b.is_ascii_alphanumeric() || b == b' ');
     if memchr::memmem::find(part(line, from..label), b"PRIVATE KEY").is_none() || !rest(line, label).starts_with(b"-----") {
         return None;
     }
@@ -39,20 +39,20 @@ pub(super) fn begin(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<(usiz
         None => body + here.trim_ascii_end().len(),
     };
     cut.remove(found.start..end, Kind::PrivateKey);
-    Some((end, ended.is_none().then_some(Open { lines_left: MOST_LINES })))
+    Some((end, ended.is_none().then_some(OpenBlock { lines_left: MAX_BLOCK_LINES })))
 }
 
 /// Removes the key data from a line inside an open block, leaving no marker. Returns the offset to resume at, and the block if it is still open.
-pub(super) fn within(cut: &mut Cut<'_, '_>, open: Open) -> (usize, Option<Open>) {
+pub(super) fn within(cut: &mut Cut<'_, '_>, open: OpenBlock) -> (usize, Option<OpenBlock>) {
     let line = cut.line;
     if let Some(dashes) = memchr::memmem::find(line, b"-----END ") {
         let before = part(line, 0..dashes);
-        let body = before.iter().rev().take_while(|b| is_of_base64(**b) || **b == b'\\').count();
+        let body = before.iter().rev().take_while(|b| is_base64_byte(**b) || **b == b'\\').count();
         let end = after_label(line, dashes);
         cut.swap(dashes - body..end, b"");
         return (end, None);
     }
-    let still = open.lines_left.checked_sub(1).filter(|left| *left > 0).map(|lines_left| Open { lines_left });
+    let still = open.lines_left.checked_sub(1).filter(|left| *left > 0).map(|lines_left| OpenBlock { lines_left });
     let Some(span) = body(line) else { return (0, still) };
     cut.swap(span.clone(), b"");
     (span.end, still)
@@ -63,7 +63,7 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
     let mut at = 0;
     let mut longest = 0..0;
     while at < line.len() {
-        let end = skip(line, at, is_of_base64);
+        let end = skip(line, at, is_base64_byte);
         if end - at > longest.len() {
             longest = at..end;
         }
@@ -73,11 +73,11 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
         return Some(longest);
     }
     // The short last line of a key: on its own, after a log header, or in a JSON field of Docker or journald.
-    let is_whole = |span: &Range<usize>| !span.is_empty() && part(line, span.clone()).iter().all(|b| is_of_base64(*b));
+    let is_whole = |span: &Range<usize>| !span.is_empty() && part(line, span.clone()).iter().all(|b| is_base64_byte(*b));
     for field in ["\"log\":\"", "\"MESSAGE\":\""] {
         if let Some(found) = memchr::memmem::find(line, field.as_bytes()) {
             let from = found + field.len();
-            let span = from..skip(line, from, is_of_base64);
+            let span = from..skip(line, from, is_base64_byte);
             return (!span.is_empty() && matches!(byte(line, span.end), Some(b'"' | b'\\'))).then_some(span);
         }
     }
@@ -86,7 +86,7 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
     if text.starts_with(b"Proc-Type:") || text.starts_with(b"DEK-Info:") || is_whole(&trimmed) {
         return Some(trimmed);
     }
-    let word = part(line, 0..trimmed.end).iter().rev().take_while(|b| is_of_base64(**b)).count();
+    let word = part(line, 0..trimmed.end).iter().rev().take_while(|b| is_base64_byte(**b)).count();
     let last = trimmed.end - word..trimmed.end;
     let written = part(line, last.clone());
     let is_mixed = written.iter().any(u8::is_ascii_uppercase) && written.iter().any(u8::is_ascii_digit);
@@ -97,11 +97,11 @@ fn body(line: &[u8]) -> Option<Range<usize>> {
 pub(super) fn encoded(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = found.start.checked_sub(1).and_then(|at| byte(line, at));
-    if !part(line, found.clone()).starts_with(b"LS0tLS1CRUdJTi") || before.is_some_and(is_of_base64_but_sign) {
+    if !part(line, found.clone()).starts_with(b"LS0tLS1CRUdJTi") || before.is_some_and(is_base64_digit) {
         return None;
     }
-    let end = skip(line, found.start, is_of_base64);
-    let is_public = PUBLIC.iter().any(|label| rest(line, found.end).starts_with(label.as_bytes()));
+    let end = skip(line, found.start, is_base64_byte);
+    let is_public = PUBLIC_LABELS.iter().any(|label| rest(line, found.end).starts_with(label.as_bytes()));
     Some(if is_public { end } else { cut.remove(found.start..end, Kind::PrivateKey) })
 }
 
@@ -110,15 +110,15 @@ pub(super) fn key_data(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     let name = shape::name_around(cut.line, found);
     let place = shape::value_of(cut.line, &name)?;
     match place {
-        Place::List { .. } => None,
-        place => super::secrets::take(cut, place, Kind::PrivateKey),
+        ValueSpan::List { .. } => None,
+        place => super::secrets::redact_value(cut, place, Kind::PrivateKey),
     }
 }
 
 /// Returns the offset after the `-----END` marker that starts at `dashes`.
 fn after_label(line: &[u8], dashes: usize) -> usize {
     let from = dashes + 5;
-    let label = skip(part(line, 0..line.len().min(from + LONGEST_LABEL)), from, |b| b != b'-' && b != b'"' && b != b'\'');
+    let label = skip(part(line, 0..line.len().min(from + MAX_LABEL_LEN)), from, |b| b != b'-' && b != b'"' && b != b'\'');
     let end = skip(line, label, |b| b == b'-');
     // If the label is truncated, its trailing backslashes belong to the following quote.
     if end == label { before_quote(line, from, end) } else { end }
@@ -129,11 +129,11 @@ fn before_quote(line: &[u8], from: usize, quote: usize) -> usize {
     quote - part(line, from..quote).iter().rev().take_while(|b| **b == b'\\').count()
 }
 
-fn is_of_base64(byte: u8) -> bool {
+fn is_base64_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/' | b'=')
 }
 
 /// Whether a byte is base64 other than `=`, which also separates a name from its value.
-fn is_of_base64_but_sign(byte: u8) -> bool {
-    is_of_base64(byte) && byte != b'='
+fn is_base64_digit(byte: u8) -> bool {
+    is_base64_byte(byte) && byte != b'='
 }

@@ -18,7 +18,7 @@ pub(super) enum Pending {
 }
 
 /// Returns the secret to expect next if this line ends with a secret's name: `- --password`, `"--token",`, `- name: DB_PASSWORD`.
-pub(super) fn of(line: &[u8]) -> Option<Pending> {
+pub(super) fn expected_after(line: &[u8]) -> Option<Pending> {
     if let Some(block) = block(line) {
         return Some(block);
     }
@@ -26,7 +26,7 @@ pub(super) fn of(line: &[u8]) -> Option<Pending> {
     let text = line.trim_ascii();
     let is_item = text.starts_with(b"- ") || text.starts_with(b"\"") || text.starts_with(b"'") || text.starts_with(b"{");
     let text = trim_end(text);
-    let length = text.iter().rev().take_while(|b| shape::is_of_name(**b)).count();
+    let length = text.iter().rev().take_while(|b| shape::is_name_byte(**b)).count();
     let (before, name) = text.split_at_checked(text.len() - length)?;
     if !secrets::is_secret_name(name) {
         return None;
@@ -48,13 +48,13 @@ fn block(line: &[u8]) -> Option<Pending> {
     let text = part(text, 0..text.len() - signs);
     let text = text.strip_suffix(b"|").or_else(|| text.strip_suffix(b">"))?;
     let text = trim_end(trim_end(text).strip_suffix(b":")?);
-    let name = text.iter().rev().take_while(|b| shape::is_of_name(**b)).count();
+    let name = text.iter().rev().take_while(|b| shape::is_name_byte(**b)).count();
     let blanks = skip(line, 0, shape::is_blank);
     secrets::is_secret_name(rest(text, text.len() - name)).then_some(Pending::Block(blanks + 1))
 }
 
 /// Returns `pending` if it is a YAML block that may continue after this line.
-pub(super) fn still(line: &[u8], pending: Pending) -> Option<Pending> {
+pub(super) fn continued(line: &[u8], pending: Pending) -> Option<Pending> {
     let Pending::Block(least) = pending else { return None };
     (line.trim_ascii().is_empty() || skip(line, 0, shape::is_blank) >= least).then_some(pending)
 }
@@ -73,7 +73,7 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, pending: Pending) -> usize {
             if !rest(line, at).starts_with(b"value") {
                 return 0;
             }
-            shape::value_of(line, &(at..at + 5)).and_then(|place| secrets::take(cut, place, Kind::Password)).unwrap_or(0)
+            shape::value_of(line, &(at..at + 5)).and_then(|place| secrets::redact_value(cut, place, Kind::Password)).unwrap_or(0)
         }
         Pending::Argument(kind) => {
             let at = if rest(line, at).starts_with(b"- ") { skip(line, at + 2, shape::is_blank) } else { at };

@@ -6,17 +6,17 @@ use super::{
     base64, commands,
     cut::{Cut, Kind, mark_end},
     others,
-    shape::{self, Place, byte, part, rest, skip},
+    shape::{self, ValueSpan, byte, part, rest, skip},
     tokens,
 };
 
 /// Values that are not secret, even after a secret's name.
-const PLAIN: [&str; 16] =
+const HARMLESS_VALUES: [&str; 16] =
     ["true", "false", "null", "nil", "<nil>", "none", "no", "yes", "~", "|", "|-", "|+", ">", ">-", ">+", "(null)"];
 /// The names of fields that hold a stored value in protobuf text, JSON and etcd 2 requests.
-const VALUES: [&str; 6] = ["value", "Val", "PrevValue", "prevValue", "prev_value", "Value"];
+const VALUE_FIELDS: [&str; 6] = ["value", "Val", "PrevValue", "prevValue", "prev_value", "Value"];
 /// The maximum length examined when checking for a token.
-const LONGEST_TOKEN: usize = 512;
+const MAX_TOKEN_LEN: usize = 512;
 
 /// Redacts a setting whose name suggests a password.
 pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
@@ -24,15 +24,15 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     let name = shape::name_around(line, found);
     let written = part(line, name.clone());
     let Some(place) = shape::value_of(line, &name) else {
-        return told(cut, &name).or_else(|| of_cloud(cut, &name)).or_else(|| others::beside(cut, &name));
+        return password_in_prose(cut, &name).or_else(|| aws_secret_key(cut, &name)).or_else(|| others::paired_value(cut, &name));
     };
     // `PWD` and `OLDPWD` are a shell's directories; so is `pwd: /x`.
-    let is_directory = |place: &Place| first_of(line, place) == Some(b'/');
+    let is_directory = |place: &ValueSpan| first_byte(line, place) == Some(b'/');
     if matches!(written, b"PWD" | b"OLDPWD") || (written.eq_ignore_ascii_case(b"pwd") && is_directory(&place)) {
         return None;
     }
     // Keep the path in `password-file` and the name in `secretName`.
-    let squeezed = squeeze(written);
+    let squeezed = normalize_name(written);
     if (squeezed.ends_with("file") || squeezed.ends_with("path")) && is_directory(&place) || squeezed.ends_with("secretname") {
         return None;
     }
@@ -43,14 +43,14 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     let takes_next = ["password", "passwd", "passphrase", "pwd", "secret", "secretkey", "passwordcommand"]
         .iter()
         .any(|end| squeezed.ends_with(end));
-    if !takes_next && !has_sign(line, name.end) {
+    if !takes_next && !has_separator(line, name.end) {
         return None;
     }
-    take(cut, commands::whole(line, place), Kind::Password)
+    redact_value(cut, commands::extend_over_spaces(line, place), Kind::Password)
 }
 
 /// Redacts `secret X` or `secret access key X` if X is an AWS secret key: 40 base64 characters.
-fn of_cloud(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
+fn aws_secret_key(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     const LENGTH: usize = 40;
     let line = cut.line;
     let mut at = name.end;
@@ -69,7 +69,7 @@ fn of_cloud(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
 }
 
 /// Redacts `the password is X` if X looks random.
-fn told(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
+fn password_in_prose(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     const IS: &[u8] = b" is ";
     if !rest(cut.line, name.end).starts_with(IS) {
         return None;
@@ -83,24 +83,26 @@ fn told(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
 pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
-    let squeezed = squeeze(part(line, name.clone()));
+    let squeezed = normalize_name(part(line, name.clone()));
     let is_token = ["token", "apikey"].iter().any(|end| squeezed.ends_with(end));
     if !is_token || is_source_or_type(line, &name) {
         return None;
     }
-    let Some(place) = shape::value_of(line, &name) else { return said(cut, name.end) };
+    let Some(place) = shape::value_of(line, &name) else { return token_in_prose(cut, name.end) };
     // The cluster token is only a name, unless discovery has set it to the discovery URL.
     if squeezed.ends_with("initialclustertoken") {
-        let (Place::Text { span, .. } | Place::Word { span, .. } | Place::Rest { span }) = place else { return None };
-        return tokens::of_url(cut, &span);
+        let (ValueSpan::Text { span, .. } | ValueSpan::Word { span, .. } | ValueSpan::Rest { span }) = place else { return None };
+        return tokens::discovery_url(cut, &span);
     }
     let (value, is_prose) = match &place {
-        Place::Text { span, .. } | Place::Rest { span } | Place::Naked { span, .. } => (part(line, span.clone()), false),
+        ValueSpan::Text { span, .. } | ValueSpan::Rest { span } | ValueSpan::Literal { span, .. } => {
+            (part(line, span.clone()), false)
+        }
         // `-H X-Vault-Token: x`
-        Place::Word { span, spaced } => {
+        ValueSpan::Word { span, spaced } => {
             (part(line, span.clone()), *spaced && !matches!(byte(line, name.start), Some(b'-' | b'X')))
         }
-        Place::List { .. } => (&b""[..], false),
+        ValueSpan::List { .. } => (&b""[..], false),
     };
     // etcd's `--auth-token` holds only the token type and the paths of its keys.
     if squeezed.ends_with("authtoken") && (value.starts_with(b"simple") && value.len() == 6 || value.starts_with(b"jwt")) {
@@ -111,7 +113,7 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         return None;
     }
     // `unexpected token: x` is not a secret. But after `invalid auth token`, etcd prints whatever the client sent, including any scheme.
-    if let Place::Word { span, .. } = &place
+    if let ValueSpan::Word { span, .. } = &place
         && part(line, 0..name.start).ends_with(b"invalid auth ")
     {
         let is_scheme = [&b"bearer"[..], b"basic"].iter().any(|scheme| value.eq_ignore_ascii_case(scheme));
@@ -124,22 +126,22 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     if is_prose && !looks_random(value) {
         return None;
     }
-    take(cut, place, Kind::Token)
+    redact_value(cut, place, Kind::Token)
 }
 
 /// Whether a base64-encoded `user:password` starts at `from`.
 fn is_login(line: &[u8], from: usize) -> bool {
     let word = part(line, from..shape::word_end(line, from, true));
-    base64::printable(word).is_some_and(|login| login.contains(&b':'))
+    base64::decode_printable(word).is_some_and(|login| login.contains(&b':'))
 }
 
 /// Redacts a token in a message: `token "abcdef.0123456789abcdef"`, `deleting token X for user Y`.
-fn said(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
+fn token_in_prose(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
     let line = cut.line;
     // etcd 3.3 at level debug: `authorized root, token is X`.
     let from = from + if rest(line, from).starts_with(b" is ") { 3 } else { 0 };
     let at = skip(line, from, |b| matches!(b, b' ' | b'\t' | b'"' | b'\'' | b'(' | b'[' | b'\\'));
-    let length = rest(line, at).iter().take(LONGEST_TOKEN).take_while(|b| b.is_ascii_alphanumeric() || **b == b'.').count();
+    let length = rest(line, at).iter().take(MAX_TOKEN_LEN).take_while(|b| b.is_ascii_alphanumeric() || **b == b'.').count();
     let word = part(line, at..at + length);
     let word = word.strip_suffix(b".").unwrap_or(word);
     let dot = memchr::memchr(b'.', word)?;
@@ -186,16 +188,16 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     let line = cut.line;
     let name = shape::name_around(line, found);
     if part(line, name.clone()) == b"variable-value" {
-        return of_variable(cut, &name);
+        return variable_value(cut, &name);
     }
-    if !VALUES.iter().any(|value| value.as_bytes() == part(line, name.clone())) {
+    if !VALUE_FIELDS.iter().any(|value| value.as_bytes() == part(line, name.clone())) {
         return None;
     }
     if byte(line, name.end) == Some(b'=') {
         // A form, as curl sends it to etcd 2.
         let before = part(line, 0..name.start);
         let is_form = [" -d ", "--data ", "-d '", "-d \"", "&"].iter().any(|form| before.ends_with(form.as_bytes()));
-        return is_form.then(|| shape::value_of(line, &name)).flatten().and_then(|place| take(cut, place, Kind::Value));
+        return is_form.then(|| shape::value_of(line, &name)).flatten().and_then(|place| redact_value(cut, place, Kind::Value));
     }
     let is_quoted = shape::quote_at(line, name.end).is_some();
     // An unquoted YAML `value: x` need not be a stored value.
@@ -203,24 +205,24 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
         return None;
     }
     match shape::value_of(line, &name)? {
-        place @ Place::Text { .. } => match environment_name(part(line, 0..name.start)) {
-            Some(variable) if is_secret_name(variable) => take(cut, place, Kind::Password),
+        place @ ValueSpan::Text { .. } => match environment_name(part(line, 0..name.start)) {
+            Some(variable) if is_secret_name(variable) => redact_value(cut, place, Kind::Password),
             Some(_) => None,
-            None => take(cut, place, Kind::Value),
+            None => redact_value(cut, place, Kind::Value),
         },
         _ => None,
     }
 }
 
 /// Redacts a secret in etcd's log of a recognised variable: `"variable-name":"ETCD_DISCOVERY_TOKEN","variable-value":"…"`.
-fn of_variable(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
+fn variable_value(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let variable = environment_name(part(cut.line, 0..name.start))?;
-    let Place::Text { span, next } = shape::value_of(cut.line, name)? else { return None };
+    let ValueSpan::Text { span, next } = shape::value_of(cut.line, name)? else { return None };
     if is_secret_name(variable) {
-        return take(cut, Place::Text { span, next }, Kind::Password);
+        return redact_value(cut, ValueSpan::Text { span, next }, Kind::Password);
     }
     let is_discovery = variable == b"ETCD_DISCOVERY" || variable == b"ETCD_INITIAL_CLUSTER_TOKEN";
-    is_discovery.then(|| tokens::of_url(cut, &span)).flatten()
+    is_discovery.then(|| tokens::discovery_url(cut, &span)).flatten()
 }
 
 /// Returns X if `before` ends with `"name":"X",` and the opening quote of `"value"`.
@@ -229,7 +231,7 @@ fn environment_name(before: &[u8]) -> Option<&[u8]> {
     let open = |text| strip_quote(text);
     let text = open(before)?.trim_ascii_end().strip_suffix(b",")?;
     let text = open(text)?;
-    let name = text.iter().rev().take_while(|b| shape::is_of_name(**b)).count();
+    let name = text.iter().rev().take_while(|b| shape::is_name_byte(**b)).count();
     let (before, name) = text.split_at_checked(text.len() - name)?;
     let before = open(before)?.trim_ascii_end().strip_suffix(b":")?;
     open(before)?.ends_with(b"name").then_some(name)
@@ -244,7 +246,7 @@ fn strip_quote(text: &[u8]) -> Option<&[u8]> {
 
 /// Whether `name` suggests that its value is a secret.
 pub(super) fn is_secret_name(name: &[u8]) -> bool {
-    let squeezed = squeeze(name);
+    let squeezed = normalize_name(name);
     let parts = ["password", "passwd", "passphrase", "secret", "pwd"];
     parts.iter().any(|part| squeezed.contains(part)) && !matches!(&*squeezed, "pwd" | "oldpwd")
         || (squeezed.ends_with("token") && !squeezed.ends_with("clustertoken") && squeezed != "etcdauthtoken")
@@ -253,35 +255,35 @@ pub(super) fn is_secret_name(name: &[u8]) -> bool {
 }
 
 /// Redacts the value at `place` unless it is harmless. Returns the offset to resume at.
-pub(super) fn take(cut: &mut Cut<'_, '_>, place: Place, kind: Kind) -> Option<usize> {
+pub(super) fn redact_value(cut: &mut Cut<'_, '_>, place: ValueSpan, kind: Kind) -> Option<usize> {
     let line = cut.line;
     let is_plain = |span: &Range<usize>| {
         let value = part(line, span.clone());
-        PLAIN.iter().any(|plain| value.eq_ignore_ascii_case(plain.as_bytes()))
+        HARMLESS_VALUES.iter().any(|plain| value.eq_ignore_ascii_case(plain.as_bytes()))
     };
     match place {
-        Place::Text { span, next } => {
+        ValueSpan::Text { span, next } => {
             if !is_plain(&span) {
                 cut.remove(span, kind);
             }
             Some(next)
         }
-        Place::Word { span, .. } | Place::Rest { span } => {
+        ValueSpan::Word { span, .. } | ValueSpan::Rest { span } => {
             if is_plain(&span) {
                 return Some(span.end);
             }
             Some(cut.remove(span, kind))
         }
-        Place::Naked { span, name } => {
+        ValueSpan::Literal { span, name } => {
             if is_plain(&span) || span.is_empty() {
                 return Some(span.end.max(span.start + 1));
             }
             let slashes = "\\".repeat(name.slashes);
-            let sign = char::from(name.sign());
+            let sign = char::from(name.character());
             cut.replace(span.clone(), format!("{slashes}{sign}{}{slashes}{sign}", kind.mark()).as_bytes(), kind);
             Some(span.end)
         }
-        Place::List { from, name } => {
+        ValueSpan::List { from, name } => {
             let mut at = from;
             while let Some((quote, from)) = shape::quote_at(line, skip(line, at, |b| b == b',' || shape::is_blank(b)))
                 && quote.is_within(name)
@@ -296,22 +298,23 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, place: Place, kind: Kind) -> Option<us
 }
 
 /// Returns a name in lower case without punctuation.
-pub(super) fn squeeze(name: &[u8]) -> String {
+pub(super) fn normalize_name(name: &[u8]) -> String {
     name.iter().filter(|b| b.is_ascii_alphanumeric()).map(|b| char::from(b.to_ascii_lowercase())).collect()
 }
 
 /// The first byte of a value.
-fn first_of(line: &[u8], place: &Place) -> Option<u8> {
+fn first_byte(line: &[u8], place: &ValueSpan) -> Option<u8> {
     match place {
-        Place::Text { span, .. } | Place::Word { span, .. } | Place::Rest { span } | Place::Naked { span, .. } => {
-            byte(line, span.start)
-        }
-        Place::List { .. } => None,
+        ValueSpan::Text { span, .. }
+        | ValueSpan::Word { span, .. }
+        | ValueSpan::Rest { span }
+        | ValueSpan::Literal { span, .. } => byte(line, span.start),
+        ValueSpan::List { .. } => None,
     }
 }
 
 /// Whether a `:` or `=` follows a name, possibly after a quote.
-fn has_sign(line: &[u8], end: usize) -> bool {
+fn has_separator(line: &[u8], end: usize) -> bool {
     let at = skip(line, end, |b| shape::is_blank(b) || matches!(b, b'"' | b'\'' | b'\\'));
     matches!(byte(line, at), Some(b':' | b'='))
 }
@@ -323,8 +326,8 @@ fn is_source_or_type(line: &[u8], name: &Range<usize>) -> bool {
     let before = name.start.checked_sub(1).and_then(|at| byte(line, at));
     let behind = skip(line, name.end, |b| matches!(b, b'"' | b'\\'));
     // In `map[/app/password:x]` a value follows the colon, not prose.
-    let is_told = byte(line, behind) == Some(b':') && !byte(line, behind + 1).is_some_and(|b| b.is_ascii_alphanumeric());
-    is_source || (matches!(before, Some(b'*' | b'/')) && is_told)
+    let prose_follows = byte(line, behind) == Some(b':') && !byte(line, behind + 1).is_some_and(|b| b.is_ascii_alphanumeric());
+    is_source || (matches!(before, Some(b'*' | b'/')) && prose_follows)
 }
 
 /// Whether a word is too long, or mixes in digits, to be prose.

@@ -3,39 +3,39 @@
 use std::ops::Range;
 
 /// The maximum length of a name. The limit keeps the scan linear on a line that contains only names.
-const LONGEST_NAME: usize = 96;
+const MAX_NAME_LEN: usize = 96;
 /// The number of backslashes before a quote at six levels of nesting. Real programs do not nest deeper.
-const MOST_BACKSLASHES: usize = 63;
+const MAX_BACKSLASHES: usize = 63;
 
 /// The maximum length of single-quoted text. The limit keeps the scan linear on a line that contains only quotes.
-const LONGEST_SINGLE: usize = 512;
+const MAX_SINGLE_QUOTED_LEN: usize = 512;
 
 /// A quote character and the number of backslashes before it: 0 in plain text, 1 inside a JSON string, 3 inside a string nested in that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Quote {
-    sign: u8,
+    character: u8,
     pub(super) slashes: usize,
 }
 
 impl Quote {
     /// Returns the quote character.
-    pub(super) fn sign(self) -> u8 {
-        self.sign
+    pub(super) fn character(self) -> u8 {
+        self.character
     }
 
     /// Whether a value in this quote can belong to a name quoted with `name`. A less deeply escaped quote ends the string that contains the name.
     pub(super) fn is_within(self, name: Quote) -> bool {
-        self.sign != name.sign || self.slashes >= name.slashes
+        self.character != name.character || self.slashes >= name.slashes
     }
 }
 
 /// The location and syntax of the value that follows a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum ValueSpan {
     /// A quoted string. `next` is the offset after its closing quote.
     Text { span: Range<usize>, next: usize },
     /// An unquoted JSON number or literal. `name` is the quote around its field name.
-    Naked { span: Range<usize>, name: Quote },
+    Literal { span: Range<usize>, name: Quote },
     /// An array of strings. `from` is the offset after its opening bracket.
     List { from: usize, name: Quote },
     /// An unquoted word. `spaced` is whether a blank precedes it.
@@ -70,25 +70,28 @@ pub(super) fn is_blank(byte: u8) -> bool {
 }
 
 /// Whether a byte can be in the name of a setting.
-pub(super) fn is_of_name(byte: u8) -> bool {
+pub(super) fn is_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
 }
 
 /// Returns the whole name in which a trigger starts. Punctuation at the end of the trigger is not included.
 pub(super) fn name_around(line: &[u8], found: &Range<usize>) -> Range<usize> {
-    let before = part(line, found.start.saturating_sub(LONGEST_NAME)..found.start);
-    let left = before.iter().rev().take_while(|b| is_of_name(**b)).count();
-    let right = rest(line, found.start).iter().take(LONGEST_NAME).take_while(|b| is_of_name(**b)).count();
+    let before = part(line, found.start.saturating_sub(MAX_NAME_LEN)..found.start);
+    let left = before.iter().rev().take_while(|b| is_name_byte(**b)).count();
+    let right = rest(line, found.start).iter().take(MAX_NAME_LEN).take_while(|b| is_name_byte(**b)).count();
     let mut start = found.start - left;
-    if start > 0 && byte(line, start - 1) == Some(b'\\') && start + ESCAPE <= found.start && escaped(rest(line, start)).is_some()
+    if start > 0
+        && byte(line, start - 1) == Some(b'\\')
+        && start + ESCAPE_LEN <= found.start
+        && escaped(rest(line, start)).is_some()
     {
-        start += ESCAPE;
+        start += ESCAPE_LEN;
     }
     start..found.start + right
 }
 
 /// The length of `u003c`.
-const ESCAPE: usize = 5;
+const ESCAPE_LEN: usize = 5;
 
 /// Decodes the escapes that Go's JSON encoder, and so Docker's log driver, uses for `<`, `>` and `&`: `\u003ckey:` is `<key:`.
 fn escaped(text: &[u8]) -> Option<u8> {
@@ -98,9 +101,9 @@ fn escaped(text: &[u8]) -> Option<u8> {
 }
 
 /// Returns the last non-blank character before `at`, decoding Go's JSON escapes.
-pub(super) fn sign_before(line: &[u8], at: usize) -> Option<u8> {
+pub(super) fn char_before(line: &[u8], at: usize) -> Option<u8> {
     let before = part(line, 0..at).trim_ascii_end();
-    let escape = before.len().checked_sub(ESCAPE + 1).map(|from| rest(before, from));
+    let escape = before.len().checked_sub(ESCAPE_LEN + 1).map(|from| rest(before, from));
     let sign = escape.and_then(|escape| escape.strip_prefix(b"\\")).and_then(escaped);
     sign.or_else(|| before.last().copied())
 }
@@ -110,12 +113,12 @@ pub(super) fn quote_at(line: &[u8], at: usize) -> Option<(Quote, usize)> {
     let end = skip(line, at, |b| b == b'\\');
     let sign = byte(line, end).filter(|b| matches!(b, b'"' | b'\''))?;
     let slashes = end - at;
-    let quote = Quote { sign, slashes };
+    let quote = Quote { character: sign, slashes };
     let opens = match sign {
         // Single quotes are never escaped, and their content does not extend beyond a JSON string.
         b'\'' => slashes == 0 && !leaves_json(line, end + 1),
         // Escaping gives 1, 3, 7 … backslashes. Other counts come from content that ends with backslashes or from a wrapper's own escaping.
-        _ => slashes <= MOST_BACKSLASHES && ((slashes + 1).is_power_of_two() || !closes(line, quote, end + 1)),
+        _ => slashes <= MAX_BACKSLASHES && ((slashes + 1).is_power_of_two() || !closes(line, quote, end + 1)),
     };
     opens.then_some((quote, end + 1))
 }
@@ -130,11 +133,11 @@ fn closes(line: &[u8], quote: Quote, from: usize) -> bool {
 
 /// Whether a JSON string ends before the next single quote, or that quote is too far away to be the closing one.
 fn leaves_json(line: &[u8], from: usize) -> bool {
-    let near = part(line, from..line.len().min(from + LONGEST_SINGLE));
-    let (end, _) = single(near, 0);
+    let near = part(line, from..line.len().min(from + MAX_SINGLE_QUOTED_LEN));
+    let (end, _) = single_quoted(near, 0);
     let is_cut_off = end == near.len();
     let ends_json = |pair: &[u8]| matches!(pair, [b'"', b',' | b'}' | b']' | b':']);
-    part(near, 0..end).windows(2).any(ends_json) || (is_cut_off && (near.len() == LONGEST_SINGLE || near.ends_with(b"\"")))
+    part(near, 0..end).windows(2).any(ends_json) || (is_cut_off && (near.len() == MAX_SINGLE_QUOTED_LEN || near.ends_with(b"\"")))
 }
 
 /// Returns the quote that opens a value after an unquoted name. Rejects a closing quote, as in `"msg":"bad token:","took":"1s"`.
@@ -146,15 +149,15 @@ pub(super) fn opening(line: &[u8], at: usize) -> Option<(Quote, usize)> {
 pub(super) fn quote_before(line: &[u8], at: usize) -> Option<Quote> {
     let quote = at.checked_sub(1)?;
     let sign = byte(line, quote).filter(|b| *b == b'"' || (*b == b'\'' && !leaves_json(line, at)))?;
-    let before = part(line, quote.saturating_sub(MOST_BACKSLASHES)..quote);
+    let before = part(line, quote.saturating_sub(MAX_BACKSLASHES)..quote);
     let slashes = if sign == b'"' { before.iter().rev().take_while(|b| **b == b'\\').count() } else { 0 };
-    Some(Quote { sign, slashes })
+    Some(Quote { character: sign, slashes })
 }
 
 /// Returns the end of the quoted content and the offset after the closing quote. An unclosed string ends with the enclosing string or the line.
 pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
-    if quote.sign == b'\'' {
-        return single(line, from);
+    if quote.character == b'\'' {
+        return single_quoted(line, from);
     }
     let own = quote.slashes;
     let mut at = from;
@@ -180,7 +183,7 @@ pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
 }
 
 /// Like `quoted`, for single quotes. Handles YAML's doubled quote and the shell's `'it'\''s'`.
-fn single(line: &[u8], from: usize) -> (usize, usize) {
+fn single_quoted(line: &[u8], from: usize) -> (usize, usize) {
     let mut at = from;
     while let Some(found) = memchr::memchr(b'\'', rest(line, at)) {
         if rest(line, at + found).starts_with(b"'\\''") {
@@ -223,7 +226,7 @@ pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
 
 /// Whether `name=` or `name:` starts at `at`.
 pub(super) fn begins_setting(line: &[u8], at: usize) -> bool {
-    let length = rest(line, at).iter().take(LONGEST_NAME).take_while(|b| is_of_name(**b)).count();
+    let length = rest(line, at).iter().take(MAX_NAME_LEN).take_while(|b| is_name_byte(**b)).count();
     length > 0 && matches!(byte(line, at + length), Some(b'=' | b':'))
 }
 
@@ -248,23 +251,23 @@ pub(super) fn text_end(line: &[u8], at: usize) -> usize {
         return if line.starts_with(b"{") { string_end(line, at) } else { line.len() };
     }
     let slashes = part(line, 0..sign).iter().rev().take_while(|b| **b == b'\\').count();
-    quoted(line, Quote { sign: b'"', slashes }, at).0
+    quoted(line, Quote { character: b'"', slashes }, at).0
 }
 
 /// Whether only list markers, comment markers or keywords like `export` precede a name. The value is then the rest of the line.
-fn is_first(line: &[u8], name: usize) -> bool {
-    let mut words = part(line, 0..name.min(LONGEST_NAME)).split(|b| b.is_ascii_whitespace()).filter(|word| !word.is_empty());
-    name <= LONGEST_NAME
+fn starts_line(line: &[u8], name: usize) -> bool {
+    let mut words = part(line, 0..name.min(MAX_NAME_LEN)).split(|b| b.is_ascii_whitespace()).filter(|word| !word.is_empty());
+    name <= MAX_NAME_LEN
         && words.all(|word| matches!(word, b"-" | b"#" | b"//" | b";" | b"export" | b"set" | b"setenv" | b"ENV" | b"env"))
 }
 
 /// Whether the name is in etcd's message about an environment variable, whose value may contain spaces.
-fn is_of_environment(line: &[u8], name: usize) -> bool {
+fn is_environment_message(line: &[u8], name: usize) -> bool {
     part(line, 0..name).ends_with(b"environment variable ")
 }
 
 /// Locates the value of a name: after `:` or `=`, or in the argument that follows an option.
-pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<Place> {
+pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
     let lead = quote_before(line, name.start);
     let is_option = byte(line, name.start) == Some(b'-');
     let trail = quote_at(line, name.end).filter(|(quote, _)| lead.is_none_or(|lead| lead == *quote));
@@ -294,15 +297,17 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<Place> {
         Some(_) => Some(match lead {
             // `"NAME=all of it"`
             Some(quote) => text(line, quote, at),
-            None if is_option => Place::Word { span: at..word_end(line, at, false), spaced },
-            None if is_of_environment(line, name.start) => Place::Rest { span: at..line_end(line, at).min(string_end(line, at)) },
-            None if is_first(line, name.start) => Place::Rest { span: at..line_end(line, at) },
-            None => Place::Word { span: at..word_end(line, at, true), spaced },
+            None if is_option => ValueSpan::Word { span: at..word_end(line, at, false), spaced },
+            None if is_environment_message(line, name.start) => {
+                ValueSpan::Rest { span: at..line_end(line, at).min(string_end(line, at)) }
+            }
+            None if starts_line(line, name.start) => ValueSpan::Rest { span: at..line_end(line, at) },
+            None => ValueSpan::Word { span: at..word_end(line, at, true), spaced },
         }),
     }
 }
 
-fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -> Option<Place> {
+fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -> Option<ValueSpan> {
     let sign = skip(line, behind, is_blank);
     let mark = byte(line, sign)?;
     let at = skip(line, sign + 1, is_blank);
@@ -313,11 +318,11 @@ fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -
                 return quote.is_within(name).then(|| text(line, quote, from));
             }
             match byte(line, at)? {
-                b'[' => Some(Place::List { from: at + 1, name }),
+                b'[' => Some(ValueSpan::List { from: at + 1, name }),
                 b'{' | b',' | b'}' | b']' => None,
                 _ => {
                     let end = skip(line, at, |b| !b.is_ascii_whitespace() && !matches!(b, b',' | b'}' | b']' | b'"' | b'\\'));
-                    Some(Place::Naked { span: at..end, name })
+                    Some(ValueSpan::Literal { span: at..end, name })
                 }
             }
         }
@@ -326,20 +331,20 @@ fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -
 }
 
 /// Locates the argument that follows an option after a blank.
-fn argument(line: &[u8], at: usize, lead: Option<Quote>) -> Option<Place> {
+fn argument(line: &[u8], at: usize, lead: Option<Quote>) -> Option<ValueSpan> {
     if let Some((quote, from)) = opening(line, at) {
         return Some(text(line, quote, from));
     }
     match lead {
         Some(quote) => Some(text(line, quote, at)),
         None if rest(line, at).starts_with(b"--") => None,
-        None => Some(Place::Word { span: at..word_end(line, at, false), spaced: true }),
+        None => Some(ValueSpan::Word { span: at..word_end(line, at, false), spaced: true }),
     }
 }
 
-fn text(line: &[u8], quote: Quote, from: usize) -> Place {
+fn text(line: &[u8], quote: Quote, from: usize) -> ValueSpan {
     let (end, next) = quoted(line, quote, from);
-    Place::Text { span: from..end, next }
+    ValueSpan::Text { span: from..end, next }
 }
 
 /// Returns the end of the line without trailing blanks, or the next NUL, which separates environment variables.

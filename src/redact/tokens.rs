@@ -5,11 +5,11 @@ use std::ops::Range;
 use super::{
     commands,
     cut::{Cut, Kind, mark_end},
-    shape::{self, Place, byte, part, rest, skip},
+    shape::{self, ValueSpan, byte, part, rest, skip},
 };
 
 /// The minimum length of the header and of the payload of a JSON web token.
-const SHORTEST_PART: usize = 8;
+const MIN_JWT_PART_LEN: usize = 8;
 
 /// Redacts the password in `://user:password@host`. The user name is kept.
 pub(super) fn user_info(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
@@ -19,24 +19,24 @@ pub(super) fn user_info(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
         skip(line, from, |b| !b.is_ascii_whitespace() && !matches!(b, 0 | b'/' | b'"' | b'\'' | b'<' | b'>' | b'\\' | b'`'));
     let authority = part(line, from..end);
     let colon = memchr::memchr(b':', authority)?;
-    if let Some(host) = behind_slash(line, from + colon + 1, end) {
+    if let Some(host) = end_of_password_with_slash(line, from + colon + 1, end) {
         return Some(cut.remove(from + colon + 1..host, Kind::Password));
     }
     // If the line is split here, `@` may follow in the next piece. A port would have only digits.
-    let is_torn = cut.torn == Some(end) && !rest(authority, colon + 1).iter().all(u8::is_ascii_digit);
-    let host = memchr::memrchr(b'@', authority).or(is_torn.then_some(authority.len()))?;
+    let is_split = cut.split_at == Some(end) && !rest(authority, colon + 1).iter().all(u8::is_ascii_digit);
+    let host = memchr::memrchr(b'@', authority).or(is_split.then_some(authority.len()))?;
     let password = Some(colon).filter(|colon| *colon < host)? + 1;
     Some(cut.remove(from + password..from + host, Kind::Password))
 }
 
 /// Returns the end of a password that contains a slash, as in `://user:pass/word@host`. Digits before the slash are a port instead.
-fn behind_slash(line: &[u8], password: usize, slash: usize) -> Option<usize> {
-    const LONGEST: usize = 512;
+fn end_of_password_with_slash(line: &[u8], password: usize, slash: usize) -> Option<usize> {
+    const MAX_LEN: usize = 512;
     let is_port = part(line, password..slash).iter().all(u8::is_ascii_digit);
     if byte(line, slash) != Some(b'/') || is_port || part(line, password..slash).iter().any(|b| matches!(b, b'@' | b',' | b']')) {
         return None;
     }
-    let near = part(line, 0..line.len().min(slash + LONGEST));
+    let near = part(line, 0..line.len().min(slash + MAX_LEN));
     let end = skip(near, slash, |b| !is_url_end(b) && !matches!(b, b'@' | b',' | b'['));
     let goes_on = memchr::memmem::find(part(line, slash..end), b"://").is_some();
     (byte(line, end) == Some(b'@') && !goes_on).then_some(end)
@@ -44,7 +44,7 @@ fn behind_slash(line: &[u8], password: usize, slash: usize) -> Option<usize> {
 
 /// Redacts `user:password@host:port` outside a URL's authority: in a server name, in the address of another database, or in the etcd client's target `etcd-endpoints://0xc000/root:password@10.0.0.1:2379`.
 pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
-    const LONGEST: usize = 512;
+    const MAX_LEN: usize = 512;
     let line = cut.line;
     let host = skip(line, found.end, |b| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'-' | b'[' | b']'));
     let port = byte(line, host + 1);
@@ -60,7 +60,7 @@ pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     if !is_host || host == found.end || rest(line, found.end).starts_with(b"sha") {
         return None;
     }
-    let near = part(line, found.start.saturating_sub(LONGEST)..found.start);
+    let near = part(line, found.start.saturating_sub(MAX_LEN)..found.start);
     let ends = |b: &u8| b.is_ascii_whitespace() || matches!(b, 0 | b'"' | b'\'' | b'<' | b'>' | b'`' | b'\\');
     let word = near.len() - near.iter().rev().take_while(|b| !ends(b)).count();
     let word = rest(near, word);
@@ -75,15 +75,15 @@ pub(super) fn before_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
 
 /// Returns the start of a password in a path component, as in `/mnt/nas:password@host/etcd`.
 fn in_path(line: &[u8], at: usize) -> Option<usize> {
-    const LONGEST: usize = 128;
-    let near = part(line, at.saturating_sub(LONGEST)..at);
+    const MAX_LEN: usize = 128;
+    let near = part(line, at.saturating_sub(MAX_LEN)..at);
     let folder = rest(near, memchr::memrchr(b'/', near)? + 1);
     let colon = memchr::memchr(b':', folder)?;
     let (name, password) = (part(folder, 0..colon), rest(folder, colon + 1));
     let is_word = |b: &u8| !is_url_end(*b) && !matches!(b, b',' | b'[' | b']');
-    let is_one =
-        !name.is_empty() && name.iter().all(|b| shape::is_of_name(*b)) && !password.is_empty() && password.iter().all(is_word);
-    is_one.then_some(at - password.len())
+    let is_login =
+        !name.is_empty() && name.iter().all(|b| shape::is_name_byte(*b)) && !password.is_empty() && password.iter().all(is_word);
+    is_login.then_some(at - password.len())
 }
 
 /// Redacts the password in `--user name:password`, `-u name:password`, `user add name:password` and `ETCDCTL_USER=name:password`. The name is kept.
@@ -118,8 +118,10 @@ pub(super) fn user_option(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
         return None;
     }
     let is_word = !shape::ends_quoted(line, span.end);
-    let place = Place::Word { span: password.clone(), spaced: false };
-    let Place::Word { span, .. } = (if is_word { commands::whole(line, place) } else { place }) else { return None };
+    let place = ValueSpan::Word { span: password.clone(), spaced: false };
+    let ValueSpan::Word { span, .. } = (if is_word { commands::extend_over_spaces(line, place) } else { place }) else {
+        return None;
+    };
     Some(cut.remove(span, Kind::Password))
 }
 
@@ -131,7 +133,7 @@ pub(super) fn json_web_token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opt
     }
     let end = skip(line, found.start, |b| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.'));
     let mut parts = part(line, found.start..end).split(|b| *b == b'.');
-    let is_long = |part: Option<&[u8]>| part.is_some_and(|part| part.len() >= SHORTEST_PART);
+    let is_long = |part: Option<&[u8]>| part.is_some_and(|part| part.len() >= MIN_JWT_PART_LEN);
     if is_long(parts.next()) && is_long(parts.next()) {
         return Some(cut.remove(found.start..end, Kind::Token));
     }
@@ -149,7 +151,7 @@ pub(super) fn access_key(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<
 }
 
 /// Redacts a GitHub token.
-pub(super) fn code_host(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
+pub(super) fn github_token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     if continues_word(line, found.start) {
         return None;
@@ -178,27 +180,27 @@ pub(super) fn discovery(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<u
         return None;
     }
     let span = match shape::value_of(line, &name)? {
-        Place::Text { span, .. } | Place::Word { span, .. } | Place::Rest { span } => span,
-        Place::Naked { .. } | Place::List { .. } => return None,
+        ValueSpan::Text { span, .. } | ValueSpan::Word { span, .. } | ValueSpan::Rest { span } => span,
+        ValueSpan::Literal { .. } | ValueSpan::List { .. } => return None,
     };
     let value = part(line, span.clone());
     match memchr::memmem::find(value, b"://") {
-        Some(_) => of_url(cut, &span),
+        Some(_) => discovery_url(cut, &span),
         None if written.ends_with(b"key") => Some(cut.remove(span, Kind::Token)),
         None => None,
     }
 }
 
 /// Redacts the token in a discovery URL, which may also be used as the cluster token.
-pub(super) fn of_url(cut: &mut Cut<'_, '_>, span: &Range<usize>) -> Option<usize> {
+pub(super) fn discovery_url(cut: &mut Cut<'_, '_>, span: &Range<usize>) -> Option<usize> {
     let scheme = memchr::memmem::find(part(cut.line, span.clone()), b"://")?;
     last_segment(cut, span.start + scheme + 3)
 }
 
 /// Redacts the path in `"discovery-url":"https://discovery.etcd.io","path":"/TOKEN/_config/size"`.
 pub(super) fn discovery_path(cut: &mut Cut<'_, '_>, name: &Range<usize>, path: &Range<usize>) -> Option<usize> {
-    const NEAR: usize = 512;
-    let before = part(cut.line, name.start.saturating_sub(NEAR)..name.start);
+    const CONTEXT_BYTES: usize = 512;
+    let before = part(cut.line, name.start.saturating_sub(CONTEXT_BYTES)..name.start);
     let url = rest(before, memchr::memmem::rfind(before, b"discovery-url")?);
     let is_next = memchr::memchr_iter(b',', url).count() == 1;
     let is_token = is_next && !part(cut.line, path.clone()).starts_with(b"/v2/keys");

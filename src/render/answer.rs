@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     commands,
     instant::{in_sentence, readable},
-    names::{impact_name, named},
+    names::{impact_name, lookup_text},
     wrap,
 };
 use crate::{
@@ -15,14 +15,14 @@ use crate::{
 };
 
 /// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile bundle can supply a megabyte.
-const MOST_NEXT: usize = 160;
+const MAX_PHRASE_COLUMNS: usize = 160;
 
 /// Maximum number of explanations of harmless lines.
-const MOST_REASONS: usize = 2;
+const MAX_HARMLESS_REASONS: usize = 2;
 
 /// Maximum number of truncated inputs named under the headline. The reason for each is limited too, since it may quote a name from the evidence.
-const MOST_CUTS: usize = 2;
-const MOST_WHY: usize = 400;
+const MAX_TRUNCATED_INPUTS: usize = 2;
+const MAX_REASON_COLUMNS: usize = 400;
 
 /// Diagnoses in which etcd rejects some requests but serves all others.
 const REFUSED: &[Code] = &[Code::CLIENT_AUTH, Code::LOAD_LARGE_REQUEST];
@@ -71,7 +71,7 @@ impl<'a> Answer<'a> {
             Impact::None if self.diagnosis.verdict.primary.is_none() => "unknown",
             impact => impact_name(impact),
         };
-        named(self.words.states, name)
+        lookup_text(self.words.states, name)
     }
 
     pub(super) fn tone(&self) -> Tone {
@@ -103,40 +103,46 @@ impl<'a> Answer<'a> {
         let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
         let values = |says| Values::from_iter([("says", says)].into_iter().chain(since.map(|time| ("time", time))));
         let impact = self.impact().map(|says| fill(sentence, &values(says)));
-        self.reasons().chain(impact).chain(self.sure()).chain(self.also()).chain(self.cuts()).collect()
+        self.harmless_reasons()
+            .chain(impact)
+            .chain(self.certainty_sentence())
+            .chain(self.also())
+            .chain(self.truncated_inputs())
+            .collect()
     }
 
     /// Returns sentences on where and why reading stopped early, since any answer may have missed something there.
-    fn cuts(&self) -> Vec<String> {
+    fn truncated_inputs(&self) -> Vec<String> {
         let (marks, more) = (self.language.marks, self.language.text.more);
         let rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_cut).collect();
-        let told = |(at, row): (usize, &&Unreadable)| {
-            let (path, why) = (wrap::cut(&row.path.escaped().to_string(), MOST_NEXT), wrap::cut(&row.why, MOST_WHY));
+        let describe = |(at, row): (usize, &&Unreadable)| {
+            let (path, why) =
+                (wrap::cut(&row.path.escaped().to_string(), MAX_PHRASE_COLUMNS), wrap::cut(&row.why, MAX_REASON_COLUMNS));
             let mut what = if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
-            if at + 1 == MOST_CUTS && rows.len() > MOST_CUTS {
-                what = format!("{what} {}", fill(more, &Values::from([("n", (rows.len() - MOST_CUTS).to_string())])));
+            if at + 1 == MAX_TRUNCATED_INPUTS && rows.len() > MAX_TRUNCATED_INPUTS {
+                what = format!("{what} {}", fill(more, &Values::from([("n", (rows.len() - MAX_TRUNCATED_INPUTS).to_string())])));
             }
             fill(self.words.cut, &Values::from([("what", what)]))
         };
-        rows.iter().take(MOST_CUTS).enumerate().map(told).collect()
+        rows.iter().take(MAX_TRUNCATED_INPUTS).enumerate().map(describe).collect()
     }
 
     /// Returns explanations of why alarming lines are harmless, unless there is proof of health.
-    fn reasons(&self) -> impl Iterator<Item = String> {
+    fn harmless_reasons(&self) -> impl Iterator<Item = String> {
         let grounds = &self.diagnosis.verdict.grounds;
-        let is_all = grounds.iter().all(|ground| ground.weight != Weight::Proof);
-        let told = |ground: &Ground| fill(self.words.reason, &Values::from([("says", in_sentence(&ground.says))]));
-        grounds.iter().filter(move |ground| is_all && ground.is_excuse).take(MOST_REASONS).map(told)
+        let has_no_proof = grounds.iter().all(|ground| ground.weight != Weight::Proof);
+        let describe = |ground: &Ground| fill(self.words.reason, &Values::from([("says", in_sentence(&ground.says))]));
+        grounds.iter().filter(move |ground| has_no_proof && ground.is_excuse).take(MAX_HARMLESS_REASONS).map(describe)
     }
 
     /// Describes the effect on clients and how many more members can fail. Returns `None` if the impact is unknown.
     fn impact(&self) -> Option<String> {
         let words = self.words;
-        let mut says = match self.diagnosis.verdict.impact {
+        let mut parts = match self.diagnosis.verdict.impact {
             // Rejected clients are affected even though the cluster is healthy.
             Impact::None if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) => vec![self.clients()],
             Impact::None if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) => {
-                vec![self.noticed().to_owned()]
+                vec![self.client_effect().to_owned()]
             }
             Impact::None if self.has_cause() && self.margin() == Some(0) => vec![words.unaffected_spent.to_owned()],
             Impact::None if self.has_cause() => vec![words.unaffected_yet.to_owned()],
@@ -144,24 +150,24 @@ impl<'a> Answer<'a> {
             Impact::None => vec![words.unaffected.to_owned()],
             Impact::Unknown => return None,
             Impact::Outage => vec![words.outage.to_owned()],
-            Impact::DataRisk if self.begins_with_a_copy() => vec![words.data_risk.to_owned()],
+            Impact::DataRisk if self.has_backup_step() => vec![words.data_risk.to_owned()],
             Impact::DataRisk => vec![words.data_risk.to_owned(), words.copy_first.to_owned()],
-            Impact::Degraded => vec![self.noticed().to_owned()],
+            Impact::Degraded => vec![self.client_effect().to_owned()],
         };
         if self.diagnosis.verdict.impact == Impact::Degraded {
-            says.extend(self.tolerance());
+            parts.extend(self.tolerance());
         }
-        Some(says.join(words.list[2]))
+        Some(parts.join(words.list[2]))
     }
 
     /// Returns the time at which the impact began, with the date unless it is the last day of the evidence. Returns `None` if the evidence begins with the fault, which may then be older.
     fn since(&self) -> Option<String> {
         let (verdict, coverage) = (&self.diagnosis.verdict, &self.diagnosis.coverage);
         let cause = verdict.primary.filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
-        let is_it = |f: &&Finding| {
+        let causes_impact = |f: &&Finding| {
             f.state == State::Active && f.impact == verdict.impact && (f.code == cause || f.explained_by == Some(cause))
         };
-        let first = self.diagnosis.findings.iter().filter(is_it).filter_map(|f| f.first_seen.as_ref()?.at).min()?;
+        let first = self.diagnosis.findings.iter().filter(causes_impact).filter_map(|f| f.first_seen.as_ref()?.at).min()?;
         let edge = |time: &Option<Untrusted>| time.as_ref().map(|time| readable(&time.escaped().to_string())).unwrap_or_default();
         let began = readable(&first.to_string());
         let (day, clock) = began.split_once(' ').filter(|_| began > edge(&coverage.from))?;
@@ -171,18 +177,18 @@ impl<'a> Answer<'a> {
     /// Returns a sentence that names the only affected clients.
     fn clients(&self) -> String {
         let clients = self.finding().into_iter().flat_map(|f| &f.clients);
-        let clients: Vec<String> = clients.map(|client| wrap::cut(&client.escaped().to_string(), MOST_NEXT)).collect();
+        let clients: Vec<String> = clients.map(|client| wrap::cut(&client.escaped().to_string(), MAX_PHRASE_COLUMNS)).collect();
         let clients: Vec<&str> = clients.iter().map(String::as_str).collect();
         fill(self.words.only_clients, &Values::from([("members", self.listed(&clients))]))
     }
 
     /// Whether any step backs up the data.
-    fn begins_with_a_copy(&self) -> bool {
+    fn has_backup_step(&self) -> bool {
         let commands = self.steps().into_iter().filter_map(|step| step.command.as_deref());
         commands.into_iter().any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
     }
 
-    fn noticed(&self) -> &'static str {
+    fn client_effect(&self) -> &'static str {
         let words = self.words;
         let code = self.diagnosis.verdict.primary.map_or("", Code::as_str);
         let known = words.noticed.iter().filter(|(start, _)| code.starts_with(start)).max_by_key(|(start, _)| start.len());
@@ -229,29 +235,29 @@ impl<'a> Answer<'a> {
     }
 
     /// Returns the active findings with the same code as the named one, but on other members.
-    pub(super) fn alike(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
-        let own = self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
+    pub(super) fn same_on_other_members(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
+        let primary = self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
         let is_alike = move |f: &&Finding| {
             let is_present = f.state == State::Active && f.severity >= Severity::Warning && f.explained_by.is_none();
             is_present
                 && !f.members.is_empty()
-                && own.is_some_and(|own| f.code == own.code && !f.members.iter().any(|member| own.members.contains(member)))
+                && primary.is_some_and(|own| f.code == own.code && !f.members.iter().any(|member| own.members.contains(member)))
         };
         self.diagnosis.findings.iter().filter(is_alike)
     }
 
     /// Returns one sentence for each further independent cause, starting with the same fault on other members.
     fn also(&self) -> Vec<String> {
-        const MOST_ALIKE: usize = 2;
+        const MAX_SAME_FAULT: usize = 2;
         let all = &self.diagnosis.findings;
-        let alike = self.alike().take(MOST_ALIKE);
-        let of = |code: &Code| {
-            let own = || all.iter().filter(|f| f.code == *code && f.explained_by.is_none());
-            own().find(|f| f.state == State::Active).or_else(|| own().next())
+        let alike = self.same_on_other_members().take(MAX_SAME_FAULT);
+        let finding_for = |code: &Code| {
+            let unexplained = || all.iter().filter(|f| f.code == *code && f.explained_by.is_none());
+            unexplained().find(|f| f.state == State::Active).or_else(|| unexplained().next())
         };
-        let told =
+        let describe =
             |f: &Finding| fill(self.words.also, &Values::from([("says", in_sentence(&f.says)), ("code", f.code.to_string())]));
-        alike.chain(self.diagnosis.verdict.also.iter().filter_map(of)).map(told).collect()
+        alike.chain(self.diagnosis.verdict.also.iter().filter_map(finding_for)).map(describe).collect()
     }
 
     /// Returns the steps for the first page, which excludes any that can destroy data.
@@ -260,7 +266,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Returns the first sentence of the next step, shortened for the last line.
-    pub(super) fn next(&self) -> Option<String> {
+    pub(super) fn next_step(&self) -> Option<String> {
         let steps = self.steps();
         // Setting up etcdctl does not count as a step.
         let first = steps.iter().find(|step| !step.is_setup)?;
@@ -286,9 +292,9 @@ impl<'a> Answer<'a> {
         // Keep only the first command, without variable assignments and redirections.
         let command = command.split(['|', ';', '#']).next().unwrap_or(command);
         let command = [" >", " 2>"].iter().fold(command, |command, to| command.split(to).next().unwrap_or(command)).trim();
-        let is_told =
+        let is_assignment =
             |word: &str| word.split_once('=').is_some_and(|(name, _)| name.bytes().all(|b| b.is_ascii_uppercase() || b == b'_'));
-        let words: Vec<&str> = command.split(' ').skip_while(|word| is_told(word)).collect();
+        let words: Vec<&str> = command.split(' ').skip_while(|word| is_assignment(word)).collect();
         (!words.is_empty()).then(|| fill(self.words.run, &Values::from([("command", words.join(" "))])))
     }
 
@@ -298,7 +304,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Returns the report's last line, which repeats the answer for the bottom of a screen or for a chat. A next step that does not fit in `width` is reduced to its first clause, so the line may still be wider.
-    pub(super) fn last(&self, room: usize) -> String {
+    pub(super) fn last_line(&self, width: usize) -> String {
         let words = self.words;
         // Do not print a healthy code if the impact is unknown.
         let is_open = self.is_healthy() && self.diagnosis.verdict.impact == Impact::Unknown;
@@ -319,14 +325,14 @@ impl<'a> Answer<'a> {
         let next = match (is_quiet, is_sure) {
             (true, true) => Some(words.not_urgent.to_owned()),
             (true, false) => self.question(),
-            (false, _) => self.next().or_else(|| self.question().filter(|_| !self.has_cause())),
+            (false, _) => self.next_step().or_else(|| self.question().filter(|_| !self.has_cause())),
         };
         let Some(next) = next else { return fill(words.last_without_step, &values(String::new())) };
         let taken = fill(words.last, &values(String::new())).width();
-        let fits = |next: &str| taken + next.width() <= room;
+        let fits = |next: &str| taken + next.width() <= width;
         let next = if fits(&next) { next } else { without_place(next, self.words.place) };
         let next = if fits(&next) { &next } else { Self::first_clause(&next) };
-        fill(words.last, &values(wrap::cut_at_word(next, MOST_NEXT)))
+        fill(words.last, &values(wrap::cut_at_word(next, MAX_PHRASE_COLUMNS)))
     }
 }
 
@@ -338,7 +344,7 @@ fn without_place(step: String, [begins, end]: [&str; 2]) -> String {
 }
 
 #[test]
-fn a_next_step_for_which_there_is_no_room_loses_its_place_and_not_what_to_do() {
+fn a_shortened_step_loses_its_location_but_keeps_its_action() {
     use crate::words::{EN, ZH};
     let [en, zh] = [&EN, &ZH].map(|words| move |step: &str| without_place(step.to_owned(), words.answer.place));
     assert_eq!(en("in the client's log, look at the time before"), "look at the time before");

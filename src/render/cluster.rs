@@ -2,7 +2,7 @@
 
 use super::{
     instant::{readable, span},
-    names::named,
+    names::lookup_text,
 };
 use crate::{
     diagnosis::{ClusterRow, LinkRow},
@@ -12,40 +12,40 @@ use crate::{
 
 /// Limits on the number of elections, links and clocks in a report. The JSON has all of them.
 #[derive(Clone, Copy)]
-pub(super) struct Most {
+pub(super) struct ListLimits {
     /// The maximum number of elections.
     pub(super) elections: usize,
     /// The maximum number of links, and of clock differences.
     pub(super) links: usize,
 }
 
-impl Most {
+impl ListLimits {
     /// Limits that keep a report readable.
-    pub(super) const USUAL: Self = Self { elections: 4, links: 8 };
+    pub(super) const DEFAULT: Self = Self { elections: 4, links: 8 };
 }
 
 /// Returns sentences about the cluster that add to the member table. The extent of the raft logs is included only with `is_recovery`, when a member to recover from must be chosen.
-pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, most: Most, words: &ClusterWords) -> Vec<String> {
+pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, limits: ListLimits, words: &ClusterWords) -> Vec<String> {
     let mut out = Vec::new();
     out.extend(majority(row, words));
-    out.extend(leaders(row, most.elections, words));
+    out.extend(leaders(row, limits.elections, words));
     let down = row.links.iter().filter(|link| !link.up_again);
-    let mut told: Vec<&LinkRow> = Vec::new();
+    let mut reported: Vec<&LinkRow> = Vec::new();
     for link in down {
         // One sentence covers a link that is down in both directions.
-        if !told.iter().any(|other| link.both_ways && other.from == link.to && other.to == link.from) {
-            told.push(link);
+        if !reported.iter().any(|other| link.both_ways && other.from == link.to && other.to == link.from) {
+            reported.push(link);
         }
     }
-    out.extend(told.iter().take(most.links).map(|link| lost(link, words)));
-    if told.len() > most.links {
-        out.push(fill(words.more_links, &Values::from([("n", (told.len() - most.links).to_string())])));
+    out.extend(reported.iter().take(limits.links).map(|link| lost_link(link, words)));
+    if reported.len() > limits.links {
+        out.push(fill(words.more_links, &Values::from([("n", (reported.len() - limits.links).to_string())])));
     }
     let clock = |row: &crate::diagnosis::ClockRow| {
         let values = [("by", shown(&row.by)), ("behind", shown(&row.behind)), ("by_how_much", seconds(row.most_us))];
         fill(words.clock, &Values::from(values))
     };
-    out.extend(row.clocks.iter().take(most.links).map(clock));
+    out.extend(row.clocks.iter().take(limits.links).map(clock));
     if is_recovery {
         out.extend(reach(row, words));
     }
@@ -72,9 +72,9 @@ fn majority(row: &ClusterRow, words: &ClusterWords) -> Option<String> {
     Some(fill(sentence, &values))
 }
 
-fn leaders(row: &ClusterRow, most: usize, words: &ClusterWords) -> Option<String> {
-    let last = row.elections.len().saturating_sub(most);
-    let told: Vec<String> = row
+fn leaders(row: &ClusterRow, limit: usize, words: &ClusterWords) -> Option<String> {
+    let last = row.elections.len().saturating_sub(limit);
+    let terms: Vec<String> = row
         .elections
         .iter()
         .skip(last)
@@ -85,14 +85,14 @@ fn leaders(row: &ClusterRow, most: usize, words: &ClusterWords) -> Option<String
         })
         .collect();
     let sentence = if last > 0 { words.leaders_last } else { words.leaders };
-    let values = Values::from([("terms", told.join(words.marks.clause)), ("n", row.elections.len().to_string())]);
-    (!told.is_empty()).then(|| fill(sentence, &values))
+    let values = Values::from([("terms", terms.join(words.marks.clause)), ("n", row.elections.len().to_string())]);
+    (!terms.is_empty()).then(|| fill(sentence, &values))
 }
 
-fn lost(link: &LinkRow, words: &ClusterWords) -> String {
+fn lost_link(link: &LinkRow, words: &ClusterWords) -> String {
     let mut values = Values::from([("from", shown(&link.from)), ("to", shown(&link.to)), ("count", link.count.to_string())]);
     if !link.reasons.is_empty() {
-        let reasons: Vec<&str> = link.reasons.iter().map(|reason| named(words.reasons, reason)).collect();
+        let reasons: Vec<&str> = link.reasons.iter().map(|reason| lookup_text(words.reasons, reason)).collect();
         values.insert("reasons", reasons.join(words.marks.item));
     }
     let mut is_moment = false;
@@ -113,14 +113,14 @@ fn reach(row: &ClusterRow, words: &ClusterWords) -> Option<String> {
         let mut values = Values::from([
             ("member", shown(&reach.member)),
             ("index", reach.index.to_string()),
-            ("told_by", named(words.told_by, reach.told_by).to_owned()),
+            ("told_by", lookup_text(words.told_by, reach.told_by).to_owned()),
         ]);
         values.extend(reach.last_term.map(|term| ("term", term.to_string())));
         fill(if reach.last_term.is_some() { words.reach_in_term } else { words.reach_one }, &values)
     };
     let unknown = |key: &Untrusted| fill(words.reach_unknown, &Values::from([("member", shown(key))]));
-    let told: Vec<String> = row.reach.iter().map(each).chain(row.reach_unknown.iter().map(unknown)).collect();
-    let mut values = Values::from([("all", told.join(words.marks.clause))]);
+    let parts: Vec<String> = row.reach.iter().map(each).chain(row.reach_unknown.iter().map(unknown)).collect();
+    let mut values = Values::from([("all", parts.join(words.marks.clause))]);
     values.extend(row.furthest.as_ref().map(|key| ("furthest", shown(key))));
     let sentence = if row.furthest.is_some() { words.reach_furthest } else { words.reach };
     (!row.reach.is_empty()).then(|| fill(sentence, &values))
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_that_is_down_both_ways_is_told_once_and_one_that_is_up_again_not() {
+    fn a_link_down_both_ways_is_reported_once_and_a_recovered_link_is_omitted() {
         let row = ClusterRow {
             voters: 3,
             quorum: 2,
@@ -167,7 +167,7 @@ mod tests {
             ..ClusterRow::default()
         };
         assert_eq!(
-            sentences(&row, false, Most::USUAL, &EN.cluster),
+            sentences(&row, false, ListLimits::DEFAULT, &EN.cluster),
             [
                 "1 of 3 voting members is healthy, and 2 are needed for a quorum.",
                 "a and b cannot reach each other: no answer (log lines: 12, 09:00 to 09:05)",
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn differences_of_clocks_read_in_their_own_unit() {
+    fn clock_differences_use_a_suitable_unit() {
         assert_eq!([seconds(2_540_000), seconds(420_000_000), seconds(90_000_000_000)], ["2.5 s", "7 min", "25 h"]);
     }
 }

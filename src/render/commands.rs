@@ -3,7 +3,7 @@
 /// Splits a command into its etcdctl setup lines and the command itself.
 pub(super) fn lines(command: &str) -> Vec<&str> {
     let (mut lines, mut rest) = (Vec::new(), command);
-    while let Some((line, behind)) = rest.split_once('\n').filter(|(line, _)| is_told_before(line)) {
+    while let Some((line, behind)) = rest.split_once('\n').filter(|(line, _)| is_setup_line(line)) {
         lines.push(line);
         rest = behind;
     }
@@ -27,14 +27,14 @@ pub(super) fn split(line: &str) -> Option<(&str, &str)> {
     None
 }
 
-fn is_told_before(line: &str) -> bool {
+fn is_setup_line(line: &str) -> bool {
     // A shell function that runs etcdctl elsewhere. Text from a bundle is quoted, so a newline inside it leaves a quote open.
     if line.starts_with("etcdctl() { ") && line.ends_with(" \"$@\"; }") {
         return is_closed(line);
     }
     let is_plain = |c: char| c.is_ascii_alphanumeric() || " =/:.,_@+-".contains(c);
-    let told = line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
-    told.is_some_and(|told| told.chars().all(is_plain))
+    let assignment = line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
+    assignment.is_some_and(|told| told.chars().all(is_plain))
 }
 
 /// Whether all shell quotes are closed at the end of the line.
@@ -52,7 +52,7 @@ fn is_closed(line: &str) -> bool {
 }
 
 #[test]
-fn only_what_etcdctl_is_told_stands_on_lines_of_its_own() {
+fn only_etcdctl_setup_gets_separate_lines() {
     let command = "export ETCDCTL_API=3\nexport ETCDCTL_CACERT=/ca.crt\netcdctl member list";
     assert_eq!(lines(command), ["export ETCDCTL_API=3", "export ETCDCTL_CACERT=/ca.crt", "etcdctl member list"]);
     assert_eq!(lines("export PATH=$PATH:/opt/etcd\netcdctl member list").len(), 2);
@@ -65,7 +65,7 @@ fn only_what_etcdctl_is_told_stands_on_lines_of_its_own() {
 }
 
 #[test]
-fn a_command_is_told_from_what_to_see() {
+fn a_command_is_split_from_its_expected_result() {
     assert_eq!(split("df -h: full."), Some(("df -h", "full.")));
     let sed = r#"sed 's/a: b/c/'; awk "{print: $1}": what: it prints"#;
     assert_eq!(split(sed), Some((r#"sed 's/a: b/c/'; awk "{print: $1}""#, "what: it prints")));

@@ -6,10 +6,13 @@ use crate::{
 };
 
 /// The last bound of etcd's histogram below the 10 ms that its FAQ recommends, in seconds.
-const FAST: f64 = 0.008;
+const FAST_FSYNC_SECS: f64 = 0.008;
 
 fn fast(measured: &Measurement) -> Option<&Within> {
-    measured.within.iter().find(|within| measured.name == "wal_fsync" && (within.le - FAST).abs() < 1e-9 && within.of > 0)
+    measured
+        .within
+        .iter()
+        .find(|within| measured.name == "wal_fsync" && (within.le - FAST_FSYNC_SECS).abs() < 1e-9 && within.of > 0)
 }
 
 /// Returns a sentence like `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`, or `None` for other histograms.

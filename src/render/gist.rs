@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 use super::units::bytes;
 
 /// Fields of a zap record that are not listed after the message.
-const ASIDE: &[&str] = &["level", "ts", "logger", "caller", "msg", "stacktrace", "errorVerbose"];
+const OMITTED_FIELDS: &[&str] = &["level", "ts", "logger", "caller", "msg", "stacktrace", "errorVerbose"];
 
 /// Fields that hold the error.
 const REASONS: &[&str] = &["error", "err", "reason", "errors"];
@@ -17,16 +17,16 @@ const ALARMS: &[(&str, &str)] = &[("1", "NOSPACE"), ("2", "CORRUPT")];
 pub(super) fn gist(line: &str) -> String {
     // In the pasted source of a web page, quotation marks are entities.
     let line = &if line.contains("{&quot;") { line.replace("&quot;", "\"") } else { line.to_owned() };
-    let line = &of_journal(line).unwrap_or_else(|| line.clone());
-    let told = || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
-    let told = || told().or_else(|| file(line)).or_else(|| file_system(line));
-    let message = told().unwrap_or_else(|| plain(line).to_owned());
+    let line = &journal_message(line).unwrap_or_else(|| line.clone());
+    let from_json = || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
+    let summary = || from_json().or_else(|| file(line)).or_else(|| file_system(line));
+    let message = summary().unwrap_or_else(|| strip_log_header(line).to_owned());
     let words: Vec<&str> = message.trim_matches(['|', ' ']).split_whitespace().collect();
     words.join(" ")
 }
 
 /// Extracts the message from a journal record in JSON, which may be truncated.
-fn of_journal(line: &str) -> Option<String> {
+fn journal_message(line: &str) -> Option<String> {
     let (_, behind) = line.split_once("\"MESSAGE\":\"")?;
     let (mut message, mut chars) = (String::new(), behind.chars());
     while let Some(c) = chars.next().filter(|c| *c != '"') {
@@ -37,7 +37,7 @@ fn of_journal(line: &str) -> Option<String> {
 
 /// Summarizes an alarm printed by etcdctl, as text or JSON.
 fn alarm(line: &str) -> Option<String> {
-    if let Some((_, kind)) = line.strip_prefix("memberID:").and_then(|told| told.split_once(" alarm:")) {
+    if let Some((_, kind)) = line.strip_prefix("memberID:").and_then(|rest| rest.split_once(" alarm:")) {
         return Some(format!("alarm {}", kind.trim()));
     }
     let kind = value(line, "alarm").filter(|_| line.starts_with("{\"memberID\""))?;
@@ -55,10 +55,10 @@ fn status(line: &str) -> Option<String> {
     }
     let size = value(status, "dbSize").and_then(|size| size.parse().ok()).map(|size| format!("database {}", bytes(size)));
     let named = |name: &str, shown: &str| value(status, name).map(|value| format!("{shown} {value}"));
-    let told = [named("version", "version"), size, named("raftTerm", "term"), named("raftIndex", "index")];
-    let told: Vec<String> = told.into_iter().flatten().collect();
+    let parts = [named("version", "version"), size, named("raftTerm", "term"), named("raftIndex", "index")];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
     let endpoint = value(line, "Endpoint").map(|url| format!("{url} ")).unwrap_or_default();
-    (!told.is_empty()).then(|| format!("{endpoint}{}", told.join(", ")))
+    (!parts.is_empty()).then(|| format!("{endpoint}{}", parts.join(", ")))
 }
 
 /// Summarizes a `HashKV` answer: the hash, and its revision if present (3.6 and later). The revision in the header is the member's current one, not that of the hash.
@@ -104,16 +104,16 @@ fn structured(line: &str) -> Option<String> {
         let behind = behind.split("\",\"stacktrace\":").next().unwrap_or(behind);
         // Remove the JSON quotation marks, but keep the escaped ones inside values.
         let plain = |part: &str| part.replace("\",\"", ", ").replace("\":\"", ": ").replace(['"', '}'], "");
-        let told = |part: &str| part.split("\\\"").map(plain).collect::<Vec<_>>().join("\"");
+        let unquote = |part: &str| part.split("\\\"").map(plain).collect::<Vec<_>>().join("\"");
         // Move the error forward: it comes last in the record and could be cut off in the report.
         return Some(
             match behind.split_once("\",\"").and_then(|(message, rest)| Some((message, rest, rest.split_once("error\":\"")?))) {
                 Some((message, _, (before, reason))) => {
                     let before = before.trim_end_matches(['"', ',']);
-                    let aside = if before.is_empty() { String::new() } else { format!(" ({})", told(before)) };
-                    format!("{}: {}{aside}", told(message), told(reason))
+                    let aside = if before.is_empty() { String::new() } else { format!(" ({})", unquote(before)) };
+                    format!("{}: {}{aside}", unquote(message), unquote(reason))
                 }
-                None => told(behind),
+                None => unquote(behind),
             },
         );
     };
@@ -125,7 +125,7 @@ fn structured(line: &str) -> Option<String> {
     };
     let mut out = message;
     reasons().for_each(|reason| out.push_str(&format!(": {}", shown(reason))));
-    let is_other = |name: &str| !ASIDE.contains(&name) && !REASONS.contains(&name);
+    let is_other = |name: &str| !OMITTED_FIELDS.contains(&name) && !REASONS.contains(&name);
     let others = fields.iter().filter(|(name, _)| is_other(name)).map(|(name, value)| format!("{name}={}", shown(value)));
     let others: Vec<String> = others.collect();
     if !others.is_empty() {
@@ -135,11 +135,11 @@ fn structured(line: &str) -> Option<String> {
 }
 
 /// Strips the header from a journal, syslog or capnslog line.
-fn plain(line: &str) -> &str {
+fn strip_log_header(line: &str) -> &str {
     let is_writer = |head: &str| head.len() < 80 && head.ends_with(|c: char| c.is_ascii_digit());
     let behind = match line.split_once("]: ").or_else(|| line.split_once("]：")) {
         Some((head, message)) if is_writer(head) => message,
-        _ => behind_syslog(line).unwrap_or(line),
+        _ => strip_syslog_header(line).unwrap_or(line),
     };
     // `2026-12-18 22:10:48.000000 W | wal: sync duration of …`
     let message = match behind.split_once(" | ") {
@@ -156,12 +156,12 @@ fn plain(line: &str) -> &str {
 /// Strips a prefix such as `raft2026/12/21 02:42:26 INFO: `, which raft adds to its lines up to etcd 3.4.
 fn without_raft(message: &str) -> Option<&str> {
     let (_, behind) = message.strip_prefix("raft20")?.split_once(' ')?;
-    let (_, said) = behind.split_once(' ')?;
-    Some(["INFO: ", "WARN: ", "ERROR: ", "DEBUG: "].iter().find_map(|level| said.strip_prefix(level)).unwrap_or(said))
+    let (_, text) = behind.split_once(' ')?;
+    Some(["INFO: ", "WARN: ", "ERROR: ", "DEBUG: "].iter().find_map(|level| text.strip_prefix(level)).unwrap_or(text))
 }
 
 /// Strips a syslog header such as `Aug 28 09:36:01 db-1 etcd: `.
-fn behind_syslog(line: &str) -> Option<&str> {
+fn strip_syslog_header(line: &str) -> Option<&str> {
     let is_date = line.get(..15)?.bytes().zip(*b"Aaa 00 00:00:00").all(|(byte, like)| match like {
         b'A' => byte.is_ascii_uppercase(),
         b'a' => byte.is_ascii_lowercase(),
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_record_the_message_and_its_reason_are_told() {
+    fn a_log_record_is_reduced_to_its_message_and_error() {
         let zap = r#"{"level":"warn","ts":"2026-11-22T16:22:25Z","caller":"raft/x.go:1","msg":"lost the leader","error":"EOF","term":3}"#;
         assert_eq!(gist(zap), "lost the leader: EOF (term=3)");
         assert_eq!(gist(r#"Nov 22 16:22 db-1 etcd[12]: {"level":"warn","msg":"late","to":"9e"…"#), "late, to: 9e…");
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_told_by_its_error_and_other_words_stay() {
+    fn command_output_is_summarized_and_other_text_is_kept() {
         assert_eq!(gist(r#"{"Endpoint":"http://a","Status":{},"errors":["etcdserver: no leader"]}"#), "etcdserver: no leader");
         assert_eq!(gist(r#"{"memberID":5648788112360786275,"alarm":1}"#), "alarm NOSPACE");
         assert_eq!(gist("memberID:5648788112360786275 alarm:NOSPACE "), "alarm NOSPACE");

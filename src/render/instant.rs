@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_day_is_told_once() {
+    fn a_shared_date_is_printed_once() {
         let both = |from, to| span(from, to).join(" to ");
         assert_eq!(both("2026-11-26T02:23:02Z", "2026-11-26T02:24:02.5Z"), "2026-11-26 02:23:02 to 02:24:02 UTC");
         assert_eq!(both("2026-11-26T02:23:02Z", "2026-11-27T02:24:02Z"), "2026-11-26 02:23:02 UTC to 2026-11-27 02:24:02 UTC");
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn both_ends_have_one_form_where_one_tells_the_year() {
+    fn both_ends_get_the_same_format_if_one_has_a_year() {
         let both = |from, to| span(from, to).join(" to ");
         assert_eq!(both("2025-06-12 01:10:45.1", "0612 01:10:46.000001"), "2025-06-12 01:10:45 to 01:10:46");
         assert_eq!(both("2025-06-11 09:21:33", "6月 12 09:21:33"), "2025-06-11 09:21:33 to 2025-06-12 09:21:33");

@@ -23,7 +23,7 @@ pub fn write(diagnosis: &Diagnosis, out: &mut dyn io::Write) -> io::Result<()> {
 /// # Errors
 /// When the output cannot be written.
 pub fn write_value(value: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut serializer = Serializer::with_formatter(&mut *out, Careful(PrettyFormatter::with_indent(b"  ")));
+    let mut serializer = Serializer::with_formatter(&mut *out, TerminalSafe(PrettyFormatter::with_indent(b"  ")));
     value.serialize(&mut serializer)?;
     out.write_all(b"\n")
 }
@@ -33,15 +33,15 @@ pub fn write_value(value: &impl Serialize, out: &mut dyn io::Write) -> io::Resul
 /// # Errors
 /// When the output cannot be written.
 pub fn write_line(value: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut serializer = Serializer::with_formatter(&mut *out, Careful(CompactFormatter));
+    let mut serializer = Serializer::with_formatter(&mut *out, TerminalSafe(CompactFormatter));
     value.serialize(&mut serializer)?;
     out.write_all(b"\n")
 }
 
 /// A formatter that also escapes C1 controls, DEL and bidirectional overrides. JSON allows them in strings, but a terminal would act on them. Text from a bundle is already escaped, so this is a second line of defence.
-struct Careful<F>(F);
+struct TerminalSafe<F>(F);
 
-impl<F: Formatter> Formatter for Careful<F> {
+impl<F: Formatter> Formatter for TerminalSafe<F> {
     fn write_string_fragment<W: ?Sized + io::Write>(&mut self, out: &mut W, fragment: &str) -> io::Result<()> {
         if is_harmless(fragment) {
             return out.write_all(fragment.as_bytes());
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_steers_a_terminal_is_escaped_in_strings_and_keys() {
+    fn terminal_controls_are_escaped_in_strings_and_keys() {
         let mut out = Vec::new();
         write_value(&serde_json::json!({"k\u{9b}": ["a\u{202e}b", "plain µ 中", "\u{e0041}"]}), &mut out).unwrap();
         let text = String::from_utf8(out).unwrap();

@@ -7,7 +7,7 @@ use super::{
     fsync,
     gist::gist,
     instant::span,
-    names::named,
+    names::lookup_text,
     units::{bucket, bytes, grouped},
     wrap,
 };
@@ -18,18 +18,18 @@ use crate::{
 };
 
 /// Maximum number of evidence lines on the first page.
-pub(super) const MOST: usize = 5;
+pub(super) const MAX_EVIDENCE_LINES: usize = 5;
 
 /// Maximum number of hosts listed by name, and the maximum width of that list.
-const MOST_HOSTS: usize = 3;
-const WIDEST_HOSTS: usize = 21;
+const MAX_HOSTS: usize = 3;
+const MAX_HOSTS_COLUMNS: usize = 21;
 
 /// Maximum widths of a member's name and of a path.
-pub(super) const WIDEST_MEMBER: usize = 20;
-const WIDEST_PLACE: usize = 28;
+pub(super) const MAX_MEMBER_COLUMNS: usize = 20;
+const MAX_PATH_COLUMNS: usize = 28;
 
 /// The width above which a command line is reduced to its relevant flags.
-const LONG: usize = 80;
+const LONG_LINE_COLUMNS: usize = 80;
 
 /// A line of evidence. All text is escaped.
 pub(super) struct Line {
@@ -42,7 +42,7 @@ pub(super) struct Line {
     /// A suffix with the number of repetitions and the other members that have the same line.
     pub(super) tail: String,
     /// The message without its time, for detecting repetitions.
-    said: String,
+    message: String,
     /// The key by which similar lines are merged; `None` if the line is never merged.
     kind: Option<String>,
     /// Other members that have a similar line.
@@ -53,14 +53,16 @@ pub(super) struct Line {
 
 /// Returns the evidence of the named finding, then one line for each occurrence on other members and for each consequence. For a healthy cluster, returns the reasons for that verdict; without a verdict, the lines behind the open question.
 pub(super) fn lines(diagnosis: &Diagnosis, answer: &Answer<'_>, words: &TextWords) -> Vec<Line> {
-    let is_its = |f: &&Finding| f.state == State::Active && answer.finding().is_some_and(|own| f.explained_by == Some(own.code));
-    let follow = answer.alike().chain(diagnosis.findings.iter().filter(is_its)).filter_map(|f| f.evidence.first());
-    told_once(diagnosis, answer, words, follow)
+    let is_consequence =
+        |f: &&Finding| f.state == State::Active && answer.finding().is_some_and(|own| f.explained_by == Some(own.code));
+    let follow =
+        answer.same_on_other_members().chain(diagnosis.findings.iter().filter(is_consequence)).filter_map(|f| f.evidence.first());
+    deduplicated_lines(diagnosis, answer, words, follow)
 }
 
 /// Returns the evidence like `lines`, but without other members' findings and consequences.
 pub(super) fn signs(diagnosis: &Diagnosis, answer: &Answer<'_>, words: &TextWords) -> Vec<Line> {
-    told_once(diagnosis, answer, words, std::iter::empty())
+    deduplicated_lines(diagnosis, answer, words, std::iter::empty())
 }
 
 /// Returns the first evidence line of a finding.
@@ -68,30 +70,30 @@ pub(super) fn line_of(diagnosis: &Diagnosis, finding: &Finding, words: &TextWord
     finding.evidence.first().map(|shown| line(diagnosis, words, Some(finding), shown))
 }
 
-fn told_once<'d>(
+fn deduplicated_lines<'d>(
     diagnosis: &'d Diagnosis,
     answer: &Answer<'d>,
     words: &TextWords,
     follow: impl Iterator<Item = &'d Evidence>,
 ) -> Vec<Line> {
-    let own = answer.finding();
+    let primary = answer.finding();
     // Lines that prove health are shown through their ground, as one line for all members.
     let place_of = |shown: &Evidence| (shown.quote.citation().path().to_owned(), shown.quote.citation().line());
     let proofs = diagnosis.verdict.grounds.iter().filter(|ground| ground.weight == Weight::Proof);
     let proofs: Vec<(String, u64)> = proofs.flat_map(|ground| &ground.evidence).map(place_of).collect();
     let is_new = |shown: &&Evidence| !proofs.contains(&place_of(shown));
-    let of_findings = own.into_iter().flat_map(|f| &f.evidence).chain(follow).chain(&diagnosis.verdict.signs).filter(is_new);
-    let of_findings = of_findings.map(|shown| line(diagnosis, words, own, shown));
+    let of_findings = primary.into_iter().flat_map(|f| &f.evidence).chain(follow).chain(&diagnosis.verdict.signs).filter(is_new);
+    let of_findings = of_findings.map(|shown| line(diagnosis, words, primary, shown));
     // If the report explains why a line is harmless, that line is enough.
     let is_excused = diagnosis.verdict.grounds.iter().any(|ground| ground.is_excuse) && proofs.is_empty();
     let grounds = diagnosis.verdict.grounds.iter().filter(|ground| ground.is_excuse || !is_excused);
-    let grounds = grounds.filter_map(|ground| of_ground(diagnosis, words, ground, proofs.is_empty()));
+    let grounds = grounds.filter_map(|ground| ground_line(diagnosis, words, ground, proofs.is_empty()));
     let mut out: Vec<Line> = Vec::new();
     for line in of_findings.chain(grounds) {
         // Show the buckets of one histogram as one line, and a line quoted both with and without its member only once.
         let is_same = |other: &Line| {
             let is_nameless = other.member.is_empty() || line.member.is_empty();
-            other.said == line.said && (other.member == line.member || is_nameless && other.place == line.place)
+            other.message == line.message && (other.member == line.member || is_nameless && other.place == line.place)
         };
         if out.iter().any(is_same) {
             continue;
@@ -101,10 +103,10 @@ fn told_once<'d>(
             None => out.push(line),
         }
     }
-    let counted = own.and_then(|own| Some((own.count?, counted(diagnosis, words, own)?)));
+    let counted = primary.and_then(|own| Some((own.count?, counted(diagnosis, words, own)?)));
     for line in &mut out {
         let count = counted.as_ref().filter(|(_, kind)| line.kind.as_ref() == Some(kind)).map(|(count, _)| *count);
-        line.tail = line.told_by_others(count, words);
+        line.tail = line.repetition_suffix(count, words);
     }
     if answer.is_healthy() {
         show_slowest_disk(&mut out, diagnosis, words);
@@ -117,15 +119,15 @@ fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextW
     let Some(measured) = fsync::slowest(diagnosis) else { return };
     let Some(share) = fsync::share(measured, words) else { return };
     let member = measured.member.as_ref().map(key).unwrap_or_default();
-    let at = lines.iter().position(|line| line.said == share && line.member == member);
+    let at = lines.iter().position(|line| line.message == share && line.member == member);
     let line = at.map_or_else(|| Line::new(member, share.clone(), String::new(), share), |at| lines.remove(at));
-    lines.insert(at.unwrap_or(lines.len()).min(MOST - 1), line);
+    lines.insert(at.unwrap_or(lines.len()).min(MAX_EVIDENCE_LINES - 1), line);
 }
 
 /// Returns the merge key of the log lines that a finding counts, if they all have the same one.
-fn counted(diagnosis: &Diagnosis, words: &TextWords, own: &Finding) -> Option<String> {
-    let logged = own.evidence.iter().filter(|shown| shown.when.is_some());
-    let mut kinds: Vec<String> = logged.filter_map(|shown| line(diagnosis, words, Some(own), shown).kind).collect();
+fn counted(diagnosis: &Diagnosis, words: &TextWords, finding: &Finding) -> Option<String> {
+    let logged = finding.evidence.iter().filter(|shown| shown.when.is_some());
+    let mut kinds: Vec<String> = logged.filter_map(|shown| line(diagnosis, words, Some(finding), shown).kind).collect();
     kinds.dedup();
     kinds.pop().filter(|_| kinds.is_empty())
 }
@@ -133,7 +135,7 @@ fn counted(diagnosis: &Diagnosis, words: &TextWords, own: &Finding) -> Option<St
 impl Line {
     /// Creates a line that is never merged with others.
     fn new(member: String, fact: String, place: String, said: String) -> Self {
-        Self { member, fact, place, said, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
+        Self { member, fact, place, message: said, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
     }
 
     /// Merges a similar line into this one.
@@ -141,8 +143,8 @@ impl Line {
         if line.member == self.member || line.member.is_empty() {
             self.is_repeated = true;
             // Among lines with the same reason, keep the shortest, which leaves the most space for it.
-            if wrap::reason(&line.said).is_some() && line.fact.width() < self.fact.width() {
-                (self.fact, self.place, self.said) = (line.fact, line.place, line.said);
+            if wrap::reason(&line.message).is_some() && line.fact.width() < self.fact.width() {
+                (self.fact, self.place, self.message) = (line.fact, line.place, line.message);
             }
         } else if !self.others.contains(&line.member) {
             self.others.push(line.member);
@@ -150,63 +152,65 @@ impl Line {
     }
 
     /// Formats a suffix like ` (16 times, also on db-2, db-3)`.
-    fn told_by_others(&self, count: Option<u64>, words: &TextWords) -> String {
+    fn repetition_suffix(&self, count: Option<u64>, words: &TextWords) -> String {
         let count = count.filter(|count| self.is_repeated && *count > 1);
         let times = count.map(|n| fill(words.times, &Values::from([("n", grouped(n))])));
         let members = match self.others.len() {
             0 => None,
-            1..=MOST_HOSTS => Some(self.others.join(words.marks.item)),
+            1..=MAX_HOSTS => Some(self.others.join(words.marks.item)),
             n => Some(fill(words.hosts, &Values::from([("n", n.to_string())]))),
         };
         let members = members.map(|members| fill(words.also_on, &Values::from([("members", members)])));
-        let told: Vec<String> = times.into_iter().chain(members).collect();
-        if told.is_empty() { String::new() } else { words.marks.aside(&told.join(words.marks.comma)) }
+        let parts: Vec<String> = times.into_iter().chain(members).collect();
+        if parts.is_empty() { String::new() } else { words.marks.aside(&parts.join(words.marks.comma)) }
     }
 }
 
 /// Returns the key for merging similar lines: their reason, if they have one. Otherwise log lines may differ in words with digits, and other lines must be identical.
-fn kind_of(shown: &Evidence, said: &str) -> String {
+fn merge_key(shown: &Evidence, message: &str) -> String {
     let is_value = |word: &str| shown.when.is_some() && word.contains(|c: char| c.is_ascii_digit());
-    let pattern = || said.split(' ').map(|word| if is_value(word) { "#" } else { word }).collect::<Vec<_>>().join(" ");
-    wrap::reason(said).map_or_else(pattern, str::to_owned)
+    let pattern = || message.split(' ').map(|word| if is_value(word) { "#" } else { word }).collect::<Vec<_>>().join(" ");
+    wrap::reason(message).map_or_else(pattern, str::to_owned)
 }
 
 /// Reduces a long command line to the flags that the finding mentions.
-fn settings(own: Option<&Finding>, said: &str) -> Option<String> {
-    const FEWEST: usize = 4;
-    let is_command = said.split(' ').filter(|word| word.starts_with("--")).count() >= FEWEST;
-    let own = own.filter(|_| is_command && said.width() > LONG)?;
+fn relevant_flags(own: Option<&Finding>, message: &str) -> Option<String> {
+    const MIN_FLAGS: usize = 4;
+    let is_command = message.split(' ').filter(|word| word.starts_with("--")).count() >= MIN_FLAGS;
+    let own = own.filter(|_| is_command && message.width() > LONG_LINE_COLUMNS)?;
     let is_named = |text: &str, name: &str| {
         let behind = text.match_indices(name).map(|(at, _)| text.get(at + name.len()..).unwrap_or_default());
         behind.into_iter().any(|rest| !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-'))
     };
     let is_meant = |name: &str| is_named(&own.says, name) || own.steps.iter().any(|step| is_named(&step.step, name));
-    let flags = said.split(' ').filter(|word| word.starts_with("--") && word.split('=').next().is_some_and(is_meant));
-    let told = flags.collect::<Vec<_>>().join(" ");
-    (!told.is_empty()).then_some(told)
+    let flags = message.split(' ').filter(|word| word.starts_with("--") && word.split('=').next().is_some_and(is_meant));
+    let joined = flags.collect::<Vec<_>>().join(" ");
+    (!joined.is_empty()).then_some(joined)
 }
 
-fn line(diagnosis: &Diagnosis, words: &TextWords, own: Option<&Finding>, shown: &Evidence) -> Line {
-    let measured = measured(diagnosis, own, shown);
+fn line(diagnosis: &Diagnosis, words: &TextWords, finding: Option<&Finding>, shown: &Evidence) -> Line {
+    let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
     let excerpt = shown.quote.excerpt().escaped().to_string();
-    let told = measured.map(|measured| told(measured, words));
-    let told =
-        told.or_else(|| trip(diagnosis, words, shown)).or_else(|| size(words, &excerpt)).or_else(|| absence(words, &excerpt));
-    let mut said = told.clone().unwrap_or_else(|| gist(&excerpt));
+    let summary = measured.map(|measured| describe_measurement(measured, words));
+    let summary = summary
+        .or_else(|| describe_round_trip(diagnosis, words, shown))
+        .or_else(|| size(words, &excerpt))
+        .or_else(|| describe_missing_process(words, &excerpt));
+    let mut text = summary.clone().unwrap_or_else(|| gist(&excerpt));
     let note = shown.note.as_ref().map(|note| escape(note).to_string());
     // Reduce a member's full command line to the relevant flag.
-    let setting = note.clone().filter(|note| note.starts_with("--") && said.width() > LONG);
-    let setting = setting.or_else(|| settings(own, &said).filter(|_| note.is_none()));
+    let setting = note.clone().filter(|note| note.starts_with("--") && text.width() > LONG_LINE_COLUMNS);
+    let setting = setting.or_else(|| relevant_flags(finding, &text).filter(|_| note.is_none()));
     let note = note.filter(|_| setting.is_none()).map(|note| words.marks.aside(&note));
-    said = setting.unwrap_or(said);
-    let fact = if told.is_some() { said.clone() } else { with_clock(shown, &said) } + &note.unwrap_or_default();
-    let kind = measured.is_none().then(|| kind_of(shown, &said));
-    Line { kind, ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), said) }
+    text = setting.unwrap_or(text);
+    let fact = if summary.is_some() { text.clone() } else { with_clock(shown, &text) } + &note.unwrap_or_default();
+    let kind = measured.is_none().then(|| merge_key(shown, &text));
+    Line { kind, ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), text) }
 }
 
 /// Returns the line for a reason for health: a proof as its sentence, a measurement with its figures. Harmless lines are shown only if nothing proves health; the answer then explains them.
-fn of_ground(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, is_all: bool) -> Option<Line> {
+fn ground_line(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, has_no_proof: bool) -> Option<Line> {
     let shown = ground.evidence.first()?;
     if ground.weight != Weight::Proof {
         let of_measurement = measured(diagnosis, None, shown).map(|measured| {
@@ -216,60 +220,63 @@ fn of_ground(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, is_all: 
                 None => line,
             }
         });
-        if of_measurement.is_some() || !is_all {
+        if of_measurement.is_some() || !has_no_proof {
             return of_measurement;
         }
         if ground.is_excuse {
             return Some(line(diagnosis, words, None, shown));
         }
     }
-    let says = escape(ground.says.trim_end_matches(['.', '。'])).to_string();
-    Some(Line::new(String::new(), says.clone(), place(shown, None), says))
+    let sentence = escape(ground.says.trim_end_matches(['.', '。'])).to_string();
+    Some(Line::new(String::new(), sentence.clone(), place(shown, None), sentence))
 }
 
 fn key(member: &Untrusted) -> String {
-    wrap::cut(&member.escaped().to_string(), WIDEST_MEMBER)
+    wrap::cut(&member.escaped().to_string(), MAX_MEMBER_COLUMNS)
 }
 
 /// Formats the path and line number for display next to the member's name.
 pub(super) fn place(shown: &Evidence, member: Option<&Untrusted>) -> String {
     let place = shown.quote.citation();
-    format!("{}:{}", short(place.path(), member), place.line())
+    format!("{}:{}", short_path(place.path(), member), place.line())
 }
 
 /// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a reader. A pasted histogram is attributed to the finding's member.
-fn measured<'a>(diagnosis: &'a Diagnosis, own: Option<&Finding>, shown: &Evidence) -> Option<&'a Measurement> {
+fn measured<'a>(diagnosis: &'a Diagnosis, finding: Option<&Finding>, shown: &Evidence) -> Option<&'a Measurement> {
     let metric = match shown.quote.excerpt().raw().split_once("_bucket{")?.0 {
         name if name.contains("fsync") => "wal_fsync",
         name if name.contains("backend_commit") => "backend_commit",
         _ => return None,
     };
-    let of_finding = || own.and_then(|f| f.members.first());
+    let of_finding = || finding.and_then(|f| f.members.first());
     let member = shown.member.as_ref().or_else(of_finding);
-    let is_its = |m: &&Measurement| m.name == metric && m.member.as_ref() == member;
+    let is_match = |m: &&Measurement| m.name == metric && m.member.as_ref() == member;
     // For a recovered fault, prefer the window since start: the recent one does not show it.
-    let is_past = own.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
-    diagnosis.measurements.iter().filter(is_its).min_by_key(|m| (m.window != "between samples") != is_past)
+    let is_past = finding.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
+    diagnosis.measurements.iter().filter(is_match).min_by_key(|m| (m.window != "between samples") != is_past)
 }
 
-fn told(measured: &Measurement, words: &TextWords) -> String {
+fn describe_measurement(measured: &Measurement, words: &TextWords) -> String {
     // The window between two samples describes the current state.
     if let Some(p99) = measured.p99.filter(|_| measured.window == "between samples") {
-        let values = [("name", named(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
+        let values = [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
         return fill(words.measured_now, &Values::from(values));
     }
-    figures(words, named(words.metrics, measured.name), measured.window, measured.count, measured.p99)
+    figures(words, lookup_text(words.metrics, measured.name), measured.window, measured.count, measured.p99)
 }
 
 fn figures(words: &TextWords, name: &str, window: &'static str, count: u64, p99: Option<Quantile>) -> String {
-    let mut values =
-        Values::from([("name", name.to_owned()), ("window", named(words.windows, window).to_owned()), ("count", grouped(count))]);
+    let mut values = Values::from([
+        ("name", name.to_owned()),
+        ("window", lookup_text(words.windows, window).to_owned()),
+        ("count", grouped(count)),
+    ]);
     values.extend(p99.map(|p99| ("p99", bucket(p99))));
     fill(if p99.is_some() { words.measured } else { words.measured_few }, &values)
 }
 
 /// Describes the round-trip histogram that a quoted bucket belongs to.
-fn trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidence) -> Option<String> {
+fn describe_round_trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidence) -> Option<String> {
     let (_, labels) = shown.quote.excerpt().raw().split_once("peer_round_trip_time_seconds_bucket{")?;
     let id = labels.split_once("To=\"")?.1.split('"').next()?;
     let is_to = |to: &Untrusted| {
@@ -290,7 +297,7 @@ fn size(words: &TextWords, excerpt: &str) -> Option<String> {
 }
 
 /// Describes the header of a process list, which is quoted when etcd is missing from the list.
-fn absence(words: &TextWords, excerpt: &str) -> Option<String> {
+fn describe_missing_process(words: &TextWords, excerpt: &str) -> Option<String> {
     let columns: Vec<&str> = excerpt.split_whitespace().collect();
     let is_head = columns.contains(&"PID") && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
     is_head.then(|| words.no_process.to_owned())
@@ -310,33 +317,33 @@ fn clock_of(time: &str) -> Option<&str> {
 }
 
 /// Shortens a path for display next to its member's name. Removes the common folders and the member's folder, and limits it to about a third of the screen.
-fn short(path: &str, member: Option<&Untrusted>) -> String {
+fn short_path(path: &str, member: Option<&Untrusted>) -> String {
     let path = escape(path).to_string();
     let path = path.rsplit_once("nodes/").map_or(path.as_str(), |(_, rest)| rest);
     let of_member = member.and_then(|key| path.strip_prefix(key.raw())?.strip_prefix('/'));
     let mut rest = of_member.unwrap_or(path);
-    if rest.width() <= WIDEST_PLACE {
+    if rest.width() <= MAX_PATH_COLUMNS {
         return rest.to_owned();
     }
-    while rest.width() > WIDEST_PLACE {
+    while rest.width() > MAX_PATH_COLUMNS {
         match rest.split_once('/') {
             Some((_, inner)) => rest = inner,
-            None => return wrap::cut(rest, WIDEST_PLACE),
+            None => return wrap::cut(rest, MAX_PATH_COLUMNS),
         }
     }
     if rest.contains('/') { format!("…/{rest}") } else { rest.to_owned() }
 }
 
 /// Returns the title of the evidence section, with its hosts and time range.
-pub(super) fn source(diagnosis: &Diagnosis, words: &TextWords) -> String {
+pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let (input, coverage) = (&diagnosis.input, &diagnosis.coverage);
     let hosts: Vec<String> =
-        input.hosts.iter().take(MOST_HOSTS).map(|host| wrap::cut(&host.escaped().to_string(), WIDEST_MEMBER)).collect();
+        input.hosts.iter().take(MAX_HOSTS).map(|host| wrap::cut(&host.escaped().to_string(), MAX_MEMBER_COLUMNS)).collect();
     let names = hosts.join(words.marks.item);
     let hosts = match input.hosts.len() {
         0 => None,
         1 => Some(names),
-        2..=MOST_HOSTS if names.width() <= WIDEST_HOSTS => Some(names),
+        2..=MAX_HOSTS if names.width() <= MAX_HOSTS_COLUMNS => Some(names),
         n => Some(fill(words.hosts, &Values::from([("n", n.to_string())]))),
     };
     let window = coverage.from.as_ref().zip(coverage.to.as_ref()).map(|(from, to)| {
@@ -362,19 +369,19 @@ mod tests {
     use crate::{bundle::Source, diagnosis::Moment};
 
     #[test]
-    fn a_path_stands_beside_its_member_without_the_folders_that_all_have() {
-        assert_eq!(short("nodes/db-1/metrics-2.txt", None), "db-1/metrics-2.txt");
-        assert_eq!(short("3/nodes/db-1/health.txt", Some(&"db-1".into())), "health.txt");
+    fn a_short_path_omits_the_common_folders_and_the_member() {
+        assert_eq!(short_path("nodes/db-1/metrics-2.txt", None), "db-1/metrics-2.txt");
+        assert_eq!(short_path("3/nodes/db-1/health.txt", Some(&"db-1".into())), "health.txt");
         let long = "nodes/db-1/host/proc/sys/kernel/something/long.txt";
-        assert_eq!(short(long, Some(&"db-1".into())), "…/kernel/something/long.txt");
+        assert_eq!(short_path(long, Some(&"db-1".into())), "…/kernel/something/long.txt");
     }
 
     #[test]
-    fn lines_of_a_log_say_the_same_that_tell_the_same_reason_or_differ_in_names_and_numbers_alone() {
+    fn log_lines_merge_if_they_share_a_reason_or_differ_only_in_ids_and_numbers() {
         let line = |text: &str, is_log| {
             let moment = Moment { at: None, as_read: "09:36".into() };
             let shown = Evidence::of(Source::new("a").line(1, text).quote()).at(Some(moment).filter(|_| is_log));
-            kind_of(&shown, text)
+            merge_key(&shown, text)
         };
         let refused = [line("cannot reach 9e: dial tcp: i/o timeout", true), line("failed to dial 86 (x: i/o timeout)", true)];
         assert_eq!(refused, ["i/o timeout", "i/o timeout"]);

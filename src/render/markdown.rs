@@ -7,9 +7,9 @@ use std::io::{self, Write};
 use super::{
     answer::Answer,
     instant::in_sentence,
-    lines::{Line, MOST as MOST_LINES, lines, source},
-    names::named,
-    who::Who,
+    lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, lines},
+    names::lookup_text,
+    who::MemberTable,
     why::{Item, parts},
     wrap,
 };
@@ -20,11 +20,11 @@ use crate::{
 };
 
 /// Maximum lengths of any piece of text and of an evidence line, to keep the ticket short.
-const MOST: usize = 2000;
-const MOST_FACT: usize = 160;
+const MAX_TEXT_CHARS: usize = 2000;
+const MAX_FACT_COLUMNS: usize = 160;
 
 /// Maximum number of other findings, and of gaps in the evidence.
-const MOST_OTHER: usize = 8;
+const MAX_FOLDED_ITEMS: usize = 8;
 
 /// Writes the ticket.
 ///
@@ -32,14 +32,14 @@ const MOST_OTHER: usize = 8;
 /// When the output cannot be written.
 pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::Result<()> {
     let ticket = Ticket { diagnosis, words, answer: Answer::of(diagnosis, words) };
-    ticket.first(out)?;
+    ticket.summary(out)?;
     ticket.steps(out)?;
     ticket.means(out)?;
     ticket.evidence(out)?;
     ticket.members(out)?;
     ticket.folded(out)?;
     ticket.why(out)?;
-    writeln!(out, "\n{}", plain(&ticket.answer.last(MOST_FACT)))
+    writeln!(out, "\n{}", plain(&ticket.answer.last_line(MAX_FACT_COLUMNS)))
 }
 
 struct Ticket<'a> {
@@ -49,7 +49,7 @@ struct Ticket<'a> {
 }
 
 impl Ticket<'_> {
-    fn first(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
         let first = Values::from([("state", self.answer.state().to_owned()), ("headline", self.answer.headline())]);
         writeln!(out, "## {}\n", prose(&fill(words.first, &first)))?;
@@ -87,12 +87,12 @@ impl Ticket<'_> {
             Risk::Careful => Some("careful"),
             Risk::Dangerous => Some("dangerous"),
         };
-        let step_says = prose(&in_sentence(&step.step));
-        let says = match risk.map(|risk| plain(named(self.words.text.risks, risk))) {
-            Some(risk) => titled(&risk, self.words.marks, &step_says),
-            None => step_says,
+        let step_text = prose(&in_sentence(&step.step));
+        let line = match risk.map(|risk| plain(lookup_text(self.words.text.risks, risk))) {
+            Some(risk) => titled(&risk, self.words.marks, &step_text),
+            None => step_text,
         };
-        writeln!(out, "{mark}{says}")?;
+        writeln!(out, "{mark}{line}")?;
         match &step.command {
             Some(command) => fenced(out, &" ".repeat(mark.len()), "sh", &command_lines(command)),
             None => Ok(()),
@@ -101,21 +101,21 @@ impl Ticket<'_> {
 
     fn evidence(&self, out: &mut dyn Write) -> io::Result<()> {
         let text = &self.words.text;
-        writeln!(out, "\n### {}\n", plain(&source(self.diagnosis, text)))?;
-        let fact = |line: &Line| format!("{}{}", wrap::cut(&line.fact, MOST_FACT), line.tail);
+        writeln!(out, "\n### {}\n", plain(&evidence_title(self.diagnosis, text)))?;
+        let fact = |line: &Line| format!("{}{}", wrap::cut(&line.fact, MAX_FACT_COLUMNS), line.tail);
         let cells = |line: &Line| [line.member.clone(), fact(line), line.place.clone()];
         let lines = lines(self.diagnosis, &self.answer, text);
         table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))
     }
 
     fn members(&self, out: &mut dyn Write) -> io::Result<()> {
-        let who = Who::of(self.diagnosis, &self.words.text, false);
-        if who.rows.is_empty() {
+        let members = MemberTable::of(self.diagnosis, &self.words.text, false);
+        if members.rows.is_empty() {
             return Ok(());
         }
-        writeln!(out, "\n### {}\n", plain(&who.title))?;
-        table(out, &who.head, who.rows.iter().map(|row| row.cells.clone()))?;
-        who.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
+        writeln!(out, "\n### {}\n", plain(&members.title))?;
+        table(out, &members.head, members.rows.iter().map(|row| row.cells.clone()))?;
+        members.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
     }
 
     /// Writes the folded section: other findings, open questions and missing evidence.
@@ -123,13 +123,13 @@ impl Ticket<'_> {
         let (text, gaps) = (&self.words.text, &self.diagnosis.coverage.gaps);
         let is_named = |f: &&Finding| self.answer.finding().is_some_and(|named| std::ptr::eq(named, *f));
         let others: Vec<&Finding> = self.diagnosis.findings.iter().filter(|f| !is_named(f)).collect();
-        let is_told = self.diagnosis.verdict.primary.is_none();
-        let open: Vec<&Gap> = self.diagnosis.undecided.iter().skip(usize::from(is_told)).collect();
+        let is_first_gap_shown = self.diagnosis.verdict.primary.is_none();
+        let open: Vec<&Gap> = self.diagnosis.undecided.iter().skip(usize::from(is_first_gap_shown)).collect();
         if others.is_empty() && open.is_empty() && gaps.is_empty() {
             return Ok(());
         }
         writeln!(out, "\n<details>\n<summary>{}</summary>\n", plain(self.words.markdown.folded))?;
-        for finding in others.iter().take(MOST_OTHER) {
+        for finding in others.iter().take(MAX_FOLDED_ITEMS) {
             let by = finding.explained_by.map(|by| fill(text.explained_by, &Values::from([("code", by.to_string())])));
             let by = by.map_or_else(String::new, |by| self.words.marks.aside(&plain(&by)));
             writeln!(out, "- `{}`{}{}{by}", finding.code, self.words.marks.colon, prose(&in_sentence(&finding.says)))?;
@@ -140,7 +140,7 @@ impl Ticket<'_> {
             writeln!(out, "- `{code}`{}{}{between}{}", marks.colon, prose(&in_sentence(why)), plain(text.ask))?;
             fenced(out, "  ", "sh", &command_lines(ask))?;
         }
-        for gap in gaps.iter().take(MOST_OTHER) {
+        for gap in gaps.iter().take(MAX_FOLDED_ITEMS) {
             writeln!(out, "- {}", prose(gap))?;
         }
         self.more(out, gaps.len())?;
@@ -162,7 +162,7 @@ impl Ticket<'_> {
         let (marks, inner) = (self.words.marks, format!("{indent}  "));
         for item in items {
             let place = if item.place.is_empty() { String::new() } else { marks.aside(&plain(&item.place)) };
-            writeln!(out, "{indent}- {}{}{place}", plain(&item.title(marks)), prose(&item.says))?;
+            writeln!(out, "{indent}- {}{}{place}", plain(&item.title(marks)), prose(&item.text))?;
             if let Some(command) = &item.command {
                 fenced(out, &inner, "sh", &command_lines(command))?;
             }
@@ -172,7 +172,7 @@ impl Ticket<'_> {
     }
 
     fn more(&self, out: &mut dyn Write, all: usize) -> io::Result<()> {
-        match all.checked_sub(MOST_OTHER).filter(|more| *more > 0) {
+        match all.checked_sub(MAX_FOLDED_ITEMS).filter(|more| *more > 0) {
             Some(more) => writeln!(out, "- {}", plain(&fill(self.words.text.more, &Values::from([("n", more.to_string())])))),
             None => Ok(()),
         }
@@ -200,35 +200,35 @@ fn fenced(out: &mut dyn Write, indent: &str, language: &str, lines: &[String]) -
 }
 
 fn command_lines(command: &str) -> Vec<String> {
-    super::commands::lines(command).into_iter().map(|line| cut(line, MOST)).collect()
+    super::commands::lines(command).into_iter().map(|line| cut(line, MAX_TEXT_CHARS)).collect()
 }
 
-fn cut(words: &str, most: usize) -> String {
-    match words.char_indices().nth(most) {
+fn cut(words: &str, max_chars: usize) -> String {
+    match words.char_indices().nth(max_chars) {
         Some((end, _)) => format!("{}…", words.get(..end).unwrap_or_default()),
         None => words.to_owned(),
     }
 }
 
 /// Formats a sentence like `Impact: none.` with the part before the colon in bold.
-fn strong(says: &str, marks: Marks) -> String {
-    match says.split_once(marks.colon) {
+fn strong(sentence: &str, marks: Marks) -> String {
+    match sentence.split_once(marks.colon) {
         Some((word, rest)) => titled(&plain(word), marks, &prose(rest)),
-        None => prose(says),
+        None => prose(sentence),
     }
 }
 
 /// Formats a bold title followed by text. A Chinese colon stays outside the bold part, or GitHub would show the asterisks.
-pub(super) fn titled(title: &str, marks: Marks, says: &str) -> String {
+pub(super) fn titled(title: &str, marks: Marks, text: &str) -> String {
     match marks.colon.strip_suffix(' ') {
-        Some(colon) => format!("**{title}{colon}** {says}"),
-        None => format!("**{title}**{}{says}", marks.colon),
+        Some(colon) => format!("**{title}{colon}** {text}"),
+        None => format!("**{title}**{}{text}", marks.colon),
     }
 }
 
 /// Escapes a sentence, but keeps spans between backticks as code.
 fn prose(words: &str) -> String {
-    let words = cut(words, MOST);
+    let words = cut(words, MAX_TEXT_CHARS);
     let (mut out, mut rest) = (String::new(), words.as_str());
     while let Some((before, behind)) = rest.split_once('`') {
         let Some((code, after)) = behind.split_once('`').filter(|(code, _)| !code.trim().is_empty()) else { break };
@@ -243,7 +243,7 @@ fn prose(words: &str) -> String {
 /// Escapes inline markup: emphasis, links, images, tables, tags, entities, formulas and headings.
 fn inline(words: &str) -> String {
     let mut out = String::new();
-    for c in escape(&cut(words, MOST)).to_string().chars() {
+    for c in escape(&cut(words, MAX_TEXT_CHARS)).to_string().chars() {
         // Prevent automatic links, since a URL may come from a hostile log.
         let is_link = c == ':' && !out.is_empty();
         if matches!(c, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '~' | '&' | '$' | '#' | '!')
@@ -279,7 +279,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_have_no_mark_up_of_their_own_and_code_stays_code() {
+    fn markup_is_escaped_and_code_spans_are_kept() {
         assert_eq!(plain("a *b* _c_ [d](e) |f| <g> &amp; ![h]"), r"a \*b\* \_c\_ \[d\](e) \|f\| \<g\> \&amp; \!\[h\]");
         assert_eq!(plain("# x\n- y\u{1b}"), "\\# x\\\\n- y\\\\u{1b}");
         assert_eq!([plain("- x"), plain("1. x"), plain("http://a")], ["\\- x", "1\\. x", "http\\://a"]);

@@ -3,7 +3,7 @@
 use crate::diagnosis::{Impact, Severity, State};
 
 /// Looks up the text for `name` in a table, falling back to the name itself.
-pub(super) fn named<'a>(table: &[(&str, &'a str)], name: &'a str) -> &'a str {
+pub(super) fn lookup_text<'a>(table: &[(&str, &'a str)], name: &'a str) -> &'a str {
     table.iter().find(|(key, _)| *key == name).map_or(name, |(_, words)| *words)
 }
 

@@ -13,7 +13,7 @@ use crate::text::escape;
 const GAP: u16 = 2;
 
 /// Maximum display width of a cell's text, before wrapping. Without it, a name of a megabyte would ruin the table.
-const MOST: usize = 240;
+const MAX_CELL_WIDTH: usize = 240;
 
 /// The text of a table cell and its style.
 #[derive(Clone, Debug, Default)]
@@ -25,7 +25,7 @@ pub struct Cell {
 impl Cell {
     /// Creates a styled cell. Characters that could control a terminal are escaped.
     pub fn styled(text: &str, style: Style) -> Self {
-        Self { text: wrap::cut(&escape(text).to_string(), MOST), style }
+        Self { text: wrap::cut(&escape(text).to_string(), MAX_CELL_WIDTH), style }
     }
 
     /// Whether the cell has no text.
@@ -33,7 +33,7 @@ impl Cell {
         self.text.is_empty()
     }
 
-    fn laid(&self) -> Laid {
+    fn to_comfy_cell(&self) -> Laid {
         let effects = self.style.get_effects();
         let mut cell = Laid::new(&self.text);
         if effects.contains(Effects::BOLD) {
@@ -69,7 +69,7 @@ pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]
     // The gap after the last column is trimmed, so it does not count towards the width.
     let room = width.saturating_sub(indent.len()) + usize::from(GAP);
     table.set_width(u16::try_from(room).unwrap_or(u16::MAX));
-    table.add_rows(rows.iter().map(|row| row.iter().map(Cell::laid).collect::<Vec<_>>()));
+    table.add_rows(rows.iter().map(|row| row.iter().map(Cell::to_comfy_cell).collect::<Vec<_>>()));
     table.column_iter_mut().for_each(|column| {
         column.set_padding((0, GAP));
     });
@@ -86,9 +86,9 @@ pub fn natural_width(rows: &[Vec<Cell>]) -> usize {
 /// Returns the rows without the columns in which every cell is empty.
 pub(super) fn without_empty_columns(rows: &[Vec<Cell>]) -> Vec<Vec<Cell>> {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let is_told = |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(|cell| !cell.is_empty()));
-    let told: Vec<usize> = (0..columns).filter(is_told).collect();
-    rows.iter().map(|row| told.iter().filter_map(|at| row.get(*at).cloned()).collect()).collect()
+    let has_content = |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(|cell| !cell.is_empty()));
+    let kept: Vec<usize> = (0..columns).filter(has_content).collect();
+    rows.iter().map(|row| kept.iter().filter_map(|at| row.get(*at).cloned()).collect()).collect()
 }
 
 #[cfg(test)]
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_stand_below_each_other_and_wide_characters_count_twice() {
+    fn columns_are_aligned_and_wide_characters_count_twice() {
         assert_eq!(
             shown(80, &[&["member", "health"], &["数据库一号", "healthy"], &["db-1", ""]]),
             ["  member      health", "  数据库一号  healthy", "  db-1"]
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn where_the_room_ends_a_column_is_wrapped_and_long_words_are_broken() {
+    fn a_table_that_is_too_wide_is_wrapped_and_long_words_are_broken() {
         let lines = shown(30, &[&["db-1", "may be 10.0.0.1, 10.0.0.2, 10.0.0.3"]]);
         assert!(lines.len() == 2 && lines.iter().all(|line| line.width() <= 30), "{lines:?}");
         let lines = shown(40, &[&[&"x".repeat(100_000), "healthy"]]);

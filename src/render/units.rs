@@ -9,7 +9,7 @@ pub(super) fn seconds(seconds: f64) -> String {
 }
 
 /// Formats a bucket bound as a short axis label: `8 ms`, `0.5 s`, `4 s`.
-pub(super) fn about(bound: f64) -> String {
+pub(super) fn axis_label(bound: f64) -> String {
     match bound {
         ..0.4 => seconds(bound),
         ..1.0 => format!("{bound:.1} s"),
@@ -92,9 +92,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_sizes_and_shares_read_in_their_own_unit() {
+    fn durations_sizes_and_shares_use_a_suitable_unit() {
         assert_eq!([0.0001, 0.008, 1.024].map(seconds), ["100 µs", "8 ms", "1.024 s"]);
-        assert_eq!([0.008, 0.512, 4.096].map(about), ["8 ms", "0.5 s", "4 s"]);
+        assert_eq!([0.008, 0.512, 4.096].map(axis_label), ["8 ms", "0.5 s", "4 s"]);
         let quantile = |gt, le| bucket(Quantile { gt, le });
         assert_eq!(
             [quantile(0.0, Some(0.001)), quantile(0.008, Some(0.016)), quantile(0.512, Some(1.024)), quantile(8.192, None)],

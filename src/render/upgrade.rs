@@ -29,18 +29,18 @@ fn answer(upgrade: &Upgrade, words: &UpgradeWords) -> &'static str {
 
 /// Groups the requirements by state, with a title for each group.
 fn parts<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> Vec<(&'static str, Vec<&'u Requirement>)> {
-    let of = |(state, title): (Readiness, usize)| {
+    let group = |(state, title): (Readiness, usize)| {
         let all: Vec<&Requirement> = upgrade.requirements.iter().filter(|requirement| requirement.state == state).collect();
         (words.titles.get(title).copied().unwrap_or_default(), all)
     };
-    PARTS.into_iter().map(of).filter(|(_, all)| !all.is_empty()).collect()
+    PARTS.into_iter().map(group).filter(|(_, all)| !all.is_empty()).collect()
 }
 
 /// Returns the title and the steps of the upgrade or downgrade. Upgrade steps are shown only once all requirements are met.
 fn steps<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> (&'static str, &'u [String]) {
     let ([.., up], [_, down]) = (words.titles, words.downgrade);
-    let is_told = upgrade.downgrade || upgrade.answer == Readiness::Ready;
-    (if upgrade.downgrade { down } else { up }, if is_told { &upgrade.steps } else { &[] })
+    let shows_steps = upgrade.downgrade || upgrade.answer == Readiness::Ready;
+    (if upgrade.downgrade { down } else { up }, if shows_steps { &upgrade.steps } else { &[] })
 }
 
 /// Writes the result for a terminal: first the answer, then the requirements and steps.

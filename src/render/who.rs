@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    names::named,
+    names::lookup_text,
     units::{bucket, bytes},
     wrap,
 };
@@ -14,10 +14,10 @@ use crate::{
 };
 
 /// Maximum display width of a name. A hostile bundle can supply a name of a megabyte.
-const WIDEST: usize = 80;
+const MAX_NAME_COLUMNS: usize = 80;
 
 /// The number of columns on the first page: name, role, the compared value, version, address and id.
-const FIRST: usize = 6;
+const FIRST_PAGE_COLUMNS: usize = 6;
 
 /// The column indexes of a member's name, state and id.
 const NAME: usize = 0;
@@ -28,10 +28,10 @@ const ID: usize = 5;
 const COMPARED: [(&str, usize); 2] = [("db", 6), ("index", 8)];
 
 /// The order in which columns are dropped if a row does not fit.
-const LEAST: &[usize] = &[8, 7, 6, 3, 5];
+const DROP_ORDER: &[usize] = &[8, 7, 6, 3, 5];
 
 /// The member table. All text is escaped.
-pub(super) struct Who {
+pub(super) struct MemberTable {
     /// The title, with the number of members and of healthy ones.
     pub(super) title: String,
     /// The column headings.
@@ -48,59 +48,59 @@ pub(super) struct Row {
     /// The cells; empty if the value is unknown.
     pub(super) cells: Vec<String>,
     /// Whether the member reported unhealthy or did not answer.
-    pub(super) is_ill: bool,
+    pub(super) is_unhealthy: bool,
     /// Whether another cell repeats the name, because the member is named after its address or id.
     is_named_twice: bool,
 }
 
-impl Who {
+impl MemberTable {
     /// Builds the table with all columns, or with only those of the first page.
-    pub(super) fn of(diagnosis: &Diagnosis, words: &TextWords, is_whole: bool) -> Self {
+    pub(super) fn of(diagnosis: &Diagnosis, words: &TextWords, all_columns: bool) -> Self {
         let is_known = |row: &&MemberRow| row.maybe.is_empty() || row.id.is_some() || !row.endpoints.is_empty();
         let (mut known, maybe): (Vec<&MemberRow>, Vec<&MemberRow>) = diagnosis.members.iter().partition(is_known);
-        if !is_whole {
+        if !all_columns {
             leave_out_ids(diagnosis, &mut known);
         }
-        let has_roles = known.iter().all(|row| !is_ill(row)) && known.iter().any(|row| row.role.is_some());
-        let compared = diagnosis.verdict.compare.map_or("", |by| named(words.compared, by));
+        let has_roles = known.iter().all(|row| !is_unhealthy(row)) && known.iter().any(|row| row.role.is_some());
+        let compared = diagnosis.verdict.compare.map_or("", |by| lookup_text(words.compared, by));
         let [member, version, client, id, db, term, index] = words.columns;
         // Use the heading for client addresses only if no row falls back to a peer address.
         let address = if known.iter().all(|row| !row.endpoints.is_empty()) { client } else { words.address };
         let head = [member, if has_roles { words.role } else { words.state }, compared, version, address, id, db, term, index];
         let rows = known.iter().map(|row| Row::of(diagnosis, words, row)).collect();
         let notes = maybe.iter().map(|row| fill(words.maybe, &Values::from([("key", name(&row.key))]))).collect();
-        let mut who = Self {
+        let mut table = Self {
             title: title(diagnosis, words),
             head: head.map(str::to_owned).to_vec(),
             rows,
             notes,
             columns: (0..head.len()).collect(),
         };
-        let is_told = |at: usize| who.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
+        let has_content = |at: usize| table.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
         let is_twice = |at: usize| diagnosis.verdict.compare.is_some_and(|by| COMPARED.contains(&(by, at)));
-        let is_left_out = |at: &usize| !is_told(*at) || is_twice(*at) || !is_whole && *at >= FIRST;
-        let untold: Vec<usize> = (0..head.len()).filter(is_left_out).collect();
-        untold.into_iter().for_each(|column| who.drop(column));
-        if !is_whole && who.rows.iter().all(|row| row.is_named_twice) {
-            who.drop(NAME);
+        let is_left_out = |at: &usize| !has_content(*at) || is_twice(*at) || !all_columns && *at >= FIRST_PAGE_COLUMNS;
+        let dropped: Vec<usize> = (0..head.len()).filter(is_left_out).collect();
+        dropped.into_iter().for_each(|column| table.drop(column));
+        if !all_columns && table.rows.iter().all(|row| row.is_named_twice) {
+            table.drop(NAME);
         }
         // A table of only names or ids would add nothing.
-        if !is_whole && who.columns.len() < 2 && diagnosis.cluster.as_ref().is_none_or(|row| row.healthy.is_none()) {
-            who.rows.clear();
+        if !all_columns && table.columns.len() < 2 && diagnosis.cluster.as_ref().is_none_or(|row| row.healthy.is_none()) {
+            table.rows.clear();
         }
-        who
+        table
     }
 
     /// Returns the index of the state column, if it is shown.
-    pub(super) fn state(&self) -> Option<usize> {
+    pub(super) fn state_column(&self) -> Option<usize> {
         self.columns.iter().position(|column| *column == STATE)
     }
 
     /// Drops optional columns until the table fits in `width`.
-    pub(super) fn within(mut self, room: usize) -> Self {
+    pub(super) fn fit_to(mut self, width: usize) -> Self {
         let is_named = self.columns.contains(&NAME);
-        for column in LEAST.iter().filter(|column| is_named || **column != ID) {
-            if self.width() > room {
+        for column in DROP_ORDER.iter().filter(|column| is_named || **column != ID) {
+            if self.width() > width {
                 self.drop(*column);
             }
         }
@@ -122,52 +122,53 @@ impl Who {
 
 /// Removes rows that have only an id if there are enough other rows for all voters, since logs also mention ids of non-members. Keeps rows that a finding names.
 fn leave_out_ids(diagnosis: &Diagnosis, rows: &mut Vec<&MemberRow>) {
-    let says_more = |row: &MemberRow| {
+    let has_details = |row: &MemberRow| {
         let is_somewhere = !row.endpoints.is_empty() || !row.addresses.is_empty();
         is_somewhere || row.health.is_some() || row.role.is_some() || row.version.is_some()
     };
-    let told: Vec<&Untrusted> = rows.iter().filter(|row| says_more(row)).map(|row| &row.key).collect();
-    let is_named = |row: &MemberRow| !told.contains(&&row.key) && diagnosis.findings.iter().any(|f| f.members.contains(&row.key));
-    if diagnosis.cluster.as_ref().is_some_and(|cluster| told.len() as u64 >= cluster.voters) {
-        rows.retain(|row| says_more(row) || is_named(row));
+    let detailed: Vec<&Untrusted> = rows.iter().filter(|row| has_details(row)).map(|row| &row.key).collect();
+    let is_named =
+        |row: &MemberRow| !detailed.contains(&&row.key) && diagnosis.findings.iter().any(|f| f.members.contains(&row.key));
+    if diagnosis.cluster.as_ref().is_some_and(|cluster| detailed.len() as u64 >= cluster.voters) {
+        rows.retain(|row| has_details(row) || is_named(row));
     }
 }
 
 impl Row {
     fn of(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Self {
         let cells = cells(diagnosis, words, row);
-        let is_its = |cell: &String| {
+        let repeats_name = |cell: &String| {
             let behind = cell.strip_prefix(cells.first()?.as_str())?;
             Some(behind.is_empty() || behind.starts_with(':'))
         };
-        let is_named_twice = cells.iter().skip(STATE + 1).any(|cell| is_its(cell) == Some(true));
-        Self { cells, is_ill: is_ill(row), is_named_twice }
+        let is_named_twice = cells.iter().skip(STATE + 1).any(|cell| repeats_name(cell) == Some(true));
+        Self { cells, is_unhealthy: is_unhealthy(row), is_named_twice }
     }
 }
 
 fn name(name: &Untrusted) -> String {
-    wrap::cut(&name.escaped().to_string(), WIDEST)
+    wrap::cut(&name.escaped().to_string(), MAX_NAME_COLUMNS)
 }
 
-fn is_ill(row: &MemberRow) -> bool {
+fn is_unhealthy(row: &MemberRow) -> bool {
     row.state.is_some() || row.health.is_some_and(|health| health != "healthy")
 }
 
 /// Diagnoses that mean that their members are down.
-const GONE: &[Code] = &[Code::MEMBER_DOWN, Code::QUORUM_LOST];
+const DOWN_CODES: &[Code] = &[Code::MEMBER_DOWN, Code::QUORUM_LOST];
 
 fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let Some((row, healthy)) = diagnosis.cluster.as_ref().and_then(|row| Some((row, row.healthy?))) else {
         return words.members.to_owned();
     };
     let is_named = |row: &&MemberRow| {
-        let tells = |finding: &&Finding| finding.state == State::Active && GONE.contains(&finding.code);
+        let tells = |finding: &&Finding| finding.state == State::Active && DOWN_CODES.contains(&finding.code);
         diagnosis.findings.iter().filter(tells).any(|finding| finding.members.contains(&row.key))
     };
     let is_voter = |row: &&MemberRow| row.role.is_none_or(|role| role != "learner");
-    let ill = diagnosis.members.iter().filter(is_voter).filter(|row| is_ill(row) || is_named(row)).count() as u64;
+    let unhealthy = diagnosis.members.iter().filter(is_voter).filter(|row| is_unhealthy(row) || is_named(row)).count() as u64;
     // Members that were not asked count as unknown, not as unhealthy.
-    let unknown = row.voters.saturating_sub(healthy).saturating_sub(ill);
+    let unknown = row.voters.saturating_sub(healthy).saturating_sub(unhealthy);
     let count = |n: u64| n.to_string();
     let values =
         [("voters", count(row.voters)), ("quorum", count(row.quorum)), ("healthy", count(healthy)), ("n", count(unknown))];
@@ -182,8 +183,8 @@ fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
 fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<String> {
     let address = |url: &Untrusted| name(url).split("://").last().unwrap_or_default().to_owned();
     // Show a peer address without its port, which clients cannot use.
-    let of_host = |url: &Untrusted| address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned());
-    let address = row.endpoints.first().map(address).or_else(|| row.addresses.first().map(of_host));
+    let host_only = |url: &Untrusted| address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned());
+    let address = row.endpoints.first().map(address).or_else(|| row.addresses.first().map(host_only));
     let cells = [
         Some(name(&row.key)),
         Some(state(words, row)),
@@ -201,10 +202,10 @@ fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<Strin
 /// Returns the text of the state column. A healthy member shows its role.
 fn state(words: &TextWords, row: &MemberRow) -> String {
     // Omit the role of an unhealthy follower, which adds nothing.
-    let role = row.role.filter(|role| !is_ill(row) || *role != "follower").map(|role| named(words.roles, role));
-    let health = row.state.map(|state| named(words.conditions, state));
-    let health = health.or_else(|| row.health.map(|health| named(words.healths, health)));
-    match (health.filter(|_| is_ill(row)), role) {
+    let role = row.role.filter(|role| !is_unhealthy(row) || *role != "follower").map(|role| lookup_text(words.roles, role));
+    let health = row.state.map(|state| lookup_text(words.conditions, state));
+    let health = health.or_else(|| row.health.map(|health| lookup_text(words.healths, health)));
+    match (health.filter(|_| is_unhealthy(row)), role) {
         (Some(health), Some(role)) => {
             fill(words.health_and_role, &Values::from([("health", health.to_owned()), ("role", role.to_owned())]))
         }
@@ -221,12 +222,12 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
             Some(row.db_quota_bytes.map_or_else(|| size.clone(), of_quota))
         }
         "index" => row.index.map(|index| index.to_string()),
-        metric => tail(diagnosis, &row.key, metric).map(bucket),
+        metric => member_p99(diagnosis, &row.key, metric).map(bucket),
     }
 }
 
 /// Returns the 99th percentile of a member's histogram. Prefers the window between two samples if it has enough operations.
-pub(super) fn tail(diagnosis: &Diagnosis, member: &Untrusted, metric: &str) -> Option<Quantile> {
-    let of = diagnosis.measurements.iter().filter(|m| m.name == metric && m.member.as_ref() == Some(member));
-    of.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != "between samples")?.p99
+pub(super) fn member_p99(diagnosis: &Diagnosis, member: &Untrusted, metric: &str) -> Option<Quantile> {
+    let histograms = diagnosis.measurements.iter().filter(|m| m.name == metric && m.member.as_ref() == Some(member));
+    histograms.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != "between samples")?.p99
 }

@@ -7,7 +7,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use crate::text::escape;
 
 /// Minimum width of the text, however narrow the terminal or wide the prefix.
-const LEAST: usize = 20;
+const MIN_COLUMNS: usize = 20;
 
 /// Chinese and Japanese closing punctuation, which must not begin a line.
 const CLOSING: &str = "，。、；：！？）」』》〉】〕…";
@@ -20,7 +20,7 @@ const OPENING: &str = "（「『《〈【〔";
 /// # Errors
 /// When the output cannot be written.
 pub fn item(out: &mut dyn Write, width: usize, mark: &str, words: &str) -> io::Result<()> {
-    let room = width.saturating_sub(mark.width()).max(LEAST);
+    let room = width.saturating_sub(mark.width()).max(MIN_COLUMNS);
     let words = escape(words).to_string();
     let indent = " ".repeat(mark.width());
     for (n, line) in lines(&words, room).iter().enumerate() {
@@ -30,13 +30,13 @@ pub fn item(out: &mut dyn Write, width: usize, mark: &str, words: &str) -> io::R
 }
 
 /// Wraps text at spaces and between wide characters. A word longer than a line gets its own line.
-pub fn lines(words: &str, room: usize) -> Vec<String> {
+pub fn lines(words: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in words.split_whitespace() {
         for (n, piece) in pieces(word).into_iter().enumerate() {
             let blank = usize::from(n == 0);
             match lines.last_mut() {
-                Some(line) if line.width() + blank + piece.width() <= room => {
+                Some(line) if line.width() + blank + piece.width() <= width => {
                     line.push_str(if n == 0 { " " } else { "" });
                     line.push_str(piece);
                 }
@@ -44,12 +44,12 @@ pub fn lines(words: &str, room: usize) -> Vec<String> {
             }
         }
     }
-    keep_company(&mut lines);
+    avoid_orphan_character(&mut lines);
     lines
 }
 
 /// Moves one character down if the last line would hold a single Chinese character, since most Chinese words have two.
-fn keep_company(lines: &mut [String]) {
+fn avoid_orphan_character(lines: &mut [String]) {
     let [.., before, last] = lines else { return };
     let is_letter = |c: &char| is_wide(*c) && !CLOSING.contains(*c) && !OPENING.contains(*c);
     let is_alone = last.chars().next().is_some_and(|c| is_letter(&c)) && last.chars().skip(1).all(|c| CLOSING.contains(c));
@@ -81,22 +81,22 @@ fn is_wide(c: char) -> bool {
 }
 
 /// Wraps a quoted line, keeping all of its text and its inner spacing. Breaks at a separator near the right edge, or else anywhere.
-pub(super) fn quoted(words: &str, room: usize) -> Vec<String> {
-    let room = room.max(2);
+pub(super) fn quoted(words: &str, width: usize) -> Vec<String> {
+    let width = width.max(2);
     let (mut lines, mut rest) = (Vec::new(), words);
     loop {
         let (mut taken, mut edge, mut good) = (0, 0, 0);
         // Measure only as much as fits, so that a line of a megabyte is scanned once.
         for (at, c) in rest.char_indices() {
             taken += c.width().unwrap_or(0);
-            if taken > room {
+            if taken > width {
                 break;
             }
             edge = at + c.len_utf8();
             // A break in the first half would leave too much of the line empty.
-            good = if matches!(c, ' ' | ',' | ';' | '&' | '|') && taken * 2 > room { edge } else { good };
+            good = if matches!(c, ' ' | ',' | ';' | '&' | '|') && taken * 2 > width { edge } else { good };
         }
-        if taken <= room {
+        if taken <= width {
             break;
         }
         let (line, behind) = rest.split_at_checked(if good > 0 { good } else { edge }).unwrap_or((rest, ""));
@@ -110,14 +110,14 @@ pub(super) fn quoted(words: &str, room: usize) -> Vec<String> {
 }
 
 /// Truncates text to `width` columns, marking the cut with an ellipsis.
-pub fn cut(words: &str, room: usize) -> String {
-    if words.width() <= room {
+pub fn cut(words: &str, width: usize) -> String {
+    if words.width() <= width {
         return words.to_owned();
     }
     let (mut out, mut taken) = (String::new(), 1);
     for c in words.chars() {
         taken += c.width().unwrap_or(0);
-        if taken > room {
+        if taken > width {
             break;
         }
         out.push(c);
@@ -127,7 +127,7 @@ pub fn cut(words: &str, room: usize) -> String {
 }
 
 /// Minimum columns left for the beginning of a line when its reason is kept.
-const BEGINNING: usize = 12;
+const MIN_PREFIX_COLUMNS: usize = 12;
 
 /// Returns the final reason of an error chain of the form `context: context: reason`.
 pub(super) fn reason(words: &str) -> Option<&str> {
@@ -137,18 +137,18 @@ pub(super) fn reason(words: &str) -> Option<&str> {
 }
 
 /// Truncates text to `width` columns. If it contains a reason, keeps the reason and cuts the text before it.
-pub(super) fn cut_within(words: &str, room: usize) -> String {
-    match reason(words).filter(|reason| reason.width() + BEGINNING < room) {
-        Some(reason) if words.width() > room => format!("{} {reason}", cut_at_word(words, room - reason.width() - 1)),
-        _ => cut(words, room),
+pub(super) fn cut_keeping_reason(words: &str, width: usize) -> String {
+    match reason(words).filter(|reason| reason.width() + MIN_PREFIX_COLUMNS < width) {
+        Some(reason) if words.width() > width => format!("{} {reason}", cut_at_word(words, width - reason.width() - 1)),
+        _ => cut(words, width),
     }
 }
 
 /// Truncates text to `width` columns at a word boundary, unless that would waste half of the width.
-pub(super) fn cut_at_word(words: &str, room: usize) -> String {
-    let cut = cut(words, room);
+pub(super) fn cut_at_word(words: &str, width: usize) -> String {
+    let cut = cut(words, width);
     let whole = cut.strip_suffix('…').filter(|_| cut != words).and_then(|cut| Some(cut.rsplit_once(' ')?.0));
-    match whole.filter(|whole| whole.width() * 2 > room) {
+    match whole.filter(|whole| whole.width() * 2 > width) {
         Some(whole) => format!("{}…", whole.trim_end_matches([',', ':', ' '])),
         None => cut,
     }
@@ -168,9 +168,9 @@ mod tests {
     #[test]
     fn a_cut_line_keeps_its_reason() {
         let refused = "failed to dial 8e940cdc23cc3c0f on stream MsgApp (x509: certificate has expired or is not yet valid: current time 2026)";
-        assert_eq!(cut_within(refused, 64), "failed to dial… certificate has expired or is not yet valid");
-        assert_eq!(cut_within("no reason stands in these words", 12), "no reason s…");
-        assert_eq!(cut_within("short: it fits", 20), "short: it fits");
+        assert_eq!(cut_keeping_reason(refused, 64), "failed to dial… certificate has expired or is not yet valid");
+        assert_eq!(cut_keeping_reason("no reason stands in these words", 12), "no reason s…");
+        assert_eq!(cut_keeping_reason("short: it fits", 20), "short: it fits");
     }
 
     #[test]
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn further_lines_stand_below_the_first_word() {
+    fn further_lines_are_indented_to_the_first_word() {
         let mut out = Vec::new();
         item(&mut out, 24, "  - ", "one two three four five\u{1b}[2J").unwrap();
         let text = String::from_utf8(out).unwrap();

@@ -47,8 +47,8 @@ fn values_behind(mut words: &'static str, mut line: &str) -> Option<Values> {
         // A value at the end of the text may be truncated. A truncated time fails to parse, and a number is accepted as is.
         let is_number = value.bytes().all(|byte| byte.is_ascii_digit());
         let is_cut = end == line.len() && time.is_none() && !is_number;
-        let is_anybodys = name == "members" && is_local(value) || name == "port" && !PORTS.contains(&value);
-        if value.is_empty() || is_cut || is_anybodys {
+        let is_unspecific = name == "members" && is_local(value) || name == "port" && !PORTS.contains(&value);
+        if value.is_empty() || is_cut || is_unspecific {
             return None;
         }
         // Convert times to UTC so that they can be compared.

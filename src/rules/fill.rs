@@ -14,15 +14,15 @@ use super::{
 use crate::{
     catalog::msg,
     diagnosis::{Moment, Risk, Step},
-    facts::{Facts, MemberAt, Shown, address_of, host_of},
-    parse::tool_output::Run,
-    platform::{Kind, PLAIN, Platform, Situation, flags_in, word},
+    facts::{Facts, HostToolOutput, MemberIndex, address_of, host_of},
+    parse::tool_output::RunState,
+    platform::{Kind, PLAIN, Platform, Situation, flags_in, shell_quote},
     text::{Untrusted, escape, is_masked},
-    words::{EN, Words, append, fill, fill_by, sentence_by},
+    words::{EN, Words, append, fill, fill_command_with, fill_sentence_with},
 };
 
 /// Maximum nesting depth of commands; a longer chain is a cycle.
-const DEEPEST: u8 = 6;
+const MAX_NESTING_DEPTH: u8 = 6;
 
 /// Commands that leave etcd running.
 const STARTS: [&str; 4] = ["{start}", "{restart}", "{apply-settings}", "{apply-unit}"];
@@ -35,12 +35,12 @@ const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
 
 /// The context for filling in a page's placeholders.
 #[derive(Clone, Copy)]
-pub(super) struct Filling<'f> {
+pub(super) struct StepContext<'f> {
     pub(super) facts: &'f Facts,
     /// The language.
     pub(super) words: &'f Words,
     /// The members to act on.
-    pub(super) members: &'f [MemberAt],
+    pub(super) members: &'f [MemberIndex],
     /// The values that the rule supplies.
     pub(super) values: &'f Values,
     /// The page sentence in use.
@@ -51,12 +51,12 @@ pub(super) struct Filling<'f> {
     /// Whether clients cannot write, so that the API server of Kubernetes does not answer.
     pub(super) is_outage: bool,
     /// The members that the cluster has after a step that restores or adds one. It is empty if they are not all known.
-    pub(super) cluster: &'f [MemberAt],
+    pub(super) cluster: &'f [MemberIndex],
     /// Whether an earlier step has stopped etcd, and none has started it since.
     pub(super) is_stopped: bool,
 }
 
-impl<'f> Filling<'f> {
+impl<'f> StepContext<'f> {
     /// Creates a context that refers to no particular member.
     pub(super) fn of_cluster(facts: &'f Facts, values: &'f Values, is_outage: bool, words: &'f Words) -> Self {
         Self {
@@ -74,7 +74,7 @@ impl<'f> Filling<'f> {
     }
 }
 
-impl Filling<'_> {
+impl StepContext<'_> {
     /// The steps that apply, ready to paste.
     pub(super) fn steps(&self, planned: &[Planned]) -> Vec<Step> {
         self.steps_if(planned, &|name| self.holds(name))
@@ -126,7 +126,7 @@ impl Filling<'_> {
         let text = step.command.as_deref().unwrap_or_default();
         self.is_stopped |= STOPS.iter().any(|stop| text.contains(stop));
         let mut filled = Step {
-            step: self.with_form(self.sentence(&step.step), step.command.as_deref()),
+            step: self.with_platform_notes(self.sentence(&step.step), step.command.as_deref()),
             command: self.command(text),
             risk: step.risk,
             is_setup: false,
@@ -141,7 +141,7 @@ impl Filling<'_> {
     }
 
     /// Appends platform notes to a step, such as how to write the flags or that the platform restarts etcd itself.
-    fn with_form(&self, mut sentence: String, command: Option<&str>) -> String {
+    fn with_platform_notes(&self, mut sentence: String, command: Option<&str>) -> String {
         if command.is_some_and(|command| command.contains("{start}")) && self.is_started_again() {
             append(&mut sentence, &format!(" {}", self.words.started_again));
         } else if command.is_some_and(|command| command.contains("{start}")) && self.starts_itself() {
@@ -155,7 +155,7 @@ impl Filling<'_> {
         if is_setting && self.has_command("reset-settings") {
             append(&mut sentence, &format!(" {}", self.words.settings_of_operator));
         }
-        let written = Some(flags_in(&sentence)).filter(|_| is_setting).and_then(|flags| self.platform().written(&flags));
+        let written = Some(flags_in(&sentence)).filter(|_| is_setting).and_then(|flags| self.platform().format_flags(&flags));
         if let Some(setting) = written {
             let values = Values::from([("setting", setting)]);
             append(&mut sentence, &format!(" {}", fill(self.words.written_as, &values)));
@@ -164,13 +164,13 @@ impl Filling<'_> {
     }
 
     /// One of the page's sentences with its values.
-    pub(super) fn says(&self, page: &Page, variant: &str) -> String {
+    pub(super) fn page_sentence(&self, page: &Page, variant: &str) -> String {
         self.sentence(page.says.get(variant).map_or("", String::as_str))
     }
 
     /// A sentence with its values.
     pub(super) fn sentence(&self, text: &str) -> String {
-        sentence_by(text, &|name| self.in_words(name), &|_| String::new())
+        fill_sentence_with(text, &|name| self.in_words(name), &|_| String::new())
     }
 
     /// Fills in a command, with `<NAME>` for unknown values. Returns `None` if the platform has no such command.
@@ -187,7 +187,7 @@ impl Filling<'_> {
             };
             !self.needs_missing(part, 0) && !name.is_some_and(|name| is_missing(name) || is_needless(name))
         };
-        let fill = |text: &str| fill_by(text, &|name| self.in_shell(name, 0), &hole);
+        let fill = |text: &str| fill_command_with(text, &|name| self.in_shell(name, 0), &placeholder);
         // Without a shell only the platform's own program helps.
         let programs = ["talosctl ", "kubectl ", "etcd-triage "];
         let can_run = |part: &&str| self.platform().has_shell() || programs.iter().any(|program| fill(part).starts_with(program));
@@ -207,13 +207,13 @@ impl Filling<'_> {
 
     /// Whether the kubelet already keeps restarting etcd's pod, so that no manual start is needed.
     fn is_started_again(&self) -> bool {
-        let is_here = |shown: &Shown| {
+        let is_here = |shown: &HostToolOutput| {
             let host = self.members.first().and_then(|at| self.facts.member(*at)?.host.as_ref());
             host.is_none() || shown.host.as_ref().is_none_or(|of| Some(of) == host)
         };
         !self.is_stopped
             && matches!(self.platform().kind, Kind::StaticPod(_))
-            && self.facts.containers().any(|(shown, container)| container.run == Run::Down && is_here(shown))
+            && self.facts.containers().any(|(shown, container)| container.run == RunState::Down && is_here(shown))
     }
 
     /// Whether etcd is down on all members to act on, so that nothing needs stopping before a start.
@@ -250,7 +250,7 @@ impl Filling<'_> {
     /// Whether a command needs one that the platform lacks.
     fn needs_missing(&self, command: &str, depth: u8) -> bool {
         let mut names = command.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));
-        depth < DEEPEST && names.any(|name| self.is_missing(name, depth + 1))
+        depth < MAX_NESTING_DEPTH && names.any(|name| self.is_missing(name, depth + 1))
     }
 
     /// The commands of a name, without those that read a journal where hosts are known to keep none.
@@ -258,7 +258,10 @@ impl Filling<'_> {
         let situation = Situation { is_offline: self.is_outage, is_api_2: self.facts.is_api_2(), is_stopped: self.is_stopped };
         let mut commands = self.platform().commands_by(name, situation);
         // An etcdctl on the host saves a snapshot there, not into the folder of a container.
-        if name == "backup" && self.facts.asked.is_answered() && commands.iter().all(|command| command.starts_with("etcdctl ")) {
+        if name == "backup"
+            && self.facts.connection.is_answered()
+            && commands.iter().all(|command| command.starts_with("etcdctl "))
+        {
             commands = PLAIN.commands_by(name, situation);
         }
         let collections = &self.facts.collections;
@@ -271,7 +274,7 @@ impl Filling<'_> {
 
     /// Returns a placeholder's value for use in prose.
     pub(super) fn in_words(&self, name: &str) -> Option<String> {
-        let names = |members: &[MemberAt]| {
+        let names = |members: &[MemberIndex]| {
             let hosts: Vec<Untrusted> = members.iter().map(|at| self.host(*at)).collect();
             (!hosts.is_empty()).then(|| self.words.value(&list(&hosts)))
         };
@@ -310,29 +313,29 @@ impl Filling<'_> {
 
     /// Like `in_shell`, but assumes the platform's default data root.
     fn in_usual_shell(&self, name: &str, depth: u8) -> Option<String> {
-        let word = |text: &str| word(text).filter(|_| !is_masked(text));
-        if let Some(own) = self.platform().kind.word(name) {
+        let word = |text: &str| shell_quote(text).filter(|_| !is_masked(text));
+        if let Some(own) = self.platform().kind.placeholder_value(name) {
             return Some(own.to_owned());
         }
-        if let Some(known) = self.ready(name).or_else(|| word(self.evidence(name)?.raw())) {
+        if let Some(known) = self.unquoted_value(name).or_else(|| word(self.evidence(name)?.raw())) {
             return Some(known);
         }
         if self.is_missing(name, 0) {
             return None;
         }
         let commands = self.commands(name);
-        if let Some(last) = commands.last().filter(|last| !last.is_empty() && depth < DEEPEST) {
+        if let Some(last) = commands.last().filter(|last| !last.is_empty() && depth < MAX_NESTING_DEPTH) {
             let whole = |command: &&'static str| {
                 let is_whole = std::cell::Cell::new(true);
-                let filled = fill_by(command, &|name| self.in_shell(name, depth + 1), &|name| {
+                let filled = fill_command_with(command, &|name| self.in_shell(name, depth + 1), &|name| {
                     is_whole.set(false);
-                    hole(name)
+                    placeholder(name)
                 });
                 // Every alternative needs the namespace, so its placeholder rules out none.
-                (is_whole.get() && !filled.replace(&hole("namespace"), "").contains('<')).then_some(filled)
+                (is_whole.get() && !filled.replace(&placeholder("namespace"), "").contains('<')).then_some(filled)
             };
             let filled = commands.iter().find_map(whole);
-            let filled = filled.unwrap_or_else(|| fill_by(last, &|name| self.in_shell(name, depth + 1), &hole));
+            let filled = filled.unwrap_or_else(|| fill_command_with(last, &|name| self.in_shell(name, depth + 1), &placeholder));
             // With certificates etcdctl speaks TLS, whatever the other side does.
             let plain = filled.split_once(" --cacert=").filter(|_| name == "etcdctl" && self.facts.lists_plain_http());
             return Some(plain.map_or_else(|| filled.clone(), |(plain, _)| plain.to_owned()));
@@ -341,11 +344,11 @@ impl Filling<'_> {
     }
 
     /// Values that are put together from plain parts, and need no quotation marks.
-    fn ready(&self, name: &str) -> Option<String> {
+    fn unquoted_value(&self, name: &str) -> Option<String> {
         let around = |at: Timestamp, n: i64| at.checked_add(SignedDuration::from_mins(n)).ok();
         let end = self.last.and_then(|last| last.at);
         // The cause precedes the start of a fault. For a very long fault, the last part of the log is enough.
-        let is_near = |first: &Timestamp| end.is_some_and(|end| end.duration_since(*first) < LONGEST_READ);
+        let is_near = |first: &Timestamp| end.is_some_and(|end| end.duration_since(*first) < MAX_LOG_WINDOW);
         let begin = self.first.and_then(|first| first.at).filter(is_near).or(end);
         let local = |at: Timestamp| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
         let utc = |at: Timestamp| at.strftime("%Y-%m-%dT%H:%M:%SZ").to_string();
@@ -358,7 +361,7 @@ impl Filling<'_> {
             "minutes" => ten_minutes(self.last.filter(|last| last.at.is_none())?.as_read.raw()),
             "endpoints" => self.all_endpoints(&[]).map(|all| all.join(",")),
             "other-endpoints" => self.others().map(|all| all.join(",")),
-            "healthy-endpoints" => self.values.get(name).cloned().or_else(|| self.asked().map(|all| all.join(","))),
+            "healthy-endpoints" => self.values.get(name).cloned().or_else(|| self.endpoints_to_query().map(|all| all.join(","))),
             "each" => self.all_endpoints(&[]).map(|all| all.join(" ")),
             "ips" => {
                 self.all_endpoints(&[]).map(|all| all.iter().map(|url| host_of(address_of(url))).collect::<Vec<_>>().join(","))
@@ -368,18 +371,20 @@ impl Filling<'_> {
             "peer-port" => Some(self.values.get(name).cloned().unwrap_or_else(|| "2380".to_owned())),
             "data-dir" => self.mounted(),
             // A file system named by the rule is backed by a `df` row. In a chroot, the flag's path is on a different one.
-            "mount" if self.values.contains_key(name) => word(self.values.get(name)?),
+            "mount" if self.values.contains_key(name) => shell_quote(self.values.get(name)?),
             "mount" if self.file_system().is_none() => {
-                let path = self.mounted().or_else(|| word(self.evidence("data-dir")?.raw()))?;
+                let path = self.mounted().or_else(|| shell_quote(self.evidence("data-dir")?.raw()))?;
                 Some(format!("$(df --output=target {path} | tail -n1)"))
             }
             "new-leader-id" => Some(format!("{:x}", self.facts.member(self.new_leader()?)?.id?)),
             "id" => Some(format!("{:x}", self.facts.id_among_others(self.subject()?)?)),
             "refused-cert" if self.values.contains_key("client") => {
                 let of_api_server = self.in_shell("api-server-cert", 0).filter(|_| self.values.contains_key("api-server"));
-                Some(of_api_server.unwrap_or_else(|| hole("client-cert")))
+                Some(of_api_server.unwrap_or_else(|| placeholder("client-cert")))
             }
-            "refusing-ca" if self.values.contains_key("client") => Some(self.in_shell("ca", 0).unwrap_or_else(|| hole("ca"))),
+            "refusing-ca" if self.values.contains_key("client") => {
+                Some(self.in_shell("ca", 0).unwrap_or_else(|| placeholder("ca")))
+            }
             _ => self.repair_value(name),
         }
     }
@@ -395,7 +400,7 @@ impl Filling<'_> {
 }
 
 /// The longest fault whose log is read from its beginning.
-const LONGEST_READ: SignedDuration = SignedDuration::from_hours(6);
+const MAX_LOG_WINDOW: SignedDuration = SignedDuration::from_hours(6);
 
 /// Months as journalctl prints them in English.
 const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -420,9 +425,9 @@ fn ten_minutes(as_read: &str) -> Option<String> {
 }
 
 /// Returns the platform's command for a question, with the host to run it on.
-pub(super) fn question(facts: &Facts, at: Option<MemberAt>, command: &str, words: &Words) -> String {
+pub(super) fn question(facts: &Facts, at: Option<MemberIndex>, command: &str, words: &Words) -> String {
     let (members, values) = (Vec::from_iter(at), Values::new());
-    let filling = Filling { members: &members, ..Filling::of_cluster(facts, &values, false, words) };
+    let filling = StepContext { members: &members, ..StepContext::of_cluster(facts, &values, false, words) };
     let host = at.map(|at| format!(" # on {}", facts.key(at).escaped())).unwrap_or_default();
     // Fall back to the health check if the platform has no shell.
     let command = filling.command(command).or_else(|| filling.command("{endpoint-health}")).unwrap_or_default();
@@ -432,17 +437,17 @@ pub(super) fn question(facts: &Facts, at: Option<MemberAt>, command: &str, words
 /// Returns the platform's command for running etcdctl on a host that does not have it installed.
 pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     let values = Values::new();
-    let of_cluster = Filling::of_cluster(facts, &values, is_outage, &EN);
+    let of_cluster = StepContext::of_cluster(facts, &values, is_outage, &EN);
     // etcdctl runs in the container of a healthy member.
-    let well: Vec<MemberAt> = of_cluster.healthy().take(1).collect();
-    let command = Filling { members: &well, ..of_cluster }.in_shell("etcdctl", 0);
+    let healthy_members: Vec<MemberIndex> = of_cluster.healthy().take(1).collect();
+    let command = StepContext { members: &healthy_members, ..of_cluster }.in_shell("etcdctl", 0);
     // <POD> in other steps is the faulty pod, whose volume they may delete.
-    command.filter(|command| !command.is_empty()).map(|command| command.replace(&hole("pod"), &hole("healthy-pod")))
+    command.filter(|command| !command.is_empty()).map(|command| command.replace(&placeholder("pod"), &placeholder("healthy-pod")))
 }
 
 /// Returns the endpoints to query: a healthy one, or else all that are not known to be down.
-pub fn answering(facts: &Facts) -> Option<Vec<String>> {
-    Filling::of_cluster(facts, &Values::new(), false, &EN).asked()
+pub fn endpoints_to_query(facts: &Facts) -> Option<Vec<String>> {
+    StepContext::of_cluster(facts, &Values::new(), false, &EN).endpoints_to_query()
 }
 
 /// A path that the platform always has: `ca`, `cert`, `key`.
@@ -451,7 +456,7 @@ pub fn usual_path(facts: &Facts, name: &str) -> Option<String> {
 }
 
 /// Returns the command that shows the value for a placeholder such as `<DATA_DIR>`.
-pub fn shows(facts: &Facts, name: &str) -> Option<String> {
+pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
         "DATA_DIR" | "INITIAL_CLUSTER" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => "{settings}",
         "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL" | "TLS_URL" | "CLIENT_ADDRESS" => "{member-list}",
@@ -464,11 +469,11 @@ pub fn shows(facts: &Facts, name: &str) -> Option<String> {
         "CONTAINER" => "{docker} ps -a",
         _ => return None,
     };
-    Filling::of_cluster(facts, &Values::new(), false, &EN).command(command)
+    StepContext::of_cluster(facts, &Values::new(), false, &EN).command(command)
 }
 
 /// Returns the placeholder for an unknown value, such as `<DATA_DIR>`.
-pub(super) fn hole(name: &str) -> String {
+pub(super) fn placeholder(name: &str) -> String {
     format!("<{}>", escape(name).to_string().to_uppercase().replace('-', "_"))
 }
 
@@ -511,14 +516,14 @@ mod tests {
         facts.members[0].host = Some("db-1".into());
         let commands = |facts: &Facts| {
             let values = Values::new();
-            let filling = Filling { members: &[2], ..Filling::of_cluster(facts, &values, false, &EN) };
+            let filling = StepContext { members: &[2], ..StepContext::of_cluster(facts, &values, false, &EN) };
             ["{last-logs}", "{kernel-logs}"].map(|command| filling.command(command).unwrap())
         };
         let journal = ["journalctl -u etcd --no-pager -n 200", "journalctl _TRANSPORT=kernel --no-pager"];
         assert_eq!(commands(&facts), journal);
         let source = Source::new("nodes/db-1/logs/etcd-file.log");
         let mut log = Log::default();
-        log.last = Some(Mark::of(source.line(1, "ready to serve client requests"), None));
+        log.last = Some(Mark::new(source.line(1, "ready to serve client requests"), None));
         facts.logs =
             vec![MemberLog { member: Some(0), writer: Writer::default(), log, until: None, is_prose: false, copy_of: None }];
         let mut with = |log: &str, has_no_journal| {
@@ -536,7 +541,7 @@ mod tests {
     #[test]
     fn the_others_are_asked_and_not_the_member_that_stopped() {
         let (facts, values) = (stopped(), Values::new());
-        let filling = Filling { members: &[2], ..Filling::of_cluster(&facts, &values, false, &EN) };
+        let filling = StepContext { members: &[2], ..StepContext::of_cluster(&facts, &values, false, &EN) };
         let others = "etcdctl --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379";
         assert_eq!(filling.command("{others-health}"), Some(format!("{others} endpoint health")));
         let again = format!("{others} member remove 3 && {others} member add db-3 --peer-urls=https://10.0.0.3:2380");

@@ -7,44 +7,44 @@ use std::collections::BTreeMap;
 use super::{
     Rule, Trait,
     exact_sentence::{Exact, exact},
-    fill::Filling,
+    fill::StepContext,
     page::Values,
     queries::{
         clients,
-        majority::{impact_without, is_beyond_copies},
+        majority::{has_no_copy_source, impact_without},
     },
 };
 use crate::{
     bundle::Quote,
     diagnosis::{Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome, Severity, State},
-    facts::{Cure, Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog, Recovery},
     parse::logbook::Mark,
     text::Untrusted,
-    words::{ITEM, Words},
+    words::{ITEM_SEPARATOR, Words},
 };
 
 /// The result of a rule, before it is put into words.
-pub(super) enum Ruling {
+pub(super) enum RuleResult {
     Pass,
-    Fail(Vec<Draft>),
+    Fail(Vec<FindingBuilder>),
     /// The deciding evidence is missing. Holds an open question if a symptom points to this diagnosis.
-    Unknown(Option<Open>),
+    Unknown(Option<OpenQuestion>),
     NotApplicable,
 }
 
 /// A question that the evidence leaves open.
-pub(super) struct Open {
+pub(super) struct OpenQuestion {
     /// The page sentence that states the question.
     pub(super) variant: &'static str,
     pub(super) values: Values,
     pub(super) missing: Vec<&'static str>,
     /// The members to query.
-    members: Vec<MemberAt>,
+    members: Vec<MemberIndex>,
     /// The line that raised the question, if any.
     shown: Option<Quote>,
 }
 
-impl Open {
+impl OpenQuestion {
     pub(super) fn new(variant: &'static str, values: Values, missing: Vec<&'static str>) -> Self {
         Self { variant, values, missing, members: Vec::new(), shown: None }
     }
@@ -56,7 +56,7 @@ impl Open {
     }
 
     /// Sets the members that the question concerns.
-    pub(super) fn at(mut self, facts: &Facts, members: impl IntoIterator<Item = MemberAt>) -> Self {
+    pub(super) fn for_members(mut self, facts: &Facts, members: impl IntoIterator<Item = MemberIndex>) -> Self {
         self.members = members.into_iter().collect();
         let keys: Vec<Untrusted> = self.members.iter().map(|at| facts.key(*at)).collect();
         self.values.extend((!keys.is_empty()).then(|| ("members", list(&keys))));
@@ -64,9 +64,9 @@ impl Open {
     }
 
     /// Sets the member that the question concerns, or the host name if the member is unknown.
-    pub(super) fn on(mut self, facts: &Facts, member: Option<MemberAt>, host: Option<&Untrusted>) -> Self {
+    pub(super) fn for_host(mut self, facts: &Facts, member: Option<MemberIndex>, host: Option<&Untrusted>) -> Self {
         self.values.extend(host.map(|host| ("members", host.escaped().to_string())));
-        self.at(facts, member)
+        self.for_members(facts, member)
     }
 }
 
@@ -101,9 +101,9 @@ impl Harm {
 }
 
 /// Collects a finding before it is put into words. By default it is active, has medium confidence and the rule's severity.
-pub(super) struct Draft {
+pub(super) struct FindingBuilder {
     variant: &'static str,
-    most: Severity,
+    max_severity: Severity,
     is_over: bool,
     is_guess: bool,
     is_agreed: bool,
@@ -113,10 +113,10 @@ pub(super) struct Draft {
     count: Option<u64>,
     evidence: Vec<Evidence>,
     numbers: BTreeMap<&'static str, i64>,
-    pub(super) members: Vec<MemberAt>,
+    pub(super) members: Vec<MemberIndex>,
     /// Hosts named in logs that match no known member.
-    pub(super) others: Vec<Untrusted>,
-    pub(super) seen_by: Vec<MemberAt>,
+    pub(super) other_hosts: Vec<Untrusted>,
+    pub(super) seen_by: Vec<MemberIndex>,
     /// Clients named in lines other than the quoted evidence.
     pub(super) clients: Vec<Untrusted>,
     pub(super) links: Vec<Link>,
@@ -124,12 +124,12 @@ pub(super) struct Draft {
     pub(super) defects: Vec<DefectRow>,
 }
 
-impl Draft {
+impl FindingBuilder {
     /// Starts a finding with a page sentence and its first evidence. Every finding needs at least one line.
     pub(super) fn new(variant: &'static str, shown_by: Evidence) -> Self {
         Self {
             variant,
-            most: Severity::Critical,
+            max_severity: Severity::Critical,
             is_over: false,
             is_guess: false,
             is_agreed: false,
@@ -140,7 +140,7 @@ impl Draft {
             evidence: vec![shown_by],
             numbers: BTreeMap::new(),
             members: Vec::new(),
-            others: Vec::new(),
+            other_hosts: Vec::new(),
             seen_by: Vec::new(),
             clients: Vec::new(),
             links: Vec::new(),
@@ -150,7 +150,7 @@ impl Draft {
     }
 
     /// Starts a finding from several lines, or returns `None` if there are none.
-    pub(super) fn of(variant: &'static str, lines: impl IntoIterator<Item = Evidence>) -> Option<Self> {
+    pub(super) fn from_lines(variant: &'static str, lines: impl IntoIterator<Item = Evidence>) -> Option<Self> {
         let mut lines = lines.into_iter();
         let mut draft = Self::new(variant, lines.next()?);
         draft.show(lines);
@@ -166,8 +166,8 @@ impl Draft {
         self.last_seen = [self.last_seen.take(), other.last_seen].into_iter().flatten().max_by_key(|seen| seen.at);
         self.count = self.count.zip(other.count).map(|(one, more)| one + more);
         self.seen_by.extend(other.seen_by);
-        let members: Vec<MemberAt> = self.members.iter().copied().chain(other.members).collect();
-        self.show(other.evidence).at(members);
+        let members: Vec<MemberIndex> = self.members.iter().copied().chain(other.members).collect();
+        self.show(other.evidence).for_members(members);
     }
 
     /// Selects a different page sentence.
@@ -192,7 +192,7 @@ impl Draft {
     }
 
     /// Puts lines first for comparison. Identical lines are kept, since two members with the same value can be the fault.
-    pub(super) fn begin(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
+    pub(super) fn show_first(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         let lines: Vec<Evidence> = lines.into_iter().collect();
         self.evidence.retain(|shown| !lines.iter().any(|line| line.quote.citation() == shown.quote.citation()));
         self.evidence.splice(0..0, lines);
@@ -206,30 +206,30 @@ impl Draft {
     }
 
     /// Adds independent evidence that confirms the finding.
-    pub(super) fn agree(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
-        self.agreed(true).show(lines)
+    pub(super) fn confirm(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
+        self.confirmed_if(true).show(lines)
     }
 
     /// Marks the finding as confirmed by independent evidence, if the argument is true.
-    pub(super) fn agreed(&mut self, is_agreed: bool) -> &mut Self {
+    pub(super) fn confirmed_if(&mut self, is_agreed: bool) -> &mut Self {
         self.is_agreed |= is_agreed;
         self
     }
 
     /// Marks the finding as one of several possible explanations, if the argument is true.
-    pub(super) fn guess(&mut self, is_guess: bool) -> &mut Self {
+    pub(super) fn uncertain_if(&mut self, is_guess: bool) -> &mut Self {
         self.is_guess |= is_guess;
         self
     }
 
     /// Lowers the confidence by one level, for evidence that shows a fault but not specifically this one.
-    pub(super) fn blur(&mut self) -> &mut Self {
+    pub(super) fn lower_confidence(&mut self) -> &mut Self {
         (self.is_agreed, self.is_guess) = (false, !self.is_agreed);
         self
     }
 
     /// Sets whether the fault is over, because of a later sign of health or a long time without symptoms.
-    pub(super) fn over(&mut self, is_over: bool) -> &mut Self {
+    pub(super) fn recovered_if(&mut self, is_over: bool) -> &mut Self {
         self.is_over = is_over;
         self
     }
@@ -242,12 +242,12 @@ impl Draft {
 
     /// Caps the severity below the rule's.
     pub(super) fn at_most(&mut self, severity: Severity) -> &mut Self {
-        self.most = self.most.min(severity);
+        self.max_severity = self.max_severity.min(severity);
         self
     }
 
     /// Records the times of the first and last sign.
-    pub(super) fn seen(&mut self, first: Option<Moment>, last: Option<Moment>) -> &mut Self {
+    pub(super) fn time_range(&mut self, first: Option<Moment>, last: Option<Moment>) -> &mut Self {
         if let Some(last) = &last {
             self.values.entry("when").or_insert_with(|| last.as_read.escaped().to_string());
         }
@@ -264,7 +264,7 @@ impl Draft {
     }
 
     /// Sets the members to act on.
-    pub(super) fn at(&mut self, members: impl IntoIterator<Item = MemberAt>) -> &mut Self {
+    pub(super) fn for_members(&mut self, members: impl IntoIterator<Item = MemberIndex>) -> &mut Self {
         self.members = members.into_iter().collect();
         self.members.sort_unstable();
         self.members.dedup();
@@ -272,15 +272,15 @@ impl Draft {
     }
 
     /// Sets the member to act on, or the host name if the member is unknown.
-    pub(super) fn on(&mut self, member: Option<MemberAt>, host: Option<&Untrusted>) -> &mut Self {
-        self.others = host.filter(|_| member.is_none()).cloned().into_iter().collect();
-        self.at(member)
+    pub(super) fn for_host(&mut self, member: Option<MemberIndex>, host: Option<&Untrusted>) -> &mut Self {
+        self.other_hosts = host.filter(|_| member.is_none()).cloned().into_iter().collect();
+        self.for_members(member)
     }
 
     /// Turns the members into observers, for errors that do not show which side is at fault.
     pub(super) fn blame_nobody(&mut self, active: &'static str, over: &'static str) {
         self.seen_by.append(&mut self.members);
-        self.others.clear();
+        self.other_hosts.clear();
         self.reword(if self.is_over { over } else { active }).harms(Harm::Untold);
     }
 
@@ -297,7 +297,7 @@ impl Draft {
     }
 
     /// Whether the finding uses this page sentence.
-    pub(super) fn is_worded(&self, variant: &str) -> bool {
+    pub(super) fn has_variant(&self, variant: &str) -> bool {
         self.variant == variant
     }
 
@@ -312,7 +312,7 @@ impl Draft {
     }
 
     /// Derives severity, state, confidence and impact. No rule sets these directly.
-    fn scales(&self, rule: Severity, facts: &Facts) -> (Severity, State, Confidence, Impact) {
+    fn ratings(&self, rule: Severity, facts: &Facts) -> (Severity, State, Confidence, Impact) {
         let impact = match self.harm {
             _ if self.is_over => Impact::None,
             Harm::Missing => impact_without(facts, &self.members),
@@ -320,7 +320,7 @@ impl Draft {
         };
         // Missing members that cost the quorum get the rule's full severity.
         let is_grave = self.harm == Harm::Missing && impact == Impact::Outage;
-        let severity = if is_grave { rule } else { rule.min(self.most) };
+        let severity = if is_grave { rule } else { rule.min(self.max_severity) };
         let state = if self.is_over { State::Recovered } else { State::Active };
         if self.is_quoted(facts) {
             return (severity, state, Confidence::Low, Impact::Unknown);
@@ -339,22 +339,22 @@ impl Draft {
     }
 
     /// Uses a more specific sentence if a client error matches one. The steps for clients still apply.
-    fn be_exact(&mut self, rule: &Rule) {
+    fn use_exact_sentence(&mut self, rule: &Rule) {
         let told = exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
         if let Some(Exact { variant, mut values, .. }) = told {
             self.value("clients", "").reword(variant).values.append(&mut values);
         }
     }
 
-    fn in_words(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
+    fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
-        self.be_exact(rule);
-        if matches!(self.harm, Harm::Missing | Harm::Untold) && rule.is(Trait::OfFiles) && is_beyond_copies(facts) {
+        self.use_exact_sentence(rule);
+        if matches!(self.harm, Harm::Missing | Harm::Untold) && rule.has_trait(Trait::OfFiles) && has_no_copy_source(facts) {
             self.harm = Harm::All;
         }
-        let (severity, state, confidence, impact) = self.scales(rule.severity, facts);
+        let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> =
-            self.members.iter().map(|at| facts.key(*at)).chain(self.others.iter().cloned()).collect();
+            self.members.iter().map(|at| facts.key(*at)).chain(self.other_hosts.iter().cloned()).collect();
         members.sort();
         members.dedup();
         if !members.is_empty() {
@@ -364,7 +364,7 @@ impl Draft {
             let note = |shown: Evidence| shown.note("quoted, not in a log of etcd");
             self.evidence = self.evidence.into_iter().map(note).collect();
         }
-        let concerns_clients = rule.is(Trait::OfClients);
+        let concerns_clients = rule.has_trait(Trait::OfClients);
         let clients = match (concerns_clients, self.variant) {
             (true, _) => clients::behind_load(facts, rule.code, &self.evidence),
             (false, "client" | "bare") => clients::named(&self.evidence, &self.clients),
@@ -377,7 +377,7 @@ impl Draft {
         }
         self.values.extend((!clients.is_empty()).then(|| ("who", list(&clients))));
         self.values.extend(clients::refused_address(&self.evidence).map(|address| ("address", address)));
-        let filling = Filling {
+        let filling = StepContext {
             facts,
             words,
             members: &self.members,
@@ -400,7 +400,7 @@ impl Draft {
             seen_by: self.seen_by.iter().map(|at| facts.key(*at)).collect(),
             links: self.links,
             clients,
-            says: filling.says(page, self.variant),
+            says: filling.page_sentence(page, self.variant),
             means: filling.sentence(&page.means),
             confirm: page.confirm.iter().filter_map(|line| filling.confirm(line)).collect(),
             steps: filling.steps(steps),
@@ -416,10 +416,10 @@ impl Draft {
     }
 }
 
-impl Ruling {
+impl RuleResult {
     /// Returns `Fail` if there are findings. Otherwise returns `Pass` if `is_known`, and `Unknown` if the needed evidence is missing.
-    pub(super) fn of(drafts: impl IntoIterator<Item = Draft>, is_known: bool) -> Self {
-        let drafts: Vec<Draft> = drafts.into_iter().collect();
+    pub(super) fn from_findings(drafts: impl IntoIterator<Item = FindingBuilder>, is_known: bool) -> Self {
+        let drafts: Vec<FindingBuilder> = drafts.into_iter().collect();
         match (drafts.is_empty(), is_known) {
             (false, _) => Self::Fail(drafts),
             (true, true) => Self::Pass,
@@ -428,26 +428,27 @@ impl Ruling {
     }
 
     /// Returns the result for a fault that etcd logs: without findings, the rule passes if there are logs.
-    pub(super) fn of_logs(facts: &Facts, drafts: impl IntoIterator<Item = Draft>) -> Self {
-        Self::of(drafts, facts.has_logs())
+    pub(super) fn from_logs(facts: &Facts, drafts: impl IntoIterator<Item = FindingBuilder>) -> Self {
+        Self::from_findings(drafts, facts.has_logs())
     }
 
     /// Returns an open question.
     pub(super) fn open(variant: &'static str, values: Values, missing: Vec<&'static str>) -> Self {
-        Self::Unknown(Some(Open::new(variant, values, missing)))
+        Self::Unknown(Some(OpenQuestion::new(variant, values, missing)))
     }
 
-    pub(super) fn in_words(self, rule: &Rule, facts: &Facts, words: &Words) -> Outcome {
+    pub(super) fn into_outcome(self, rule: &Rule, facts: &Facts, words: &Words) -> Outcome {
         match self {
-            Ruling::Pass => Outcome::Pass,
-            Ruling::NotApplicable => Outcome::NotApplicable,
-            Ruling::Unknown(open) => Outcome::Unknown(open.map(|open| {
-                let filling = Filling { members: &open.members, ..Filling::of_cluster(facts, &open.values, false, words) };
+            RuleResult::Pass => Outcome::Pass,
+            RuleResult::NotApplicable => Outcome::NotApplicable,
+            RuleResult::Unknown(open) => Outcome::Unknown(open.map(|open| {
+                let filling =
+                    StepContext { members: &open.members, ..StepContext::of_cluster(facts, &open.values, false, words) };
                 let page = rule.page_in(words);
                 let own = open.values.get("ask").and_then(|ask| filling.command(ask));
                 Gap {
                     code: rule.code,
-                    why: filling.says(page, open.variant),
+                    why: filling.page_sentence(page, open.variant),
                     missing: open.missing,
                     ask: own.unwrap_or_else(|| filling.ask(&page.ask)),
                     of: open.members.iter().map(|at| facts.key(*at)).collect(),
@@ -455,15 +456,21 @@ impl Ruling {
                     is_possible_cause: false,
                 }
             })),
-            Ruling::Fail(drafts) => Outcome::Fail(drafts.into_iter().map(|draft| draft.in_words(rule, facts, words)).collect()),
+            RuleResult::Fail(drafts) => {
+                Outcome::Fail(drafts.into_iter().map(|draft| draft.into_finding(rule, facts, words)).collect())
+            }
         }
     }
 }
 
 /// Adds the result of `of` for each member that has no finding yet.
-pub(super) fn add_untold(facts: &Facts, drafts: &mut Vec<Draft>, of: impl Fn(&Facts, MemberAt) -> Option<Draft>) {
-    let told: Vec<MemberAt> = drafts.iter().flat_map(|draft| draft.members.clone()).collect();
-    drafts.extend((0..facts.members.len()).filter(|at| !told.contains(at)).filter_map(|at| of(facts, at)));
+pub(super) fn add_for_remaining_members(
+    facts: &Facts,
+    drafts: &mut Vec<FindingBuilder>,
+    of: impl Fn(&Facts, MemberIndex) -> Option<FindingBuilder>,
+) {
+    let reported: Vec<MemberIndex> = drafts.iter().flat_map(|draft| draft.members.clone()).collect();
+    drafts.extend((0..facts.members.len()).filter(|at| !reported.contains(at)).filter_map(|at| of(facts, at)));
 }
 
 /// Whether more than one kind of evidence is present.
@@ -478,16 +485,16 @@ pub(super) fn line_of(facts: &Facts, log: &MemberLog, mark: &Mark) -> Evidence {
 }
 
 /// Returns a member's metric or response as evidence.
-pub(super) fn told_of(facts: &Facts, member: impl Into<Option<MemberAt>>, quote: &Quote) -> Evidence {
+pub(super) fn member_evidence(facts: &Facts, member: impl Into<Option<MemberIndex>>, quote: &Quote) -> Evidence {
     Evidence::of(quote.clone()).member(member.into().map(|at| facts.key(at)))
 }
 
 /// Returns the sign of recovery as evidence.
-pub(super) fn cure_lines(cure: &Cure) -> Vec<Evidence> {
+pub(super) fn recovery_evidence(cure: &Recovery) -> Vec<Evidence> {
     match cure {
-        Cure::Healthy(quote) => vec![Evidence::of(quote.clone())],
-        Cure::Serving(mark) => vec![Evidence::of(mark.quote.clone()).at(moment(mark))],
-        Cure::AllHealthy(quotes) => quotes.iter().cloned().map(Evidence::of).collect(),
+        Recovery::Healthy(quote) => vec![Evidence::of(quote.clone())],
+        Recovery::Serving(mark) => vec![Evidence::of(mark.quote.clone()).at(moment(mark))],
+        Recovery::AllHealthy(quotes) => quotes.iter().cloned().map(Evidence::of).collect(),
     }
 }
 
@@ -500,5 +507,5 @@ pub(super) fn moment(mark: &Mark) -> Option<Moment> {
 /// Joins keys into one value, which a sentence formats as a list in its language.
 pub(super) fn list(keys: &[Untrusted]) -> String {
     let keys: Vec<String> = keys.iter().map(|key| key.escaped().to_string()).collect();
-    keys.join(&ITEM.to_string())
+    keys.join(&ITEM_SEPARATOR.to_string())
 }

@@ -1,14 +1,14 @@
 //! Renders a page for reading, with the steps and commands of the detected platform. Without evidence it assumes a systemd service, and uses `<NAME>` for each unknown value.
 
 use super::{
-    fill::{Filling, hole},
+    fill::{StepContext, placeholder},
     page::{Values, prefixes},
 };
 use crate::{
     diagnosis::{Risk, Step},
-    facts::{Facts, MemberAt},
+    facts::{Facts, MemberIndex},
     text::is_number,
-    words::{Words, sentence_by},
+    words::{Words, fill_sentence_with},
 };
 
 /// Conditions that usually hold. A rendered page includes the steps that depend on them.
@@ -22,18 +22,18 @@ const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "only-mem
 
 /// The evidence with which a page is read.
 #[derive(Clone, Copy, Debug)]
-pub struct Read<'e> {
+pub struct PageEvidence<'e> {
     /// The facts from the evidence.
     pub facts: &'e Facts,
     /// The members to act on.
-    pub members: &'e [MemberAt],
+    pub members: &'e [MemberIndex],
     /// Whether clients cannot write.
     pub is_outage: bool,
 }
 
 impl super::Rule {
     /// Returns the steps of the rule's page, for evidence that has no finding of this rule.
-    pub fn steps_for(&self, read: Read<'_>, words: &Words) -> Vec<Step> {
+    pub fn steps_for(&self, read: PageEvidence<'_>, words: &Words) -> Vec<Step> {
         let (page, values) = (self.page_in(words), Values::new());
         let filling = read.filling(&values, words);
         let holds = |name: &str| if WITH_VALUE.contains(&name) { filling.holds(name) } else { is_usual(&filling, name) };
@@ -41,22 +41,22 @@ impl super::Rule {
     }
 
     /// Renders the rule's page with values from the evidence and the given steps.
-    pub fn manual_of(&self, read: Read<'_>, steps: &[Step], words: &Words) -> String {
+    pub fn manual_of(&self, read: PageEvidence<'_>, steps: &[Step], words: &Words) -> String {
         let values = Values::new();
         let page = steps_first(self.words_in(words));
-        written(&page, &read.filling(&values, words), Some(steps))
+        render_page(&page, &read.filling(&values, words), Some(steps))
     }
 }
 
-impl Read<'_> {
-    fn filling<'f>(&'f self, values: &'f Values, words: &'f Words) -> Filling<'f> {
-        Filling { members: self.members, ..Filling::of_cluster(self.facts, values, self.is_outage, words) }
+impl PageEvidence<'_> {
+    fn filling<'f>(&'f self, values: &'f Values, words: &'f Words) -> StepContext<'f> {
+        StepContext { members: self.members, ..StepContext::of_cluster(self.facts, values, self.is_outage, words) }
     }
 }
 
 /// Renders a page without evidence.
 pub(super) fn manual(page: &str, words: &Words) -> String {
-    written(page, &Filling::of_cluster(&Facts::default(), &Values::new(), false, words), None)
+    render_page(page, &StepContext::of_cluster(&Facts::default(), &Values::new(), false, words), None)
 }
 
 /// Reorders a page for a user who has the fault: the steps come first, and the report sentences are dropped.
@@ -69,7 +69,7 @@ fn steps_first(page: &str) -> String {
 }
 
 /// Whether a page for reading has the steps with this condition.
-fn is_usual(filling: &Filling<'_>, name: &str) -> bool {
+fn is_usual(filling: &StepContext<'_>, name: &str) -> bool {
     USUAL.contains(&name) || filling.has_command(name) || OF_EVIDENCE.contains(&name) && filling.holds(name)
 }
 
@@ -90,7 +90,7 @@ fn title<'t>(english: &'t str, words: &Words) -> &'t str {
 }
 
 /// Renders a page. Given steps replace the page's own.
-fn written(page: &str, filling: &Filling<'_>, given: Option<&[Step]>) -> String {
+fn render_page(page: &str, filling: &StepContext<'_>, given: Option<&[Step]>) -> String {
     let words = filling.words;
     let (mut out, mut number, mut is_left_out, mut is_skipped) = (String::new(), 0, false, false);
     // The line that names the page's procedure is followed by an empty line.
@@ -148,16 +148,16 @@ pub fn numbered(steps: &[Step], words: &Words) -> String {
 }
 
 /// A line with its sentences and commands filled. None where it is about a command that the platform does not have.
-fn with_commands(line: &str, filling: &Filling<'_>) -> Option<String> {
+fn with_commands(line: &str, filling: &StepContext<'_>) -> Option<String> {
     let value = |name: &str| filling.in_shell(name, 0).or_else(|| filling.in_words(name));
     let mut out = String::new();
     for (n, part) in line.split('`').enumerate() {
         if n % 2 == 0 {
-            out.push_str(&sentence_by(&in_plural(part), &value, &hole));
+            out.push_str(&fill_sentence_with(&in_plural(part), &value, &placeholder));
         } else if !part.contains('{') {
             out.push_str(&format!("`{part}`"));
         } else if let Some(command) = filling.command(part) {
-            out.push_str(&format!("`{}`", by_variable(&command)));
+            out.push_str(&format!("`{}`", with_endpoints_variable(&command)));
         } else if out.trim_matches(['-', ' ']).is_empty() {
             return None;
         }
@@ -166,7 +166,7 @@ fn with_commands(line: &str, filling: &Filling<'_>) -> Option<String> {
 }
 
 /// Rewrites `etcdctl --endpoints=A defrag` as `ETCDCTL_ENDPOINTS=A etcdctl defrag`. etcdctl rejects the flag if the variable is already set.
-pub fn by_variable(text: &str) -> String {
+pub fn with_endpoints_variable(text: &str) -> String {
     let mut parts = text.split("etcdctl --endpoints=");
     let mut out = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -202,15 +202,15 @@ mod tests {
     use crate::words::EN;
 
     #[test]
-    fn who_has_the_fault_reads_first_what_to_do() {
+    fn steps_come_first_for_a_user_with_the_fault() {
         let page =
             "# disk.full\n\n## Says\n\n- active: It is full.\n\n## Means\n\nA.\n\n## Do\n\n1. Free some.\n\n## Ask\n\n`df`\n";
         assert_eq!(steps_first(page), "# disk.full\n\n## Do\n\n1. Free some.\n\n## Means\n\nA.\n\n## Ask\n\n`df`\n");
     }
 
     #[test]
-    fn a_page_for_reading_tells_a_url_by_the_variable() {
-        assert_eq!(by_variable("`etcdctl --endpoints=a x; etcdctl y`"), "`ETCDCTL_ENDPOINTS=a etcdctl x; etcdctl y`");
+    fn rendered_page_passes_endpoints_in_a_variable() {
+        assert_eq!(with_endpoints_variable("`etcdctl --endpoints=a x; etcdctl y`"), "`ETCDCTL_ENDPOINTS=a etcdctl x; etcdctl y`");
         let page = manual("## Do\n\n1. Save it. `{backup-each}`\n", &EN);
         assert!(page.contains("`ETCDCTL_ENDPOINTS=<ENDPOINT> etcdctl snapshot save before-repair-$(date +%s).db`"), "{page}");
     }

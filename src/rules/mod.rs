@@ -19,25 +19,25 @@ use jiff::Timestamp;
 
 use crate::{
     bundle::Quote,
-    catalog::{MessageId, SignAt},
+    catalog::{MessageId, SignId},
     diagnosis::{Code, Evidence, Finding, Impact, Kinship, State, Step},
     facts::{Facts, MemberLog},
     parse::logbook::Sighting,
     words::{Words, fill},
 };
 
-pub use fill::{answering, etcdctl, shows, usual_path};
-pub use manual::{Read, by_variable, numbered};
+pub use fill::{command_for_placeholder, endpoints_to_query, etcdctl, usual_path};
+pub use manual::{PageEvidence, numbered, with_endpoints_variable};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};
 
 /// Whether the rule of a code has a trait.
-pub fn is(code: Code, what: Trait) -> bool {
-    Rule::of(code).is_some_and(|rule| rule.is(what))
+pub fn has_trait(code: Code, what: Trait) -> bool {
+    Rule::of(code).is_some_and(|rule| rule.has_trait(what))
 }
 
 /// Whether a sign proves any diagnosis.
-pub fn is_proof(sign: SignAt) -> bool {
+pub fn is_proof(sign: SignId) -> bool {
     RULES.iter().any(|rule| rule.signs.proved_by.contains(&sign))
 }
 
@@ -53,7 +53,7 @@ pub fn find(name: &str) -> Option<&'static Rule> {
 }
 
 /// Marks a finding from an earlier collection, which a later one no longer shows, as recovered.
-pub fn told_before(mut finding: Finding, at: Timestamp, words: &Words) -> Finding {
+pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Words) -> Finding {
     finding.state = State::Recovered;
     finding.impact = Impact::None;
     let values = Values::from([("time", format!("{at:.0}")), ("says", finding.says.clone())]);
@@ -96,7 +96,7 @@ pub fn has_seen(code: Code, facts: &Facts) -> bool {
 
 /// Whether the certificate errors are harmless, because only etcd's own gateway is rejected.
 pub fn is_of_gateway(facts: &Facts) -> bool {
-    queries::peer_complaints::are_of_gateway(facts) || is_refused_itself(facts)
+    queries::peer_complaints::are_of_gateway(facts) || is_gateway_only_rejected_client(facts)
 }
 
 /// Whether a cause that affects no client can wait.
@@ -109,7 +109,7 @@ pub fn can_wait(code: Code, facts: &Facts) -> bool {
 }
 
 /// Whether etcd's own gateway is the only client that reports a rejected certificate.
-pub fn is_refused_itself(facts: &Facts) -> bool {
+pub fn is_gateway_only_rejected_client(facts: &Facts) -> bool {
     queries::client_failures::are_of_gateway(facts)
 }
 
@@ -120,9 +120,9 @@ pub fn late_login(facts: &Facts) -> Option<(&Quote, impl Fn(&Quote) -> bool)> {
 }
 
 /// Gives the ranking access to the relations between rules.
-pub struct Kin;
+pub struct RuleRelations;
 
-impl Kinship for Kin {
+impl Kinship for RuleRelations {
     fn explains(&self, code: Code) -> &'static [Code] {
         Rule::of(code).map_or(&[], |rule| rule.explains)
     }

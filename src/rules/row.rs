@@ -7,7 +7,7 @@ use std::{
 
 use super::{
     checks,
-    finding_builder::{Harm, Ruling},
+    finding_builder::{Harm, RuleResult},
     manual,
     page::{self, Case, Page},
     procedures::Procedure,
@@ -17,7 +17,7 @@ use super::{
     },
 };
 use crate::{
-    catalog::{MessageId, SignAt, messages::Reason},
+    catalog::{MessageId, SignId, messages::Reason},
     diagnosis::{Code, Impact, Outcome, Severity},
     facts::Facts,
     words::{EN, LANGUAGES, Words},
@@ -81,7 +81,7 @@ enum By {
     /// Clients are refused.
     Refusal(Refusal),
     /// Something is measured or compared.
-    Code(fn(&Facts) -> Ruling),
+    Code(fn(&Facts) -> RuleResult),
 }
 
 /// The role of a diagnosis when causes are ranked.
@@ -120,24 +120,24 @@ pub enum Trait {
 #[derive(Debug)]
 pub struct Signs {
     /// Signs that prove the diagnosis, to the extent that their lines do.
-    pub proved_by: &'static [SignAt],
+    pub proved_by: &'static [SignId],
     /// Signs that at most suggest the diagnosis.
-    pub suggested_by: &'static [SignAt],
+    pub suggested_by: &'static [SignId],
     /// Signs that contradict the diagnosis.
-    pub against: &'static [SignAt],
+    pub against: &'static [SignId],
     /// Circumstances in which a mere symptom suggests the diagnosis.
-    pub given: &'static [SignAt],
+    pub given: &'static [SignId],
     /// The diagnosis's own signs and its consequences, including those through other diagnoses.
-    pub accounts_for: &'static [SignAt],
+    pub accounts_for: &'static [SignId],
     /// Signs that are direct consequences.
-    pub directly: &'static [SignAt],
+    pub directly: &'static [SignId],
     /// Whether it also explains all consequences of slowness, which any trouble brings along.
     pub slows: bool,
 }
 
 impl Signs {
     /// Returns the signs that indicate the diagnosis, proofs first.
-    pub fn own(&self) -> impl Iterator<Item = &SignAt> + Clone {
+    pub fn own(&self) -> impl Iterator<Item = &SignId> + Clone {
         self.proved_by.iter().chain(self.suggested_by)
     }
 }
@@ -156,7 +156,7 @@ pub(super) enum ShownBy {
     /// A pattern for a line. `{name}` captures one word for the sentence.
     Text(&'static str),
     /// A sign of the row.
-    Sign(SignAt),
+    Sign(SignId),
 }
 
 /// The pages by language and code, each taken apart when it is first asked for: a report needs a few of them.
@@ -172,7 +172,7 @@ impl Rule {
     }
 
     /// Whether the rule has a trait.
-    pub fn is(&self, what: Trait) -> bool {
+    pub fn has_trait(&self, what: Trait) -> bool {
         self.traits.contains(&what)
     }
 
@@ -234,10 +234,10 @@ impl Rule {
     /// Applies the rule to the facts, and words the outcome with its page.
     pub fn apply(&self, facts: &Facts, words: &Words) -> Outcome {
         let ruling = match &self.by {
-            By::Lines(lines) => Ruling::of_logs(facts, lines.search(facts)),
-            By::Refusal(refusal) => refusal.judge(facts),
+            By::Lines(lines) => RuleResult::from_logs(facts, lines.search(facts)),
+            By::Refusal(refusal) => refusal.evaluate(facts),
             By::Code(decide) => decide(facts),
         };
-        ruling.in_words(self, facts, words)
+        ruling.into_outcome(self, facts, words)
     }
 }

@@ -4,12 +4,12 @@ use super::{
     Rule, Trait,
     checks::tls_bad_cert::UNKNOWN_CA,
     exact_sentence::{Exact, exact},
-    finding_builder::{Draft, Harm, Ruling},
+    finding_builder::{FindingBuilder, Harm, RuleResult},
     queries::{clients, setups},
     row::{Sentence, ShownBy},
 };
 use crate::{
-    catalog::{SignAt, sign},
+    catalog::{SignId, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Impact, Outcome, Severity},
     facts::Facts,
     parse::logbook::Mark,
@@ -21,7 +21,7 @@ use crate::{
 const LIKELY: &str = "likely";
 
 /// Returns the host whose logs contain these lines, if there is exactly one.
-fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted> {
+fn only_host<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted> {
     let is_among = |mark: &Mark| evidence.iter().any(|shown| shown.quote.citation().path() == mark.quote.citation().path());
     let logs = facts.logs.iter().filter(|log| log.log.last.as_ref().is_some_and(is_among));
     let mut hosts = logs.map(|log| log.writer.host.as_ref());
@@ -33,15 +33,16 @@ fn speaker<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted>
 const HOST_NAMES: &[&str] = &["hostname", "host name", "Hostname", "主机名", "ホスト名"];
 
 /// Adapts a finding when its lines or the platform call for different steps.
-fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &mut Draft) {
+fn adapt_to_circumstances(code: Code, sign: Option<SignId>, facts: &Facts, draft: &mut FindingBuilder) {
     let is_on = |id: &str| facts.platform.as_ref().is_some_and(|known| known.value.id == id);
-    let says = |draft: &Draft, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
-    let says_any = |draft: &Draft, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
+    let says = |draft: &FindingBuilder, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
+    let says_any =
+        |draft: &FindingBuilder, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
     match code {
         // Other clients may trust a certificate that one client does not.
-        Code::TLS_BAD_CERT if draft.is_worded("distrusts") => draft.harms(Harm::Untold),
-        Code::CONFIG_INVALID if draft.is_worded("of-client") || draft.is_worded("flannel") => draft.harms(Harm::Untold),
-        Code::MEMBER_MISMATCH if draft.is_worded("no-id") => draft.value("other-way", ""),
+        Code::TLS_BAD_CERT if draft.has_variant("distrusts") => draft.harms(Harm::Untold),
+        Code::CONFIG_INVALID if draft.has_variant("of-client") || draft.has_variant("flannel") => draft.harms(Harm::Untold),
+        Code::MEMBER_MISMATCH if draft.has_variant("no-id") => draft.value("other-way", ""),
         Code::MEMBER_MISMATCH if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) => {
             draft.reword("returned").value("other-way", "")
         }
@@ -50,8 +51,8 @@ fn tell_circumstances(code: Code, sign: Option<SignAt>, facts: &Facts, draft: &m
             draft.reword("renamed").value("other-way", "")
         }
         // A joining node queries all listed members, including those on hosts that were reset.
-        Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.is_worded("refused") => draft.value("joining", ""),
-        Code::VERSION_SKEW if says(draft, &["network config"]) && draft.is_worded("api") => draft.value("flannel", ""),
+        Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.has_variant("refused") => draft.value("joining", ""),
+        Code::VERSION_SKEW if says(draft, &["network config"]) && draft.has_variant("api") => draft.value("flannel", ""),
         Code::CLIENT_LEASE if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
         _ => draft,
     };
@@ -63,39 +64,39 @@ impl Rule {
         &self,
         evidence: Vec<Evidence>,
         (confidence, impact): (Confidence, Impact),
-        sign: Option<SignAt>,
+        sign: Option<SignId>,
         facts: &Facts,
         words: &Words,
     ) -> Option<Finding> {
         let code = self.code;
-        let host = speaker(&evidence, facts).filter(|_| self.is(Trait::OfAMachine));
-        let mut draft = Draft::of(LIKELY, evidence)?;
-        draft.agreed(confidence == Confidence::High).guess(confidence == Confidence::Low);
+        let host = only_host(&evidence, facts).filter(|_| self.has_trait(Trait::OfAMachine));
+        let mut draft = FindingBuilder::from_lines(LIKELY, evidence)?;
+        draft.confirmed_if(confidence == Confidence::High).uncertain_if(confidence == Confidence::Low);
         let told = exact(self, &draft.lines().collect::<Vec<_>>());
         if let Some(Exact { variant, at, mut values }) = told {
             if let Some(host) = values.remove("members").map(|host| Untrusted::from(host.as_str())) {
-                draft.on(facts.member_on(&host), Some(&host));
+                draft.for_host(facts.member_on(&host), Some(&host));
             }
             draft.put_first(at).reword(variant).values.append(&mut values);
         }
         if let Some(host) = host.filter(|_| draft.members.is_empty()) {
-            draft.on(facts.member_on(host), Some(host));
+            draft.for_host(facts.member_on(host), Some(host));
         }
         let is_of_sign = |sentence: &&Sentence| matches!(sentence.shown_by, ShownBy::Sign(own) if sign == Some(own));
         if let Some(Sentence { variant, values, .. }) = self.sentences.iter().find(is_of_sign) {
             draft.reword(variant).values.extend(values.iter().map(|(name, value)| (*name, (*value).to_owned())));
         }
         if code == Code::CONFIG_INVALID {
-            setups::tell_addresses(facts, &mut draft);
+            setups::add_address_fix(facts, &mut draft);
         }
-        let name = draft.lines().find_map(clients::looked_up).map(str::to_owned);
+        let name = draft.lines().find_map(clients::unresolved_name).map(str::to_owned);
         if let Some(name) = name {
             if let Some((pod, namespace)) = clients::pod_of(&name).filter(|_| code == Code::DNS_FAILURE) {
                 draft.reword("pod").value("pod", pod).value("namespace", namespace);
             }
             draft.value("host-name", name);
         }
-        let called = draft.lines().find_map(clients::called_host).map(str::to_owned);
+        let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
         draft.values.extend(called.map(|host| ("peer", host)));
         // A client's certificate error concerns the certificate that etcd presents to clients.
         let says = |words: &str| draft.lines().any(|line| line.contains(words));
@@ -127,8 +128,8 @@ impl Rule {
             Impact::DataRisk => Harm::Data,
             Impact::Unknown => Harm::Untold,
         });
-        tell_circumstances(code, sign, facts, &mut draft);
-        match Ruling::Fail(vec![draft]).in_words(self, facts, words) {
+        adapt_to_circumstances(code, sign, facts, &mut draft);
+        match RuleResult::Fail(vec![draft]).into_outcome(self, facts, words) {
             // This runs only if nothing else was found, so even a note deserves a warning.
             Outcome::Fail(findings) => {
                 findings.into_iter().next().map(|f| Finding { severity: f.severity.max(Severity::Warning), ..f })
@@ -139,7 +140,7 @@ impl Rule {
 
     /// Returns the question whether this diagnosis applies, with the command that decides it. `lines` are the lines that raise it.
     pub fn question(&self, lines: &[Evidence], facts: &Facts, words: &Words) -> Option<Gap> {
-        let asked = lines.iter().find_map(|line| clients::told_address(line.quote.excerpt().raw()));
+        let asked = lines.iter().find_map(|line| clients::configured_endpoint(line.quote.excerpt().raw()));
         let values = asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
         self.doubt(words.may_be, values.into_iter().flatten().collect(), facts, words)
     }
@@ -150,7 +151,7 @@ impl Rule {
     }
 
     fn doubt(&self, sentence: &str, values: Values, facts: &Facts, words: &Words) -> Option<Gap> {
-        match Ruling::open(LIKELY, values, Vec::new()).in_words(self, facts, words) {
+        match RuleResult::open(LIKELY, values, Vec::new()).into_outcome(self, facts, words) {
             // The page states the diagnosis as a fact, so wrap it in a tentative sentence.
             Outcome::Unknown(gap) => {
                 gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), is_possible_cause: true, ..gap })

@@ -113,8 +113,11 @@ fn allowed() -> Result<BTreeMap<i64, Vec<SeccompRule>>, seccompiler::BackendErro
     // Allow threads but not processes.
     out.insert(libc::SYS_clone, vec![where_masked(0, libc::CLONE_THREAD, libc::CLONE_THREAD)?]);
     // Allow querying the terminal, but not injecting input into it.
-    let asking = [libc::TCGETS, libc::TIOCGWINSZ].map(|request| i32::try_from(request).unwrap_or(-1));
-    out.insert(libc::SYS_ioctl, asking.into_iter().map(|request| where_masked(1, -1, request)).collect::<Result<_, _>>()?);
+    let terminal_queries = [libc::TCGETS, libc::TIOCGWINSZ].map(|request| i32::try_from(request).unwrap_or(-1));
+    out.insert(
+        libc::SYS_ioctl,
+        terminal_queries.into_iter().map(|request| where_masked(1, -1, request)).collect::<Result<_, _>>()?,
+    );
     // Forbid new executable memory.
     out.insert(libc::SYS_mmap, vec![where_masked(2, libc::PROT_EXEC, 0)?]);
     out.insert(libc::SYS_mprotect, vec![where_masked(2, libc::PROT_EXEC, 0)?]);

@@ -8,7 +8,7 @@ use landlock::{
 };
 
 /// The newest Landlock ABI requested. Version 6 came with Linux 6.12 and added signals and abstract sockets. An older kernel enforces the subset that it supports.
-const NEWEST: ABI = ABI::V6;
+const LANDLOCK_ABI: ABI = ABI::V6;
 
 /// Forbids all file access except reading these paths.
 pub(super) fn restrict(readable: &[PathBuf]) -> Result<(), String> {
@@ -21,9 +21,9 @@ pub(super) fn restrict(readable: &[PathBuf]) -> Result<(), String> {
 
 fn enforce(readable: &[PathBuf]) -> Result<RulesetStatus, RulesetError> {
     let mut ruleset = Ruleset::default()
-        .handle_access(AccessFs::from_all(NEWEST))?
-        .handle_access(AccessNet::from_all(NEWEST))?
-        .scope(Scope::from_all(NEWEST))?
+        .handle_access(AccessFs::from_all(LANDLOCK_ABI))?
+        .handle_access(AccessNet::from_all(LANDLOCK_ABI))?
+        .scope(Scope::from_all(LANDLOCK_ABI))?
         .create()?;
     for path in readable {
         // A path that cannot be opened is reported later, when it is read.

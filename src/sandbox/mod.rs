@@ -10,21 +10,21 @@ use std::path::PathBuf;
 #[derive(Debug, Default)]
 pub struct Confinement {
     /// The active restrictions, each phrased as the end of a sentence.
-    pub holds: Vec<&'static str>,
+    pub enforced: Vec<&'static str>,
     /// The restrictions that could not be applied, each with the reason.
-    pub lacks: Vec<String>,
+    pub unavailable: Vec<String>,
 }
 
 impl Confinement {
     /// Whether all restrictions are enforced.
-    pub fn is_whole(&self) -> bool {
-        self.lacks.is_empty()
+    pub fn is_complete(&self) -> bool {
+        self.unavailable.is_empty()
     }
 
     fn note(&mut self, what: &'static str, result: Result<(), String>) {
         match result {
-            Ok(()) => self.holds.push(what),
-            Err(why) => self.lacks.push(format!("{what} ({why})")),
+            Ok(()) => self.enforced.push(what),
+            Err(why) => self.unavailable.push(format!("{what} ({why})")),
         }
     }
 }

@@ -27,7 +27,7 @@ impl Check<'_> {
             (None, None) => (Readiness::CannotTell, words.auth_unknown, None),
         };
         // The schema fixes the names of requirements, and `flags` is the one for settings.
-        let mut requirement = self.say("flags", state, sentence, &[("guide", guide("upgrade", self.to))]);
+        let mut requirement = self.requirement("flags", state, sentence, &[("guide", guide("upgrade", self.to))]);
         if state == Readiness::CannotTell {
             requirement.command = Some(if quote.is_some() { "etcdctl user list" } else { ASK_METRICS }.to_owned());
         }

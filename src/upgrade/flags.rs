@@ -1,7 +1,7 @@
 //! Finds the flags of a command line that a release rejects.
 
 use crate::{
-    catalog::{Gone, boolean},
+    catalog::{RemovedFlag, boolean},
     parse::config::cmdline::EtcdFlags,
     text::Untrusted,
 };
@@ -15,11 +15,11 @@ pub(super) struct Refused {
 
 /// Returns the flags that the series `to` rejects, in command-line order.
 pub(super) fn refused(flags: &EtcdFlags, to: (u64, u64)) -> Vec<Refused> {
-    let of = |name: &str, value: Option<&str>| {
-        let gone = Gone::find(name, value).filter(|gone| gone.since <= to)?;
-        Some(Refused { flag: gone.written(name), instead: gone.instead(name, boolean(value)) })
+    let check_flag = |name: &str, value: Option<&str>| {
+        let removed = RemovedFlag::find(name, value).filter(|gone| gone.since <= to)?;
+        Some(Refused { flag: removed.format_flag(name), instead: removed.replacement(name, boolean(value)) })
     };
-    flags.all.iter().filter_map(|(name, value)| of(name.raw(), value.as_ref().map(Untrusted::raw))).collect()
+    flags.all.iter().filter_map(|(name, value)| check_flag(name.raw(), value.as_ref().map(Untrusted::raw))).collect()
 }
 
 #[cfg(test)]
@@ -32,7 +32,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_is_refused_from_the_release_on_that_took_it_away() {
+    fn a_flag_is_refused_starting_with_the_release_that_removed_it() {
         let line = "etcd --name=a --experimental-initial-corrupt-check=true --experimental-corrupt-check-time=1m --enable-v2";
         assert_eq!(refused_by(line, (3, 5)), []);
         assert_eq!(refused_by(line, (3, 6)), [("--enable-v2".to_owned(), None)]);
@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn a_logger_is_refused_only_where_it_is_the_old_one() {
+    fn only_the_capnslog_logger_is_refused() {
         assert_eq!(refused_by("etcd --logger=zap", (3, 7)), []);
         assert_eq!(refused_by("etcd --logger=capnslog", (3, 5))[0].0, "--logger=capnslog");
     }

@@ -31,27 +31,27 @@ pub(super) struct Hop {
     /// The new series.
     pub(super) to: (u64, u64),
     /// The first patch of the old series without the defects that harm this upgrade.
-    pub(super) least_patch: u64,
+    pub(super) min_patch: u64,
     /// Whether v2 API data prevents the new release from starting.
     pub(super) refuses_v2: bool,
     /// The new series writes changes of users to the WAL in another format, so authentication rules out a rolling upgrade.
     pub(super) changes_auth: bool,
     /// The first patch of the new series that can read WAL entries written two minor releases earlier. With earlier patches, each member needs a snapshot newer than those entries.
-    pub(super) reads_old_log: u64,
+    pub(super) first_patch_reading_old_wal: u64,
     /// The index of the rollback instructions in [`crate::words::UpgradeWords::step_back`].
-    pub(super) way_back: usize,
+    pub(super) rollback_index: usize,
 }
 
 /// The known upgrades, from etcd's upgrade guides and change logs.
 const HOPS: &[Hop] = &[
     // Before 3.3.21, changes to users are applied twice after a restart (pull request 11652).
-    Hop { to: (3, 4), least_patch: 21, refuses_v2: false, changes_auth: false, reads_old_log: 0, way_back: 0 },
+    Hop { to: (3, 4), min_patch: 21, refuses_v2: false, changes_auth: false, first_patch_reading_old_wal: 0, rollback_index: 0 },
     // 3.4.32 is the first release that supports a downgrade from 3.5. The format of changes to users changed in pull request 11943.
-    Hop { to: (3, 5), least_patch: 0, refuses_v2: false, changes_auth: true, reads_old_log: 0, way_back: 1 },
+    Hop { to: (3, 5), min_patch: 0, refuses_v2: false, changes_auth: true, first_patch_reading_old_wal: 0, rollback_index: 1 },
     // The guide to 3.6 asks for 3.5.32 on all members. Before 3.5.26, promoted learners and removed members can come back.
-    Hop { to: (3, 6), least_patch: 32, refuses_v2: true, changes_auth: false, reads_old_log: 0, way_back: 2 },
+    Hop { to: (3, 6), min_patch: 32, refuses_v2: true, changes_auth: false, first_patch_reading_old_wal: 0, rollback_index: 2 },
     // The guide to 3.7 asks for 3.6.11. 3.7 no longer supports v2 API requests, and 3.5 wrote one at each member start (pull request 21263). 3.7.4 is the first release that skips them (`etcdserver/apply/apply.go`).
-    Hop { to: (3, 7), least_patch: 11, refuses_v2: false, changes_auth: false, reads_old_log: 4, way_back: 2 },
+    Hop { to: (3, 7), min_patch: 11, refuses_v2: false, changes_auth: false, first_patch_reading_old_wal: 4, rollback_index: 2 },
 ];
 
 /// Returns the requirements of the upgrade to a series, if known.
@@ -65,7 +65,7 @@ pub fn is_known(to: Release) -> bool {
 }
 
 /// Returns the known target series as a comma-separated list.
-pub fn known() -> String {
+pub fn known_series() -> String {
     HOPS.iter().map(|hop| format!("{}.{}", hop.to.0, hop.to.1)).collect::<Vec<_>>().join(", ")
 }
 

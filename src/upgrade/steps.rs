@@ -16,11 +16,11 @@ impl Check<'_> {
     pub(super) fn steps_up(&self, hop: &Hop) -> Vec<&'static str> {
         let words = self.words;
         let mut steps = vec![words.step_backup];
-        steps.extend((self.to.patch.is_none() && hop.reads_old_log > 0).then_some(words.step_release));
+        steps.extend((self.to.patch.is_none() && hop.first_patch_reading_old_wal > 0).then_some(words.step_release));
         steps.extend(hop.changes_auth.then_some(words.step_auth_wait));
         steps.extend([words.step_members, words.step_check]);
         steps.extend(hop.changes_auth.then_some(words.step_auth_again));
-        steps.extend(words.step_back.get(hop.way_back).copied());
+        steps.extend(words.step_back.get(hop.rollback_index).copied());
         steps.push(words.step_guide);
         steps
     }

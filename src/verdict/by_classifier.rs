@@ -2,37 +2,37 @@
 //!
 //! A cause that a rule or the heuristics name with low confidence counts as an extra sign. It stays if the classifier agrees and becomes one of several leads otherwise. Without a description from the user, the classifier only contributes leads. If a member answered, it can only question a weak "healthy". The thresholds were chosen on reports that neither the rules nor the classifier had seen (`docs/knowledge.md`).
 
-use super::{Case, Trial};
+use super::{Case, VerdictBuilder};
 use crate::{
     catalog::Release,
     diagnosis::{Code, Confidence, Gap, Severity},
-    heuristics::{MOST_LEADS, Similar},
-    rules::{self, Nature, Rule, Trait, has_read, is_refused_itself},
+    heuristics::{MAX_LEADS, ReportFeatures},
+    rules::{self, Nature, Rule, Trait, has_read, is_gateway_only_rejected_client},
 };
 
 /// The probability above which a cause is named.
-const NAMES: f64 = 0.4;
+const MIN_CAUSE_PROBABILITY: f64 = 0.4;
 
 /// The probability above which the cluster is declared healthy. It is high because a wrong "healthy" ends the investigation.
-const WELL: f64 = 0.95;
+const MIN_HEALTHY_PROBABILITY: f64 = 0.95;
 
 /// Below this probability of health, a healthy verdict needs a measurement, or every error line must be known to be harmless.
-const LEAST_WELL: f64 = 0.2;
+const MIN_PLAUSIBLE_HEALTH_PROBABILITY: f64 = 0.2;
 
 /// The factor applied to the probability of a cause that a rule or the heuristics name with low confidence.
-const SAID: f64 = 5.0;
+const CURRENT_CAUSE_BOOST: f64 = 5.0;
 
 /// The factor applied to a well-supported verdict: health backed by a known harmless line, a measurement or a recovered fault, or a cause backed by a count, a measurement or the whole text.
-const REASONED: f64 = 50.0;
+const SUPPORTED_CAUSE_BOOST: f64 = 50.0;
 
 /// Minimum number of known features for a text that does not mention etcd to count as being about etcd.
-const FAMILIAR: usize = 15;
+const MIN_KNOWN_FEATURES: usize = 15;
 
 /// Maximum number of texts in a hand-assembled report. For collector output, the missing parts are known.
-const MOST_TEXTS: usize = 8;
+const MAX_REPORT_TEXTS: usize = 8;
 
 /// The probability below which a cause is not worth listing as a lead.
-const LEADS: f64 = 0.05;
+const MIN_LEAD_PROBABILITY: f64 = 0.05;
 
 /// The diagnosis of a published defect of etcd.
 const DEFECT: Code = Code::VERSION_KNOWN_BUG;
@@ -42,58 +42,58 @@ enum Opinion {
     /// The classifier agrees or has nothing to add.
     Agrees,
     /// Nothing is wrong.
-    Well,
+    Healthy,
     /// The report has this cause.
-    Is(Code),
+    Cause(Code),
     /// Several causes are possible.
     Open,
 }
 
 impl<'e> Case<'e> {
     /// Returns the report's features, unless the evidence contains answers from members.
-    fn compared(self) -> Option<Similar<'e>> {
-        (!self.facts.has_answers()).then(|| self.report()).flatten()
+    fn features_if_unanswered(self) -> Option<ReportFeatures<'e>> {
+        (!self.facts.has_answers()).then(|| self.report_features()).flatten()
     }
 
     /// Returns the features of a hand-assembled report about etcd.
-    fn report(self) -> Option<Similar<'e>> {
-        if !self.is_chosen || self.texts > MOST_TEXTS {
+    fn report_features(self) -> Option<ReportFeatures<'e>> {
+        if !self.is_chosen || self.texts > MAX_REPORT_TEXTS {
             return None;
         }
-        let similar = Similar::of(self.heard, self.facts, self.knowledge)?;
-        let is_told = || self.heard.has_speech && similar.features().len() >= FAMILIAR;
-        (self.heard.is_about_etcd || is_told()).then_some(similar)
+        let similar = ReportFeatures::extract(self.heard, self.facts, self.knowledge)?;
+        let is_familiar_prose = || self.heard.has_prose && similar.features().len() >= MIN_KNOWN_FEATURES;
+        (self.heard.is_about_etcd || is_familiar_prose()).then_some(similar)
     }
 
     /// Returns the probability of each diagnosis, or nothing if the classifier does not apply. `is_open` is whether the rules left a question open.
-    pub fn chances(self, is_open: bool) -> Vec<(Code, f64)> {
-        (!is_open || self.heard.has_speech)
-            .then(|| self.compared())
+    pub fn probabilities(self, is_open: bool) -> Vec<(Code, f64)> {
+        (!is_open || self.heard.has_prose)
+            .then(|| self.features_if_unanswered())
             .flatten()
-            .map(|similar| similar.chances())
+            .map(|similar| similar.probabilities())
             .unwrap_or_default()
     }
 }
 
-impl<'e> Trial<'e> {
+impl<'e> VerdictBuilder<'e> {
     /// Names the most likely cause or leaves it open, and returns the leads, most likely first.
-    pub(super) fn by_likeness(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
-        let Some(similar) = self.similar(&leads) else { return leads };
-        let Some(chances) = self.chances(&similar) else { return leads };
+    pub(super) fn by_classifier(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
+        let Some(similar) = self.applicable_features(&leads) else { return leads };
+        let Some(chances) = self.probabilities(&similar) else { return leads };
         let doubted = match self.opinion(&similar, &chances) {
             Opinion::Agrees => None,
-            Opinion::Is(code) if self.says(code) => None,
-            Opinion::Is(code) => {
+            Opinion::Cause(code) if self.is_primary(code) => None,
+            Opinion::Cause(code) => {
                 let doubted = self.withdraw();
-                if !self.says(code) {
-                    self.name(similar.finding(code, self.case.facts, self.words));
+                if !self.is_primary(code) {
+                    self.add_finding(similar.finding(code, self.case.facts, self.words));
                 }
                 doubted
             }
-            Opinion::Well => {
+            Opinion::Healthy => {
                 let doubted = self.withdraw();
                 if self.ranked.primary.is_none() {
-                    self.acquit(Code::HEALTHY, Vec::new());
+                    self.declare_healthy(Code::HEALTHY, Vec::new());
                     return Vec::new();
                 }
                 doubted
@@ -105,18 +105,20 @@ impl<'e> Trial<'e> {
 
     /// Withdraws a weak healthy verdict if complaints like the user's were rarely harmless, and returns their causes as leads. A harmless line or a clean table does not explain the complaint next to it.
     pub(super) fn by_complaint(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
-        let is_thin = self.is_healthy() && self.ranked.confidence == Confidence::Low && self.case.heard.has_speech;
-        let similar = is_thin.then(|| self.case.report()).flatten().filter(|similar| !similar.is_answered && !similar.is_curious);
-        let Some(similar) = similar.filter(Similar::has_complaint) else { return leads };
-        let chances = similar.chances_of_complaint();
+        let is_thin = self.is_healthy() && self.ranked.confidence == Confidence::Low && self.case.heard.has_prose;
+        let similar =
+            is_thin.then(|| self.case.report_features()).flatten().filter(|similar| !similar.is_answered && !similar.is_curious);
+        let Some(similar) = similar.filter(ReportFeatures::has_complaint) else { return leads };
+        let chances = similar.complaint_probabilities();
         // Causes that the evidence rules out count toward health.
         let has_leader = self.case.facts.statuses.iter().any(|(_, status)| status.value.is_leader == Some(true));
-        let is_ruled_out =
-            |code: Code| code == Code::QUORUM_LOST && has_leader || similar.is_running && rules::is(code, Trait::OfTheStart);
+        let is_ruled_out = |code: Code| {
+            code == Code::QUORUM_LOST && has_leader || similar.is_running && rules::has_trait(code, Trait::OfTheStart)
+        };
         let ruled_out: f64 = chances.iter().filter(|(code, _)| is_ruled_out(*code)).map(|(_, chance)| chance).sum();
         // Any kind of report can turn out to be a known bug, so that probability counts for neither side.
-        let others = 1.0 - together(&chances, DEFECT);
-        if chances.is_empty() || of_health(&chances) + ruled_out >= LEAST_WELL * others {
+        let others = 1.0 - combined_probability(&chances, DEFECT);
+        if chances.is_empty() || health_probability(&chances) + ruled_out >= MIN_PLAUSIBLE_HEALTH_PROBABILITY * others {
             return leads;
         }
         self.wellbeing.all_known = false;
@@ -129,67 +131,77 @@ impl<'e> Trial<'e> {
     }
 
     /// Returns the most likely causes as questions, reusing the wording in `known`. `doubted` is the withdrawn cause.
-    fn leads(&self, similar: &Similar<'_>, chances: &[(Code, f64)], known: &[Gap], doubted: Option<Code>) -> Vec<Gap> {
-        let likely = chances.iter().filter(|(_, chance)| *chance > LEADS).map(|(code, _)| *code);
+    fn leads(&self, similar: &ReportFeatures<'_>, chances: &[(Code, f64)], known: &[Gap], doubted: Option<Code>) -> Vec<Gap> {
+        let likely = chances.iter().filter(|(_, chance)| *chance > MIN_LEAD_PROBABILITY).map(|(code, _)| *code);
         let lead = |code: Code| {
-            let rule = Rule::of(code).filter(|_| !(similar.is_running && rules::is(code, Trait::OfTheStart)));
+            let rule = Rule::of(code).filter(|_| !(similar.is_running && rules::has_trait(code, Trait::OfTheStart)));
             known.iter().find(|lead| lead.code == code).cloned().or_else(|| rule?.resemblance(self.case.facts, self.words))
         };
-        likely.filter(|code| self.is_worth_asking(*code, doubted)).take(MOST_LEADS).filter_map(lead).collect()
+        likely.filter(|code| self.is_worth_asking(*code, doubted)).take(MAX_LEADS).filter_map(lead).collect()
     }
 
     /// Returns the report's features if the classifier may change the verdict.
-    fn similar(&self, leads: &[Gap]) -> Option<Similar<'e>> {
-        let (said, has_speech) = (self.ranked.primary, self.case.heard.has_speech);
+    fn applicable_features(&self, leads: &[Gap]) -> Option<ReportFeatures<'e>> {
+        let (current, has_speech) = (self.ranked.primary, self.case.heard.has_prose);
         // On other releases the same words had other causes, so the classifier cannot judge a known bug.
-        let is_defect = self.ranked.findings.first().is_some_and(|first| self.says(first.code) && !first.defects.is_empty());
-        let is_proved = said.is_some() && self.ranked.confidence > Confidence::Low || is_defect;
+        let is_defect =
+            self.ranked.findings.first().is_some_and(|first| self.is_primary(first.code) && !first.defects.is_empty());
+        let is_proved = current.is_some() && self.ranked.confidence > Confidence::Low || is_defect;
         // A rule's finding (even a recovered one) or open question is better than a guess.
         let has_found = self.ranked.findings.iter().any(|finding| finding.severity > Severity::Info);
         let is_read = (!self.open.is_empty() || has_found) && !has_speech;
         if is_proved || is_read {
             return None;
         }
-        let similar = self.case.compared()?;
+        let similar = self.case.features_if_unanswered()?;
         // Skip the classifier if a log shows an elected leader, a serving member and only harmless errors.
         let is_sound = similar.is_answered || self.is_healthy() && similar.is_serving;
         // Routine output appears in reports of every kind.
-        let is_quiet = !has_speech && !self.wellbeing.is_troubled && said.is_none() && leads.is_empty() && !similar.complains();
+        let is_quiet =
+            !has_speech && !self.wellbeing.is_troubled && current.is_none() && leads.is_empty() && !similar.complains();
         (!is_sound && !is_quiet).then_some(similar)
     }
 
     /// Returns the probability of each diagnosis, counting the current verdict as a sign.
-    fn chances(&self, similar: &Similar<'_>) -> Option<Vec<(Code, f64)>> {
-        let (facts, said) = (self.case.facts, self.ranked.primary);
-        let mut alike = similar.chances();
-        be_one_absence(&mut alike, similar);
-        if is_refused_itself(facts) {
+    fn probabilities(&self, similar: &ReportFeatures<'_>) -> Option<Vec<(Code, f64)>> {
+        let (facts, current) = (self.case.facts, self.ranked.primary);
+        let mut alike = similar.probabilities();
+        merge_refuted_quorum_loss(&mut alike, similar);
+        if is_gateway_only_rejected_client(facts) {
             alike.retain(|(code, _)| *code != Code::BAD_CERT);
         }
         // The classifier cannot assess a cause that it was not trained on.
-        if said.is_some_and(|said| !said.is_healthy() && alike.iter().all(|(code, _)| *code != said)) {
+        if current.is_some_and(|said| !said.is_healthy() && alike.iter().all(|(code, _)| *code != said)) {
             return None;
         }
-        if self.is_healthy() && self.case.heard.has_speech && !similar.is_explained && of_health(&alike) < LEAST_WELL {
+        if self.is_healthy()
+            && self.case.heard.has_prose
+            && !similar.is_explained
+            && health_probability(&alike) < MIN_PLAUSIBLE_HEALTH_PROBABILITY
+        {
             return Some(alike);
         }
-        let has_reason = similar.is_excused || !facts.measured.is_empty() || !self.ranked.findings.is_empty();
-        let is_reasoned = self.is_healthy() && has_reason || said.is_some_and(|code| similar.is_firm(code));
-        Some(with_the_said(alike, said, if is_reasoned { REASONED } else { SAID }))
+        let has_reason = similar.has_harmless_line || !facts.measured.is_empty() || !self.ranked.findings.is_empty();
+        let is_reasoned = self.is_healthy() && has_reason || current.is_some_and(|code| similar.is_firm(code));
+        Some(boost_current_cause(alike, current, if is_reasoned { SUPPORTED_CAUSE_BOOST } else { CURRENT_CAUSE_BOOST }))
     }
 
-    fn opinion(&self, similar: &Similar<'_>, chances: &[(Code, f64)]) -> Opinion {
-        let Some(&(code, chance)) = chances.first().filter(|_| self.case.heard.has_speech) else { return Opinion::Agrees };
+    fn opinion(&self, similar: &ReportFeatures<'_>, chances: &[(Code, f64)]) -> Opinion {
+        let Some(&(code, chance)) = chances.first().filter(|_| self.case.heard.has_prose) else { return Opinion::Agrees };
         // "Some known bug" is not a useful verdict; a known bug is identified by its output.
         let can_be_named = is_trouble(code) && code != DEFECT;
         // A cause shown by the whole text is kept unless another nameable cause is more likely.
         let stands = self.ranked.primary.is_some_and(|said| similar.is_firm(said) && (said == code || !can_be_named));
-        if stands || code.is_healthy() && self.is_healthy() && chance > NAMES {
+        if stands || code.is_healthy() && self.is_healthy() && chance > MIN_CAUSE_PROBABILITY {
             Opinion::Agrees
-        } else if code.is_healthy() && chance > WELL && !self.wellbeing.is_contradicted && !similar.is_hurt {
-            Opinion::Well
-        } else if can_be_named && together(chances, code) > NAMES && !similar.is_refuted(code) {
-            Opinion::Is(code)
+        } else if code.is_healthy()
+            && chance > MIN_HEALTHY_PROBABILITY
+            && !self.wellbeing.is_contradicted
+            && !similar.has_active_problem
+        {
+            Opinion::Healthy
+        } else if can_be_named && combined_probability(chances, code) > MIN_CAUSE_PROBABILITY && !similar.is_refuted(code) {
+            Opinion::Cause(code)
         } else {
             Opinion::Open
         }
@@ -201,7 +213,7 @@ impl<'e> Trial<'e> {
         // Trust a rule that ruled out the cause from metrics or log lines.
         let is_denied = self.denied.contains(&code) && (!facts.measured.is_empty() || has_read(code, facts));
         // A known bug is only a useful lead if the etcd release is known.
-        let is_etcds = |release: &Release| facts.defects.all.iter().any(|defect| defect.is_of_series(*release));
+        let is_etcds = |release: &Release| facts.defects.all.iter().any(|defect| defect.affects_series(*release));
         let has_release = || facts.defects.releases.iter().any(is_etcds) || facts.members.iter().any(|m| m.version.is_some());
         is_trouble(code) && (code != DEFECT || has_release()) && (!is_denied && !self.is_found(code) || doubted == Some(code))
     }
@@ -212,17 +224,17 @@ fn is_trouble(code: Code) -> bool {
     Rule::of(code).is_some_and(|rule| rule.nature != Nature::Note)
 }
 
-fn of_health(chances: &[(Code, f64)]) -> f64 {
+fn health_probability(chances: &[(Code, f64)]) -> f64 {
     chances.iter().filter(|(code, _)| code.is_healthy()).map(|(_, chance)| chance).sum()
 }
 
 /// Returns the probability of a diagnosis. Member down and quorum lost are summed, since a report of one often turns out to be the other.
-fn together(chances: &[(Code, f64)], code: Code) -> f64 {
+fn combined_probability(chances: &[(Code, f64)], code: Code) -> f64 {
     chances.iter().filter(|(other, _)| *other == code || code.is_absence() && other.is_absence()).map(|(_, chance)| chance).sum()
 }
 
 /// Moves the probability of lost quorum to member down if the signs contradict a lost quorum.
-fn be_one_absence(chances: &mut [(Code, f64)], similar: &Similar<'_>) {
+fn merge_refuted_quorum_loss(chances: &mut [(Code, f64)], similar: &ReportFeatures<'_>) {
     let refuted = chances.iter().position(|(code, _)| *code == Code::QUORUM_LOST && similar.is_refuted(*code));
     if let Some(away) = chances.iter().position(|(code, _)| *code == Code::MEMBER_DOWN).filter(|_| refuted.is_some()) {
         let lost = refuted.and_then(|at| chances.get_mut(at)).map_or(0.0, |(_, chance)| std::mem::take(chance));
@@ -232,8 +244,8 @@ fn be_one_absence(chances: &mut [(Code, f64)], similar: &Similar<'_>) {
 }
 
 /// Multiplies the probability of the current cause by `factor`, then normalizes and sorts the list.
-fn with_the_said(mut chances: Vec<(Code, f64)>, said: Option<Code>, times: f64) -> Vec<(Code, f64)> {
-    chances.iter_mut().filter(|(code, _)| Some(*code) == said).for_each(|(_, chance)| *chance *= times);
+fn boost_current_cause(mut chances: Vec<(Code, f64)>, current: Option<Code>, factor: f64) -> Vec<(Code, f64)> {
+    chances.iter_mut().filter(|(code, _)| Some(*code) == current).for_each(|(_, chance)| *chance *= factor);
     let whole: f64 = chances.iter().map(|(_, chance)| chance).sum();
     chances.iter_mut().for_each(|(_, chance)| *chance /= whole);
     chances.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));

@@ -14,8 +14,8 @@ use crate::{
         Wellbeing, rank,
     },
     facts::Facts,
-    heuristics::{Heard, Judgement, Knowledge, judge},
-    rules::{Kin, RULES, Rule, can_wait, health},
+    heuristics::{Judgement, Knowledge, ObservedSigns, judge},
+    rules::{RULES, Rule, RuleRelations, can_wait, health},
     words::Words,
 };
 
@@ -25,7 +25,7 @@ pub struct Case<'e> {
     /// The facts gathered from the evidence.
     pub facts: &'e Facts,
     /// The signs found in the evidence.
-    pub heard: &'e Heard,
+    pub heard: &'e ObservedSigns,
     /// The tables that define the signs.
     pub knowledge: &'e Knowledge,
     /// Whether the lines were hand-picked rather than gathered by a collector.
@@ -33,7 +33,7 @@ pub struct Case<'e> {
     /// The number of texts in the evidence.
     pub texts: usize,
     /// Whether a file or an archive was not read to its end.
-    pub is_cut: bool,
+    pub is_truncated: bool,
     /// Whether there are files of which nothing could be read.
     pub has_unread: bool,
 }
@@ -56,13 +56,13 @@ pub struct Decision {
     /// Whether requests are slow.
     pub is_slowed: bool,
     /// Whether the cause can wait.
-    pub is_calm: bool,
+    pub can_wait: bool,
     /// Whether the cluster looks healthy but some files could not be read.
     pub is_unsure: bool,
 }
 
 /// The state of a verdict while it is being decided.
-struct Trial<'e> {
+struct VerdictBuilder<'e> {
     case: Case<'e>,
     words: &'e Words,
     ranked: Ranked,
@@ -82,44 +82,44 @@ impl Case<'_> {
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
         // While requests fail, lower non-urgent findings to info.
-        if self.heard.is_felt(self.knowledge) {
+        if self.heard.affects_clients(self.knowledge) {
             findings.iter_mut().filter(|f| can_wait(f.code, self.facts)).for_each(|f| f.severity = Severity::Info);
         }
         let wellbeing = health::assess(self.facts, &open, words);
-        let ranked = rank(findings, &wellbeing, &Kin);
-        let heard = self.without_the_past(&ranked.findings);
+        let ranked = rank(findings, &wellbeing, &RuleRelations);
+        let heard = self.signs_without_recovered_faults(&ranked.findings);
         let case = Case { heard: heard.as_ref().unwrap_or(self.heard), ..self };
-        let mut trial = Trial { case, words, ranked, wellbeing, open, denied, judgement: OnceCell::new() };
+        let mut builder = VerdictBuilder { case, words, ranked, wellbeing, open, denied, judgement: OnceCell::new() };
 
-        let leads = trial.by_signs();
-        let leads = trial.by_likeness(leads);
-        let leads = trial.by_complaint(leads);
-        let is_unsure = trial.doubt_health();
-        let (undecided, is_troubled) = trial.undecided(leads);
+        let leads = builder.by_signs();
+        let leads = builder.by_classifier(leads);
+        let leads = builder.by_complaint(leads);
+        let is_unsure = builder.doubt_health();
+        let (undecided, is_troubled) = builder.undecided(leads);
 
-        let signs = undecided.first().filter(|_| trial.ranked.primary.is_none()).map(|gap| trial.signs_of(gap));
-        let is_healthy = trial.is_healthy();
-        let Trial { ranked, wellbeing, .. } = trial;
+        let signs = undecided.first().filter(|_| builder.ranked.primary.is_none()).map(|gap| builder.evidence_for(gap));
+        let is_healthy = builder.is_healthy();
+        let VerdictBuilder { ranked, wellbeing, .. } = builder;
         let is_fact = |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !gap.is_possible_cause;
         let trouble = is_troubled.then(|| undecided.first().filter(is_fact).map_or(words.unexplained, |gap| &gap.why).to_owned());
         let is_unhurt = ranked.impact == Impact::None || ranked.impact == Impact::Unknown && !is_troubled;
         let may_wait = ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
         // The part that was not read may show something urgent.
-        let is_calm = is_unhurt && may_wait && !self.is_cut;
+        let is_calm = is_unhurt && may_wait && !self.is_truncated;
         // Show the evidence of health only if it determines the verdict, not next to a fault.
         let decides = is_healthy || ranked.primary.is_none() && !wellbeing.is_troubled;
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
         let (signs, is_slowed) = (signs.unwrap_or_default(), wellbeing.is_slowed);
-        Decision { ranked, undecided, grounds, signs, counts, trouble, is_slowed, is_calm, is_unsure }
+        Decision { ranked, undecided, grounds, signs, counts, trouble, is_slowed, can_wait: is_calm, is_unsure }
     }
 
     /// Returns the signs without those printed between a recovered fatal error and the next start, such as a second panic or a stack trace. Signs identify lines by number, so this only works for a single text.
-    fn without_the_past(self, findings: &[Finding]) -> Option<Heard> {
-        const MOST_LINES: u64 = 200;
+    fn signs_without_recovered_faults(self, findings: &[Finding]) -> Option<ObservedSigns> {
+        const MAX_FAULT_LINES: u64 = 200;
         let span = |finding: &Finding| {
             let numbers = || finding.evidence.iter().map(|shown| shown.quote.citation().line());
             let (first, cure) = (numbers().min()?, numbers().max()?);
-            (first < cure && cure - first <= MOST_LINES).then(|| first..=cure - 1)
+            (first < cure && cure - first <= MAX_FAULT_LINES).then(|| first..=cure - 1)
         };
         let is_stop = |finding: &&Finding| Rule::of(finding.code).is_some_and(|rule| rule.explains.contains(&Code::MEMBER_DOWN));
         let past = findings.iter().filter(|finding| self.texts == 1 && finding.state == State::Recovered).filter(is_stop);
@@ -131,12 +131,12 @@ impl Case<'_> {
     }
 }
 
-impl Trial<'_> {
+impl VerdictBuilder<'_> {
     fn judgement(&self) -> &Judgement {
         self.judgement.get_or_init(|| judge(self.case.heard, self.case.facts, self.case.knowledge, self.words))
     }
 
-    fn says(&self, code: Code) -> bool {
+    fn is_primary(&self, code: Code) -> bool {
         self.ranked.primary == Some(code)
     }
 
@@ -152,24 +152,24 @@ impl Trial<'_> {
     fn revise(&mut self, change: impl FnOnce(&mut Vec<Finding>)) {
         let mut findings = std::mem::take(&mut self.ranked.findings);
         change(&mut findings);
-        self.ranked = rank(findings, &self.wellbeing, &Kin);
+        self.ranked = rank(findings, &self.wellbeing, &RuleRelations);
     }
 
     /// Adds a finding that no rule produced. Returns whether there was one to add.
-    fn name(&mut self, finding: Option<Finding>) -> bool {
+    fn add_finding(&mut self, finding: Option<Finding>) -> bool {
         finding.map(|finding| self.revise(|findings| findings.push(finding))).is_some()
     }
 
     /// Withdraws a low-confidence verdict and returns the code of its finding.
     fn withdraw(&mut self) -> Option<Code> {
-        let said = self.ranked.primary?;
+        let current = self.ranked.primary?;
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, true);
-        self.revise(|findings| findings.retain(|finding| finding.code != said || finding.confidence > Confidence::Low));
-        Some(said).filter(|said| !said.is_healthy())
+        self.revise(|findings| findings.retain(|finding| finding.code != current || finding.confidence > Confidence::Low));
+        Some(current).filter(|said| !said.is_healthy())
     }
 
     /// Sets a low-confidence healthy verdict, one that no member's answer confirms.
-    fn acquit(&mut self, code: Code, grounds: Vec<Ground>) {
+    fn declare_healthy(&mut self, code: Code, grounds: Vec<Ground>) {
         (self.ranked.primary, self.ranked.confidence) = (Some(code), Confidence::Low);
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (Some(Confidence::Low), false);
         self.wellbeing.grounds.extend(grounds);
@@ -177,7 +177,7 @@ impl Trial<'_> {
 
     /// Lowers the confidence of a healthy verdict, since missing or unreadable files may contain the fault. Returns whether any file was unreadable or truncated.
     fn doubt_health(&mut self) -> bool {
-        let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_cut);
+        let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_truncated);
         if is_unsure || self.is_healthy() && self.wellbeing.is_shaken {
             self.ranked.confidence = Confidence::Low;
         }
@@ -215,7 +215,7 @@ fn apply_rules(facts: &Facts, words: &Words) -> (Vec<Finding>, Vec<Gap>, RuleCou
 fn yield_to_outage(findings: &mut [Finding], open: &[Gap]) {
     if open.iter().any(|gap| gap.code == Code::QUORUM_LOST && !gap.of.is_empty()) {
         let active: Vec<Code> = findings.iter().filter(|f| f.state == State::Active).map(|f| f.code).collect();
-        let is_reason = |f: &Finding| Kin.explains(f.code).iter().any(|code| active.contains(code));
+        let is_reason = |f: &Finding| RuleRelations.explains(f.code).iter().any(|code| active.contains(code));
         let is_harmless = |f: &Finding| f.state == State::Active && f.impact == Impact::None && f.severity == Severity::Warning;
         findings.iter_mut().filter(|f| is_harmless(f) && !is_reason(f)).for_each(|f| f.severity = Severity::Info);
     }

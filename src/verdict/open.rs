@@ -1,22 +1,22 @@
 //! Orders the open questions and selects the evidence for the first one.
 
-use super::Trial;
+use super::VerdictBuilder;
 use crate::{
     catalog::msg,
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Kinship, Severity, State},
-    heuristics::{MOST_LEADS, weigh},
-    rules::{self, Kin, Rule, health::complaints, lines_of},
+    heuristics::{MAX_LEADS, weigh},
+    rules::{self, Rule, RuleRelations, health::complaints, lines_of},
 };
 
 /// Maximum number of evidence lines shown for a question.
-const MOST_LINES: usize = 3;
+const MAX_EVIDENCE_LINES: usize = 3;
 
-impl Trial<'_> {
+impl VerdictBuilder<'_> {
     /// Returns the rules' open questions merged with `leads`, and whether there is any problem at all.
     pub(super) fn undecided(&self, mut leads: Vec<Gap>) -> (Vec<Gap>, bool) {
         let (facts, primary) = (self.case.facts, self.ranked.primary);
         // A consequence of the named cause is not a separate lead.
-        leads.retain(|lead| primary.is_none_or(|cause| !Kin.explains(cause).contains(&lead.code)));
+        leads.retain(|lead| primary.is_none_or(|cause| !RuleRelations.explains(cause).contains(&lead.code)));
         let mut open = self.open.clone();
         // The generic health question adds nothing if a rule has an open question or a cause was found.
         if open.is_empty() && primary.is_none_or(Code::is_healthy) {
@@ -28,12 +28,12 @@ impl Trial<'_> {
         // If members answered, the rules' questions come before leads from single lines.
         let place = if facts.has_answers() { open.len() } else { 0 };
         // A request that etcd rejected, or that went to the wrong address, shows neither a problem nor health.
-        let is_own = |gap: &Gap| match gap.code {
-            Code::MEMBER_DOWN => facts.has_asked_nobody(),
-            Code::HEALTHY => facts.asked_bare.is_some(),
+        let is_client_side = |gap: &Gap| match gap.code {
+            Code::MEMBER_DOWN => facts.only_asked_wrong_endpoints(),
+            Code::HEALTHY => facts.asked_without_certs.is_some(),
             code => code.is_refusal(),
         };
-        let is_locked_out = !open.is_empty() && open.iter().all(is_own);
+        let is_locked_out = !open.is_empty() && open.iter().all(is_client_side);
         let is_troubled = self.wellbeing.is_troubled && !is_locked_out || !leads.is_empty();
         if leads.is_empty() && is_troubled && primary.is_none() {
             open.extend(self.rivals(&open));
@@ -46,7 +46,11 @@ impl Trial<'_> {
     fn rivals(&self, asked: &[Gap]) -> Vec<Gap> {
         let facts = self.case.facts;
         // Members' answers and metrics outweigh single lines.
-        if facts.has_answers() || !facts.measured.is_empty() || facts.asked_bare.is_some() || !self.case.heard.is_about_etcd {
+        if facts.has_answers()
+            || !facts.measured.is_empty()
+            || facts.asked_without_certs.is_some()
+            || !self.case.heard.is_about_etcd
+        {
             return Vec::new();
         }
         let doubt = self.judgement().doubt.as_ref().filter(|doubt| doubt.code != Code::BAD_CERT || !rules::is_of_gateway(facts));
@@ -61,13 +65,13 @@ impl Trial<'_> {
         let mut out: Vec<Gap> = Vec::new();
         for lead in asked.iter().flat_map(rivals).chain(doubt.cloned()).chain(of_doubt) {
             let is_new = !self.is_found(lead.code) && asked.iter().chain(&out).all(|gap| gap.code != lead.code);
-            out.extend((is_new && of_cause + out.len() < MOST_LEADS).then_some(lead));
+            out.extend((is_new && of_cause + out.len() < MAX_LEADS).then_some(lead));
         }
         out
     }
 
     /// Returns the line that raised a question, followed by the evidence for its cause (or, without a cause, the logged errors). Without a finding, no other part of the report shows these lines.
-    pub(super) fn signs_of(&self, gap: &Gap) -> Vec<Evidence> {
+    pub(super) fn evidence_for(&self, gap: &Gap) -> Vec<Evidence> {
         let facts = self.case.facts;
         let mut all: Vec<Evidence> = gap.shown.iter().cloned().map(Evidence::of).collect();
         if gap.code == Code::HEALTHY {
@@ -77,13 +81,15 @@ impl Trial<'_> {
             let weighed = weigh(self.case.heard, facts, self.case.knowledge).into_iter().find(|weighed| weighed.code == gap.code);
             all.extend(weighed.into_iter().flat_map(|weighed| weighed.evidence));
         }
-        let mut told: Vec<Evidence> = Vec::new();
+        let mut distinct: Vec<Evidence> = Vec::new();
         for shown in all {
-            if told.len() < MOST_LINES && told.iter().all(|other| other.quote.citation() != shown.quote.citation()) {
-                told.push(shown);
+            if distinct.len() < MAX_EVIDENCE_LINES
+                && distinct.iter().all(|other| other.quote.citation() != shown.quote.citation())
+            {
+                distinct.push(shown);
             }
         }
-        told
+        distinct
     }
 }
 
@@ -92,7 +98,7 @@ fn is_answered(gap: &Gap, findings: &[Finding]) -> bool {
     let accounts = |f: &Finding| {
         let is_cause = f.state == State::Active && f.severity >= Severity::Warning && f.confidence > Confidence::Low;
         let is_of_same = !gap.of.is_empty() && gap.of.iter().all(|member| f.members.contains(member));
-        is_cause && is_of_same && Kin.explains(f.code).contains(&gap.code) && !Kin.concerns_all(gap.code)
+        is_cause && is_of_same && RuleRelations.explains(f.code).contains(&gap.code) && !RuleRelations.concerns_all(gap.code)
     };
     findings.iter().any(|f| f.code == gap.code || accounts(f))
 }

@@ -3,7 +3,7 @@
 use super::Marks;
 
 /// Separates the items of a list value. An escaped name never contains this character.
-pub const ITEM: char = '\u{1f}';
+pub const ITEM_SEPARATOR: char = '\u{1f}';
 
 impl Marks {
     /// Returns ` (words)` with this language's parentheses, to append to a sentence or a name.
@@ -19,20 +19,21 @@ pub fn append(sentence: &mut String, words: &str) {
     let behind = words.trim_start_matches(' ');
     let before = sentence.trim_end_matches(' ');
     let is_latin = |c: char| c.is_ascii_alphanumeric();
-    if first == ' ' && (is_wide(last) && behind.starts_with(is_wide) || is_mark(last) && behind.starts_with(is_latin)) {
+    if first == ' ' && (is_wide(last) && behind.starts_with(is_wide) || is_cjk_punctuation(last) && behind.starts_with(is_latin))
+    {
         return sentence.push_str(behind);
     }
     if last == ' ' && is_wide(first) && before.ends_with(is_wide) {
         sentence.truncate(before.len());
     }
-    if is_latin(last) && is_character(first) || is_character(last) && is_latin(first) {
+    if is_latin(last) && is_han(first) || is_han(last) && is_latin(first) {
         sentence.push(' ');
     }
     sentence.push_str(words);
 }
 
 /// Joins items as `a`, `a and b` or `a, b and c`, with the given separators between items and before the last one.
-pub fn listed<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last: &str) -> String {
+pub fn join_list<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last: &str) -> String {
     let items: Vec<&str> = items.into_iter().collect();
     let mut out = String::new();
     for (at, item) in items.iter().enumerate() {
@@ -48,15 +49,15 @@ pub fn listed<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last:
 
 /// Whether a character is a Chinese character or Chinese punctuation.
 fn is_wide(c: char) -> bool {
-    is_character(c) || is_mark(c)
+    is_han(c) || is_cjk_punctuation(c)
 }
 
 /// Whether a character is full-width punctuation, which includes its own spacing.
-fn is_mark(c: char) -> bool {
+fn is_cjk_punctuation(c: char) -> bool {
     matches!(c, '\u{3000}'..='\u{303f}' | '\u{ff00}'..='\u{ffef}')
 }
 
-fn is_character(c: char) -> bool {
+fn is_han(c: char) -> bool {
     matches!(c, '\u{3400}'..='\u{9fff}')
 }
 
@@ -85,9 +86,9 @@ mod tests {
 
     #[test]
     fn lists_are_those_of_the_language() {
-        assert_eq!(listed(["a", "b", "c"], ", ", " and "), "a, b and c");
-        assert_eq!(listed(["a", "b", "c"], "、", "和"), "a、b 和 c");
-        assert_eq!(listed(["日志", "指标"], "、", "和"), "日志和指标");
-        assert_eq!(listed(["a"], ", ", " and "), "a");
+        assert_eq!(join_list(["a", "b", "c"], ", ", " and "), "a, b and c");
+        assert_eq!(join_list(["a", "b", "c"], "、", "和"), "a、b 和 c");
+        assert_eq!(join_list(["日志", "指标"], "、", "和"), "日志和指标");
+        assert_eq!(join_list(["a"], ", ", " and "), "a");
     }
 }

@@ -5,7 +5,7 @@ mod translations;
 
 use std::collections::BTreeMap;
 
-pub use self::joined::{ITEM, append, listed};
+pub use self::joined::{ITEM_SEPARATOR, append, join_list};
 
 /// The values for a sentence's placeholders, by name.
 pub type Values = BTreeMap<&'static str, String>;
@@ -19,23 +19,23 @@ pub type Values = BTreeMap<&'static str, String>;
 /// | `{name?more words}` | more words where the value is known, with `%` for it |
 /// | `{name#one\|many}` | one of two words, by the number that the value is, or that it lists |
 pub fn fill(text: &str, values: &Values) -> String {
-    sentence_by(text, &|name| values.get(name).cloned(), &|_| String::new())
+    fill_sentence_with(text, &|name| values.get(name).cloned(), &|_| String::new())
 }
 
 /// Fills the placeholders of a sentence by calling `value`, or `fallback` if a value is unknown.
-pub fn sentence_by(text: &str, value: &dyn Fn(&str) -> Option<String>, hole: &dyn Fn(&str) -> String) -> String {
-    put_together(text, value, hole, append)
+pub fn fill_sentence_with(text: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> String {
+    fill_template(text, value, fallback, append)
 }
 
 /// Like [`fill_sentence_with`], but keeps all spaces unchanged, as a command requires.
-pub fn fill_by(text: &str, value: &dyn Fn(&str) -> Option<String>, hole: &dyn Fn(&str) -> String) -> String {
-    put_together(text, value, hole, String::push_str)
+pub fn fill_command_with(text: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> String {
+    fill_template(text, value, fallback, String::push_str)
 }
 
-fn put_together(
+fn fill_template(
     text: &str,
     value: &dyn Fn(&str) -> Option<String>,
-    hole: &dyn Fn(&str) -> String,
+    fallback: &dyn Fn(&str) -> String,
     add: fn(&mut String, &str),
 ) -> String {
     let mut out = String::with_capacity(text.len());
@@ -43,7 +43,7 @@ fn put_together(
     while let Some((before, behind)) = rest.split_once('{') {
         let Some((inside, after)) = behind.split_once('}') else { break };
         add(&mut out, before);
-        match placeholder(inside, value, hole).filter(|_| !before.ends_with(['%', '$'])) {
+        match placeholder(inside, value, fallback).filter(|_| !before.ends_with(['%', '$'])) {
             Some(words) => {
                 add(&mut out, &words);
                 rest = after;
@@ -60,14 +60,14 @@ fn put_together(
 }
 
 /// Expands the text between two braces. Returns `None` if it is not a placeholder.
-fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, hole: &dyn Fn(&str) -> String) -> Option<String> {
+fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> Option<String> {
     let is_of_name = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '_' | '-');
     let (name, rest) = inside.split_at(inside.find(|c| !is_of_name(c)).unwrap_or(inside.len()));
     if name.is_empty() {
         return None;
     }
     if rest.is_empty() {
-        return Some(value(name).unwrap_or_else(|| hole(name)));
+        return Some(value(name).unwrap_or_else(|| fallback(name)));
     }
     if let Some(otherwise) = rest.strip_prefix('|') {
         return Some(value(name).unwrap_or_else(|| otherwise.to_owned()));
@@ -76,11 +76,11 @@ fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, hole: &dyn 
         return Some(value(name).map(|value| words.replace('%', &value)).unwrap_or_default());
     }
     let (one, many) = rest.strip_prefix('#')?.split_once('|')?;
-    Some(if value(name).is_some_and(|value| is_many(name, &value)) { many } else { one }.to_owned())
+    Some(if value(name).is_some_and(|value| is_plural(name, &value)) { many } else { one }.to_owned())
 }
 
 /// Whether a value is a number other than one, or a list.
-fn is_many(name: &str, value: &str) -> bool {
+fn is_plural(name: &str, value: &str) -> bool {
     // A member can be called `2`.
     let is_number = name != "members" && value.starts_with(|c: char| c.is_ascii_digit()) && !value.contains(char::is_alphabetic);
     if is_number { value != "1" } else { [" and ", ", ", " 和 ", "、"].iter().any(|between| value.contains(between)) }
@@ -96,8 +96,8 @@ impl Words {
     /// Formats a value for a sentence in this language: joins list items and translates fixed phrases.
     pub fn value(&self, value: &str) -> String {
         let [between, last, _] = self.answer.list;
-        let items: Vec<String> = value.split(ITEM).map(|item| self.elsewhere(item)).collect();
-        listed(items.iter().map(String::as_str), between, last)
+        let items: Vec<String> = value.split(ITEM_SEPARATOR).map(|item| self.translate(item)).collect();
+        join_list(items.iter().map(String::as_str), between, last)
     }
 }
 
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sentence_is_right_for_one_and_for_many_and_says_no_more_than_is_known() {
+    fn plurals_agree_and_unknown_values_are_omitted() {
         let says = "{members} {members#is|are} down: {count} {count#line|lines}{when?, last at %}.";
         let one = Values::from([("members", "db-1".to_owned()), ("count", "1".to_owned()), ("when", "noon".to_owned())]);
         assert_eq!(fill(says, &one), "db-1 is down: 1 line, last at noon.");
@@ -122,7 +122,7 @@ mod tests {
         assert_eq!(fill(says, &many), "db-1 and 2 are down: 62 lines.");
         let restart = |members: &str| fill("重启{members#|，每次一个}", &Values::from([("members", members.to_owned())]));
         assert_eq!([restart("db-1"), restart("db-1 和 db-2")], ["重启", "重启，每次一个"]);
-        let hole = fill_by("{a} {b|c}", &|_| None, &|name| format!("<{name}>"));
+        let hole = fill_command_with("{a} {b|c}", &|_| None, &|name| format!("<{name}>"));
         assert_eq!(hole, "<a> c");
     }
 }

@@ -6,23 +6,23 @@ const MONTHS: &[&str] = &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug"
 
 impl Words {
     /// Translates English text into this language. Unknown text is returned unchanged.
-    pub fn elsewhere(&self, english: &str) -> String {
-        self.known("", english)
+    pub fn translate(&self, english: &str) -> String {
+        self.translate_in("", english)
     }
 
     /// Translates a description of something that a dry run found on the host.
-    pub fn found(&self, english: &str) -> String {
-        self.known("found", english)
+    pub fn translate_discovery(&self, english: &str) -> String {
+        self.translate_in("found", english)
     }
 
     /// Translates the name of a kind of redaction.
-    pub fn taken(&self, english: &str) -> String {
-        self.known("taken", english)
+    pub fn translate_redaction(&self, english: &str) -> String {
+        self.translate_in("taken", english)
     }
 
     /// Translates the reason why a flag's value was rejected.
-    pub fn refused(&self, english: &str) -> String {
-        self.known("refused", english)
+    pub fn translate_flag_error(&self, english: &str) -> String {
+        self.translate_in("refused", english)
     }
 
     /// Returns the translated explanation of a catalogue message, or `None` if the catalogue's own text applies.
@@ -35,22 +35,22 @@ impl Words {
     }
 
     /// Translates text, trying the section `first` before the general one. That section has phrases with a context-specific meaning.
-    fn known(&self, first: &str, english: &str) -> String {
+    fn translate_in(&self, first: &str, english: &str) -> String {
         let mut rows = self.section(first).iter().chain(self.section("elsewhere"));
-        if let Some((held, words)) = rows.find_map(|(row, words)| Some((held(row, english)?, words))) {
-            return put(words, held.into_iter().map(|held| self.known(first, held)));
+        if let Some((held, words)) = rows.find_map(|(row, words)| Some((captures(row, english)?, words))) {
+            return fill_numbered(words, held.into_iter().map(|held| self.translate_in(first, held)));
         }
         if english.contains('\n') {
-            return english.split('\n').map(|line| self.known(first, line)).collect::<Vec<_>>().join("\n");
+            return english.split('\n').map(|line| self.translate_in(first, line)).collect::<Vec<_>>().join("\n");
         }
-        let told = self.date(english).or_else(|| self.share(english)).or_else(|| self.release(english));
-        told.or_else(|| self.sentences(english)).unwrap_or_else(|| english.to_owned())
+        let formatted = self.date(english).or_else(|| self.percentage(english)).or_else(|| self.release(english));
+        formatted.or_else(|| self.sentences(english)).unwrap_or_else(|| english.to_owned())
     }
 
     /// Fills this language's format with the given name, if it has one.
     fn form<const N: usize>(&self, name: &str, values: [String; N]) -> Option<String> {
         let (_, form) = self.section("forms").iter().find(|(known, _)| *known == name)?;
-        Some(put(form, values.into_iter()))
+        Some(fill_numbered(form, values.into_iter()))
     }
 
     /// Localizes a syslog date such as `Aug 28 09:36:01` (`8月 28 09:36:01` in a Chinese locale), or a Kubernetes date such as `0828 09:36:01.741565`.
@@ -67,7 +67,7 @@ impl Words {
     }
 
     /// Localizes a percentage such as `99.95 %`.
-    fn share(&self, english: &str) -> Option<String> {
+    fn percentage(&self, english: &str) -> Option<String> {
         let number = english.strip_suffix(" %").filter(|number| is_number(number))?;
         self.form("share", [number.to_owned()])
     }
@@ -84,15 +84,15 @@ impl Words {
         let releases = |words: &str| words.replace(" or ", self.marks.item).replace(", ", self.marks.item);
         let sentence = |english: &str| {
             let mut rows = self.section("defects").iter();
-            let (held, words) = rows.find_map(|(row, words)| Some((held(row, english)?, words)))?;
-            Some(put(words, held.into_iter().map(releases)))
+            let (held, words) = rows.find_map(|(row, words)| Some((captures(row, english)?, words)))?;
+            Some(fill_numbered(words, held.into_iter().map(releases)))
         };
         english.split_inclusive(". ").map(|english| sentence(english.trim_end())).collect()
     }
 }
 
 /// Fills `{1}`, `{2}` and so on.
-fn put(words: &str, values: impl Iterator<Item = String>) -> String {
+fn fill_numbered(words: &str, values: impl Iterator<Item = String>) -> String {
     (1..).zip(values).fold(words.to_owned(), |out, (at, value)| out.replace(&format!("{{{at}}}"), &value))
 }
 
@@ -106,7 +106,7 @@ fn month_of(name: &str) -> Option<usize> {
 }
 
 /// Matches text against a row's pattern and returns the text captured by each `{}`.
-fn held<'a>(row: &str, words: &'a str) -> Option<Vec<&'a str>> {
+fn captures<'a>(row: &str, words: &'a str) -> Option<Vec<&'a str>> {
     let (before, mut parts) = (row.split("{}").next()?, row.split("{}").skip(1).peekable());
     let mut rest = words.strip_prefix(before)?;
     let mut out = Vec::new();
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn known_words_and_dates_are_translated_and_names_stay() {
-        let (words, found) = (|english| ZH.elsewhere(english), |english| ZH.found(english));
+        let (words, found) = (|english| ZH.translate(english), |english| ZH.translate_discovery(english));
         assert_eq!(words("the limit"), "上限");
         assert_eq!(words("Aug 28 09:36:01"), "8 月 28 日 09:36:01");
         assert_eq!([words("Aug 08 01:10:45"), words("8月  8 01:10:45")], ["8 月 8 日 01:10:45"; 2]);
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_translation_counts_its_values() {
+    fn translations_use_numbered_placeholders() {
         let rows = || ZH.rows.iter().flat_map(|(_, rows)| rows.iter());
         assert!(rows().any(|(_, words)| words.contains("{1}")));
         assert_eq!(rows().find(|(_, words)| words.contains("{}")), None);

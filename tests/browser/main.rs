@@ -28,7 +28,7 @@ const REPORTS: [&str; 7] = [
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
 /// Writes a log with Chinese text, long unbroken words and markup at the end of etcd's lines. None of it may overflow or execute.
-fn made_up(at: &Path) -> PathBuf {
+fn synthetic_evidence(at: &Path) -> PathBuf {
     let line = |second: u32, words: &str| {
         format!("2026-11-22 16:05:{second:02}.123456 W | wal: sync duration of 3.2s, expected less than 1s {words}\n")
     };
@@ -43,7 +43,7 @@ fn made_up(at: &Path) -> PathBuf {
     folder
 }
 
-fn found(names: &[&str]) -> Option<PathBuf> {
+fn find_on_path(names: &[&str]) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     let places: Vec<PathBuf> = std::env::split_paths(&path).collect();
     names.iter().flat_map(|name| places.iter().map(move |place| place.join(name))).find(|path| path.is_file())
@@ -57,21 +57,21 @@ fn run(command: &mut Command) -> (bool, String) {
 }
 
 /// The script with its packages, and the browser that it opens.
-struct Looker {
+struct PageChecker {
     at: TempDir,
     browser: PathBuf,
 }
 
-impl Looker {
+impl PageChecker {
     fn new() -> Self {
-        let browser = found(&BROWSERS).expect("no Chromium: apt-get install chromium fonts-noto-cjk");
+        let browser = find_on_path(&BROWSERS).expect("no Chromium: apt-get install chromium fonts-noto-cjk");
         let at = TempDir::new().expect("a folder for reports can be made");
         for name in ["look.js", "package.json", "package-lock.json"] {
             std::fs::copy(root().join("tests/browser").join(name), at.path().join(name)).expect("the script can be copied");
         }
         let mut npm = Command::new("npm");
-        let (is_well, said) = run(npm.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(at.path()));
-        assert!(is_well, "npm ci: {said}");
+        let (succeeded, said) = run(npm.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(at.path()));
+        assert!(succeeded, "npm ci: {said}");
         Self { at, browser }
     }
 
@@ -86,7 +86,7 @@ impl Looker {
         report
     }
 
-    fn look(&self, reports: &[PathBuf], more: &[&str]) -> (bool, String) {
+    fn check(&self, reports: &[PathBuf], more: &[&str]) -> (bool, String) {
         let mut look = Command::new("node");
         look.arg(self.at.path().join("look.js")).arg("--browser").arg(&self.browser).args(more);
         run(look.arg("--profile").arg(self.at.path().join("profile")).args(reports))
@@ -100,17 +100,17 @@ fn root() -> &'static Path {
 #[test]
 #[ignore = "needs Chromium, node and npm, which tests/run installs, and fetches two packages from npm"]
 fn reports_are_right_in_a_browser_at_every_size_and_in_both_schemes() {
-    let looker = Looker::new();
+    let looker = PageChecker::new();
     let mut reports: Vec<PathBuf> = REPORTS.iter().map(|name| looker.report(name, &root().join("fixtures").join(name))).collect();
-    reports.push(looker.report("made-up", &made_up(looker.at.path())));
-    let (is_right, said) = looker.look(&reports, &[]);
+    reports.push(looker.report("made-up", &synthetic_evidence(looker.at.path())));
+    let (is_right, said) = looker.check(&reports, &[]);
     assert!(is_right, "what is wrong in the browser:\n{said}");
 }
 
 #[test]
 #[ignore = "needs Chromium, node and npm, which tests/run installs, and fetches two packages from npm"]
-fn a_page_that_is_spoiled_is_seen_to_be() {
-    let looker = Looker::new();
+fn the_check_detects_broken_pages() {
+    let looker = PageChecker::new();
     let report = looker.report("right", &root().join("fixtures").join(REPORTS[0]));
     let page = std::fs::read_to_string(&report).expect("the report can be read");
     let spoil = |name: &str, from: &str, to: &str| {
@@ -130,7 +130,7 @@ fn a_page_that_is_spoiled_is_seen_to_be() {
     );
     std::fs::write(&open, asks).expect("a page can be written");
     let style = spoil("style", "color-scheme: light dark;", "color-scheme: light dark ;");
-    let (is_right, said) = looker.look(&[wide, script, picture, open, style], &["--only", "phone"]);
+    let (is_right, said) = looker.check(&[wide, script, picture, open, style], &["--only", "phone"]);
     assert!(!is_right, "{said}");
     for (page, wrong) in [
         ("wide", "runs over its right edge"),

@@ -7,15 +7,15 @@ use serde_json::Value;
 use crate::site::{Site, analyze, state_of};
 
 /// Imitates etcdctl and curl against an unresponsive member: waits, then reports a timeout.
-const IN_VAIN: &str = "sleep 1.1; echo 'Error: context deadline exceeded' >&2; exit 1";
+const TIMES_OUT: &str = "sleep 1.1; echo 'Error: context deadline exceeded' >&2; exit 1";
 
 #[test]
-fn who_does_not_answer_is_not_asked_for_what_would_only_wait_again() {
+fn requests_that_would_time_out_again_are_skipped() {
     let site = Site::healthy();
     site.tool("curl", "sleep 1.1; exit 28");
-    site.tool("etcdctl", &format!("case \"$*\" in version) echo 'etcdctl version: 3.5.16';; *) {IN_VAIN};; esac"));
+    site.tool("etcdctl", &format!("case \"$*\" in version) echo 'etcdctl version: 3.5.16';; *) {TIMES_OUT};; esac"));
     let run = site.collect(&["--interval", "0s"]);
-    assert_eq!(run.code, 3, "what was not asked is missing: {}", run.told());
+    assert_eq!(run.code, 3, "what was not asked is missing: {}", run.describe());
     let program = site.take();
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     for (manifest, diagnosis) in [program, site.take()] {
@@ -44,7 +44,7 @@ fn who_does_not_answer_is_not_asked_for_what_would_only_wait_again() {
 }
 
 #[test]
-fn an_answer_that_takes_long_or_comes_from_one_of_two_is_an_answer_and_all_is_asked() {
+fn a_slow_or_partial_response_does_not_skip_later_requests() {
     let site = Site::healthy();
     let healthy = fs::read_to_string(site.home().join("bin/etcdctl")).unwrap();
     let one_of_two = r#"case "$*" in *'endpoint status -w json') sleep 1.1; echo '[{"Endpoint":"http://10.0.0.1:2379"}]'; exit 1;;
@@ -61,10 +61,10 @@ fn an_answer_that_takes_long_or_comes_from_one_of_two_is_an_answer_and_all_is_as
 }
 
 #[test]
-fn without_a_quorum_the_members_are_not_asked_for_by_one_who_cannot_tell_who_they_are() {
+fn cluster_wide_requests_are_skipped_without_a_member_list() {
     let site = Site::healthy();
     let healthy = fs::read_to_string(site.home().join("bin/etcdctl")).unwrap();
-    site.tool("etcdctl", &format!("case \"$*\" in *'endpoint health'|*'member list'*) {IN_VAIN};; esac\n{healthy}"));
+    site.tool("etcdctl", &format!("case \"$*\" in *'endpoint health'|*'member list'*) {TIMES_OUT};; esac\n{healthy}"));
     site.collect(&["--interval", "0s"]);
     let manifest = site.manifest();
     assert_eq!(state_of(&manifest, "etcdctl/member-list.json")["state"], "failed");
@@ -78,7 +78,7 @@ fn without_a_quorum_the_members_are_not_asked_for_by_one_who_cannot_tell_who_the
 }
 
 #[test]
-fn beside_a_dead_member_the_others_that_its_log_names_are_asked_whether_the_cluster_serves() {
+fn the_peers_in_the_log_of_a_dead_member_are_queried() {
     let site = Site::healthy();
     let added = |id, host| {
         format!("echo '2026-11-26T08:00:00+0000 a etcd[5]: added member {id} [http://10.0.0.{host}:2380] to cluster 4d'")
@@ -124,7 +124,7 @@ fn beside_a_dead_member_the_others_that_its_log_names_are_asked_whether_the_clus
 }
 
 #[test]
-fn a_collection_without_a_user_name_is_no_client_that_is_refused() {
+fn a_collection_without_a_user_name_is_not_diagnosed_as_an_auth_failure() {
     let site = Site::healthy();
     site.tool(
         "etcdctl",
@@ -143,7 +143,7 @@ fn a_collection_without_a_user_name_is_no_client_that_is_refused() {
 }
 
 #[test]
-fn a_certificate_that_is_no_users_makes_etcd_log_no_error() {
+fn a_certificate_without_an_etcd_user_causes_no_error_in_etcds_log() {
     let site = Site::healthy();
     let metrics = |revision: u32| {
         let text = format!(
@@ -200,17 +200,17 @@ fn a_wrong_password_and_a_certificate_that_does_not_fit_are_tried_once() {
     };
     let login = ["--interval", "0s", "--user", "root", "--password-file", &password.to_string_lossy()];
     let run = site.collect(&login);
-    assert_eq!(questions(), 1, "{}", run.told());
+    assert_eq!(questions(), 1, "{}", run.describe());
     assert!(run.stdout.contains("not asked again, because etcd refused"), "{}", run.stdout);
     site.take();
     site.tool("curl", "echo 'curl: (60) SSL certificate problem: unable to get local issuer certificate' >&2; exit 60");
     let run = site.collect_at("https://10.0.0.1:2379", &["--interval", "0s"]);
-    assert_eq!(questions(), 0, "{}", run.told());
+    assert_eq!(questions(), 0, "{}", run.describe());
     assert!(run.stdout.contains("--cacert"), "{}", run.stdout);
 }
 
 #[test]
-fn members_hash_the_lowest_revision_that_one_of_them_told_and_where_none_told_one_it_is_left_out() {
+fn hashkv_uses_the_lowest_reported_revision_if_there_is_one() {
     let site = Site::healthy();
     let status = |revisions: [u32; 2]| {
         let of = |revision| {

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::site::{self, Site, analyze};
 
 #[test]
-fn a_bundle_cut_off_anywhere_is_read_for_what_it_holds_and_says_so() {
+fn a_truncated_bundle_is_read_and_reported_as_truncated() {
     let site = Site::healthy();
     site.collect(&["--interval", "0s"]);
     let whole = fs::read(site.bundle()).unwrap();
@@ -32,12 +32,12 @@ fn a_second_collection_in_the_same_second_overwrites_nothing() {
 }
 
 #[test]
-fn what_was_altered_in_a_bundle_is_found_by_its_sums() {
+fn checksums_reveal_an_altered_file() {
     let site = Site::healthy();
     site.collect(&["--interval", "0s"]);
     let folder = site.unpack(&site.bundle());
     let inspect = || site::run(&["inspect", "--hashes", &folder.to_string_lossy()]);
-    assert!(!inspect().stdout.contains("altered"), "{}", inspect().told());
+    assert!(!inspect().stdout.contains("altered"), "{}", inspect().describe());
     let health = site::find(&folder, "endpoint-health.txt");
     let text = fs::read_to_string(&health).unwrap().replace("2.1ms", "9.9ms");
     fs::write(&health, text).unwrap();
@@ -48,7 +48,7 @@ fn what_was_altered_in_a_bundle_is_found_by_its_sums() {
 }
 
 #[test]
-fn a_newer_format_is_refused_with_what_it_takes() {
+fn a_newer_bundle_format_is_rejected_by_name() {
     let site = Site::healthy();
     site.collect(&["--interval", "0s"]);
     let folder = site.unpack(&site.bundle());
@@ -56,7 +56,7 @@ fn a_newer_format_is_refused_with_what_it_takes() {
     let text = fs::read_to_string(&manifest).unwrap().replace("etcd-triage/bundle/1.0", "etcd-triage/bundle/3.1");
     fs::write(&manifest, text).unwrap();
     let run = site::run_analyze(&folder);
-    assert_eq!(run.code, 2, "{}", run.told());
+    assert_eq!(run.code, 2, "{}", run.describe());
     assert!(run.stderr.contains("bundle format 3.1"), "{}", run.stderr);
 }
 
@@ -78,7 +78,7 @@ fn bundles_of_several_nodes_side_by_side_are_one_cluster() {
 }
 
 #[test]
-fn what_an_administrator_adds_in_a_second_bundle_is_one_diagnosis_with_the_first() {
+fn a_second_bundle_from_root_fills_the_gaps_of_the_first() {
     let site = Site::healthy();
     let gaps = |diagnosis: &Value| diagnosis["coverage"]["gaps"].to_string();
     site.tool("ps", "echo 'USER PID COMMAND'; echo 'root 9 etcd --name=a --advertise-client-urls=http://10.0.0.1:2379'");

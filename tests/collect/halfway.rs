@@ -18,27 +18,27 @@ use std::{
 use crate::site::{self, Run, Site, analyze, await_condition, rows};
 
 /// Host programs whose runs are counted, in addition to curl, etcdctl and journalctl.
-const OF_THE_HOST: &[&str] = &["df", "ls", "ps", "ss", "date"];
+const HOST_TOOLS: &[&str] = &["df", "ls", "ps", "ss", "date"];
 
 const FLAGS: &[&str] = &["--interval", "0s"];
 
 /// The collector under test.
 #[derive(Clone, Copy, Debug)]
-enum By {
+enum Collector {
     Program,
     /// The printed script, run by this shell.
     Script(&'static [&'static str]),
 }
 
-const PROGRAM: &[By] = &[By::Program];
+const PROGRAM: &[Collector] = &[Collector::Program];
 
 /// The shells that take turns running the script.
-const SHELLS: &[By] = &[By::Script(&["dash"]), By::Script(&["busybox", "sh"])];
+const SHELLS: &[Collector] = &[Collector::Script(&["dash"]), Collector::Script(&["busybox", "sh"])];
 
-impl By {
+impl Collector {
     /// Builds the collection command. A shell first writes its process id to a file.
     fn command(self, site: &Site) -> Command {
-        let By::Script(shell) = self else {
+        let Collector::Script(shell) = self else {
             let mut command = site.command(site::URL, FLAGS);
             command.stdout(Stdio::piped()).stderr(Stdio::piped());
             return command;
@@ -51,15 +51,15 @@ impl By {
     }
 
     /// Returns a shell expression with which a fake tool gets the collector's process id.
-    fn number(self) -> &'static str {
-        if matches!(self, By::Program) { "$PPID" } else { "$(cat \"$RAN.number\")" }
+    fn pid_expression(self) -> &'static str {
+        if matches!(self, Collector::Program) { "$PPID" } else { "$(cat \"$RAN.number\")" }
     }
 
     /// Returns the number of tool runs in a complete collection.
-    fn whole(self) -> usize {
+    fn total_runs(self) -> usize {
         let site = site(0, ":");
         let run = Run::of(&self.command(&site).output().unwrap());
-        assert_eq!(run.code, 0, "{}", run.told());
+        assert_eq!(run.code, 0, "{}", run.describe());
         let runs = fs::read_to_string(site.ran().with_extension("runs")).unwrap().lines().count();
         assert!(runs > 20, "{runs} runs are too few for tenths");
         runs
@@ -81,16 +81,16 @@ const LONG_LOG: &str = r#"case "$*" in
 /// Creates a healthy site whose tools count their runs and execute `does` during run number `at`.
 fn site(at: usize, does: &str) -> Site {
     let site = Site::healthy();
-    for tool in OF_THE_HOST {
+    for tool in HOST_TOOLS {
         site.tool(tool, &format!("exec /usr/bin/{tool} \"$@\""));
     }
     fs::write(site.home().join("each"), "echo run >>\"$RAN.runs\"\n").unwrap();
-    then(&site, at, does);
+    add_action(&site, at, does);
     site
 }
 
 /// Makes the tools also execute `does` during run number `at`.
-fn then(site: &Site, at: usize, does: &str) {
+fn add_action(site: &Site, at: usize, does: &str) {
     let file = site.home().join("each");
     let before = fs::read_to_string(&file).unwrap();
     fs::write(file, format!("{before}if [ \"$(wc -l <\"$RAN.runs\")\" -eq {at} ]; then {does}; fi\n")).unwrap();
@@ -99,21 +99,21 @@ fn then(site: &Site, at: usize, does: &str) {
 /// Asserts that the bundle matches its manifest and is fully readable.
 fn assert_whole(bundle: &Path, what: &str) {
     let inspected = site::run(&["inspect", "--hashes", &bundle.to_string_lossy()]);
-    assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{what}: {}", inspected.told());
+    assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{what}: {}", inspected.describe());
     let diagnosis = analyze(bundle);
     assert_eq!(diagnosis["input"]["layout"], "bundle", "{what}");
     assert_eq!(diagnosis["coverage"]["unread"].as_array().map(Vec::len), Some(0), "{what}: {}", diagnosis["coverage"]);
 }
 
 /// Sends a signal at each tenth of a collection, cycling through the collectors in `all`.
-fn signals_at_tenths(all: &[By]) {
-    let whole = all[0].whole();
+fn signals_at_tenths(all: &[Collector]) {
+    let whole = all[0].total_runs();
     for tenth in 1..10 {
         let (signal, by) = (["INT", "TERM", "HUP"][tenth % 3], all[tenth % all.len()]);
         let what = format!("SIG{signal} at {tenth}/10 of {by:?}");
-        let site = site((whole * tenth).div_ceil(10), &format!("kill -{signal} {}", by.number()));
+        let site = site((whole * tenth).div_ceil(10), &format!("kill -{signal} {}", by.pid_expression()));
         let run = Run::of(&by.command(&site).output().unwrap());
-        assert_eq!(run.code, 3, "{what}: {}", run.told());
+        assert_eq!(run.code, 3, "{what}: {}", run.describe());
         assert_eq!((site.entries_in_out(), site.leftovers()), (1, Vec::new()), "{what}");
         assert_whole(&site.bundle(), &what);
         let manifest = site.manifest();
@@ -140,13 +140,13 @@ fn a_signal_while_the_archive_is_written_leaves_a_whole_one() {
         let child = by.command(&site).spawn().unwrap();
         await_condition("an archive that is being written", || {
             // The script keeps additional files there until it ends.
-            assert!(matches!(by, By::Script(_)) || site.entries_in_out() < 3, "{by:?}");
+            assert!(matches!(by, Collector::Script(_)) || site.entries_in_out() < 3, "{by:?}");
             site.leftovers().iter().any(|name| name.ends_with(".partial"))
         });
         assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
         let run = Run::of(&child.wait_with_output().unwrap());
-        assert!(matches!(run.code, 0 | 3), "{by:?}: {}", run.told());
-        assert_eq!((site.entries_in_out(), site.leftovers()), (1, Vec::new()), "{by:?}: {}", run.told());
+        assert!(matches!(run.code, 0 | 3), "{by:?}: {}", run.describe());
+        assert_eq!((site.entries_in_out(), site.leftovers()), (1, Vec::new()), "{by:?}: {}", run.describe());
         assert_whole(&site.bundle(), "while it is written");
     }
 }
@@ -179,14 +179,14 @@ fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
 fn assert_bundle_or_nothing(site: &Site, run: &Run, left: &[String], what: &str) {
     match (run.code, left) {
         (0 | 3, [name]) if name.ends_with(".tar.gz") => assert_whole(&site.home().join("saved").join(name), what),
-        (4, []) => assert!(run.stderr.contains(&*site.out().to_string_lossy()), "{what}: {}", run.told()),
-        _ => panic!("{what}: {left:?}, {}", run.told()),
+        (4, []) => assert!(run.stderr.contains(&*site.out().to_string_lossy()), "{what}: {}", run.describe()),
+        _ => panic!("{what}: {left:?}, {}", run.describe()),
     }
 }
 
 /// Fills the disk at each tenth of a collection, cycling through `all`, and then while the archive is written.
-fn full_disks(all: &[By]) {
-    let whole = all[0].whole();
+fn full_disks(all: &[Collector]) {
+    let whole = all[0].total_runs();
     let (mut bundles, mut refusals) = (0, 0);
     for tenth in 1..10 {
         let (at, by) = ((whole * tenth).div_ceil(10), all[tenth % all.len()]);
@@ -201,8 +201,12 @@ fn full_disks(all: &[By]) {
         let site = site(whole, NEARLY_FILL);
         site.tool("journalctl", LONG_LOG);
         let (run, left) = on_a_small_disk(&site, &by.command(&site));
-        assert_eq!((run.code, left.len()), (4, 0), "{by:?}: {left:?} {}", run.told());
-        assert!(matches!(by, By::Script(_)) || run.stderr.contains("packing"), "it came as far as that: {}", run.told());
+        assert_eq!((run.code, left.len()), (4, 0), "{by:?}: {left:?} {}", run.describe());
+        assert!(
+            matches!(by, Collector::Script(_)) || run.stderr.contains("packing"),
+            "it came as far as that: {}",
+            run.describe()
+        );
         assert_bundle_or_nothing(&site, &run, &left, "while it is written");
     }
 }
@@ -223,12 +227,12 @@ fn a_disk_that_fills_at_any_tenth_of_the_script_or_while_its_archive_is_written_
 #[test]
 #[ignore = "needs unshare: tests/run runs it"]
 fn a_disk_that_was_full_for_a_while_leaves_no_bundle_of_the_script() {
-    let whole = SHELLS[0].whole();
+    let whole = SHELLS[0].total_runs();
     for by in SHELLS {
         let site = site(whole / 2, FILL);
-        then(&site, whole / 2 + 3, "rm -f \"${RAN%/*}/out/fill\"");
+        add_action(&site, whole / 2 + 3, "rm -f \"${RAN%/*}/out/fill\"");
         let (run, left) = on_a_small_disk(&site, &by.command(&site));
-        assert_eq!((run.code, left.len()), (4, 0), "{by:?}: {left:?} {}", run.told());
+        assert_eq!((run.code, left.len()), (4, 0), "{by:?}: {left:?} {}", run.describe());
         assert_bundle_or_nothing(&site, &run, &left, "full for a while");
     }
 }

@@ -33,7 +33,7 @@ fn site() -> Site {
     site
 }
 
-fn asked(site: &Site) -> String {
+fn kubectl_calls(site: &Site) -> String {
     fs::read_to_string(site.ran().with_extension("kubectl")).unwrap_or_default()
 }
 
@@ -42,19 +42,19 @@ fn collect(site: &Site, more: &[&str]) -> Run {
 }
 
 #[test]
-fn pods_are_asked_by_reading_commands_alone_and_stand_below_their_nodes() {
+fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
     let site = site();
     let run = collect(&site, &[]);
     let text = site.whole_text();
     let (manifest, _) = site.take();
     let of = |path: &str| state_of(&manifest, path);
-    assert_eq!(of("db-1/logs/etcd-pod.log")["state"], "collected", "{}", run.told());
+    assert_eq!(of("db-1/logs/etcd-pod.log")["state"], "collected", "{}", run.describe());
     assert_eq!(of("db-1/logs/etcd-pod-previous.log")["state"], "collected", "it was restarted");
     assert_eq!(of("db-2/etcdctl/member-list.json")["state"], "collected");
     assert_eq!(of("db-2/metrics/pod-1.prom")["state"], "skipped", "the image has no curl");
     assert!(!rows(&manifest).iter().any(|row| row["path"] == "nodes/db-2/logs/etcd-pod-previous.log"));
     assert!(text.contains("ready to serve client requests") && !text.contains("hunter"));
-    let asked = asked(&site);
+    let asked = kubectl_calls(&site);
     for line in [
         "-n kube-system get pods -l component=etcd -o json --request-timeout=10s",
         "-n kube-system logs etcd-db-1 -c etcd --timestamps --since-time=2026-11-25T09:46:40Z --tail=200000",
@@ -111,13 +111,13 @@ Events:
 ";
 
 #[test]
-fn what_kubectl_describes_of_a_pod_is_in_the_diagnosis_of_its_member() {
+fn a_pod_description_contributes_to_the_diagnosis_of_its_member() {
     let site = site();
     site.answer("described", DESCRIBED);
     let described = "*'describe pod etcd-db-1'*) cat \"$ANSWERS/described\";;\n      *describe*)";
     site.tool("kubectl", &KUBECTL.replace("*describe*)", described));
     let run = collect(&site, &[]);
-    assert!(!site.whole_text().contains("hunter2"), "{}", run.told());
+    assert!(!site.whole_text().contains("hunter2"), "{}", run.describe());
     let (_, diagnosis) = site.take();
     let findings = diagnosis["findings"].as_array().unwrap();
     let oom = findings.iter().find(|finding| finding["code"] == "mem.oom").unwrap_or_else(|| panic!("{diagnosis:#}"));
@@ -129,7 +129,7 @@ fn what_kubectl_describes_of_a_pod_is_in_the_diagnosis_of_its_member() {
 fn a_dry_run_shows_what_would_be_run_for_a_pod_and_runs_nothing() {
     let site = site();
     let run = collect(&site, &["--dry-run"]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     for words in [
         "kubectl -n kube-system get pods -l component=etcd -o json",
         "kubectl -n kube-system logs POD -c etcd --timestamps",
@@ -137,23 +137,23 @@ fn a_dry_run_shows_what_would_be_run_for_a_pod_and_runs_nothing() {
     ] {
         assert!(run.stdout.contains(words), "{words} is not in\n{}", run.stdout);
     }
-    assert_eq!(asked(&site), "");
+    assert_eq!(kubectl_calls(&site), "");
 }
 
 #[test]
-fn where_no_pod_is_found_that_is_a_row_which_is_missing() {
+fn finding_no_pod_is_reported_as_a_missing_row() {
     let site = site();
     let run = collect(&site, &["--kubectl-namespace", "tenant-a", "--kubectl-selector", "app=etcd-a"]);
-    assert_eq!(run.code, 3, "{}", run.told());
-    assert!(asked(&site).starts_with("-n tenant-a get pods -l app=etcd-a -o json"), "{}", asked(&site));
+    assert_eq!(run.code, 3, "{}", run.describe());
+    assert!(kubectl_calls(&site).starts_with("-n tenant-a get pods -l app=etcd-a -o json"), "{}", kubectl_calls(&site));
     let (manifest, _): (Value, Value) = site.take();
     assert_eq!(state_of(&manifest, "logs/etcd-pod.log")["state"], "not found");
     let wrong = site::run(&["collect", "--kubectl", "--kubectl-namespace=-x"]);
-    assert_eq!(wrong.code, 2, "{}", wrong.told());
+    assert_eq!(wrong.code, 2, "{}", wrong.describe());
 }
 
 #[test]
-fn where_the_api_server_is_down_with_its_etcd_the_hosts_are_named_as_the_way() {
+fn ssh_is_suggested_when_the_api_server_is_down() {
     let site = Site::healthy();
     let log = "E1221 02:30:00.123456 4242 memcache.go:265] \\\"Unhandled Error\\\" err=\\\"refused\\\"";
     let says = "The connection to the server 10.0.0.1:6443 was refused - did you specify the right host or port?";
@@ -174,7 +174,7 @@ fn metrics_of_a_pod_without_curl_come_through_kubectl() {
     let run = collect(&site, &[]);
     let (manifest, _) = site.take();
     let row = state_of(&manifest, "db-1/metrics/pod-1.prom");
-    assert!(row["state"] == "collected" && row["bytes"].as_u64() > Some(50), "{row} {}", run.told());
-    assert!(asked(&site).contains("port-forward --address 127.0.0.1 pod/etcd-db-1 :2381"), "{}", asked(&site));
+    assert!(row["state"] == "collected" && row["bytes"].as_u64() > Some(50), "{row} {}", run.describe());
+    assert!(kubectl_calls(&site).contains("port-forward --address 127.0.0.1 pod/etcd-db-1 :2381"), "{}", kubectl_calls(&site));
     assert_eq!(site::processes_with(&["7651"]), Vec::<String>::new(), "kubectl ends with it");
 }

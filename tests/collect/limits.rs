@@ -19,7 +19,7 @@ fn programs_that_hang_and_ignore_sigterm_cost_their_time_and_no_more() {
     let begun = Instant::now();
     let run = site.collect(&["--interval", "0s", "--command-timeout", "200ms", "--deadline", "16s"]);
     assert!(begun.elapsed() < Duration::from_secs(16), "{:?}", begun.elapsed());
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
     assert_eq!(manifest["ended_by"], "deadline");
     assert!(rows(&manifest).iter().all(|row| row["state"].is_string()), "every row is told");
@@ -38,7 +38,7 @@ fn an_endpoint_that_accepts_and_never_answers_ends_in_a_bundle() {
     let deaf = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", deaf.local_addr().unwrap());
     let run = site.collect_at(&url, &["--interval", "0s", "--command-timeout", "1s"]);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
     let version = state_of(&manifest, "http/version.json");
     assert_eq!(version["state"], "failed");
@@ -49,13 +49,13 @@ fn an_endpoint_that_accepts_and_never_answers_ends_in_a_bundle() {
 }
 
 #[test]
-fn a_signal_seals_what_is_there_and_a_later_one_does_so_at_once() {
+fn a_signal_finishes_the_bundle_and_a_second_one_does_so_at_once() {
     let site = Site::healthy();
     let slow = "echo begun >>\"$RAN\"; case \"$*\" in *cluster*) exec sleep 60;; esac; exec cat \"$ANSWERS/etcdctl\"";
     site.tool("etcdctl", slow);
     // `timeout` signals the program and then immediately its process group. That counts as one interrupt.
     let run = site.interrupt(&[], &[0, 0]);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
     assert_eq!(manifest["ended_by"], "signal");
     assert_eq!(state_of(&manifest, "metrics/1.prom")["state"], "collected");
@@ -68,9 +68,9 @@ fn a_signal_seals_what_is_there_and_a_later_one_does_so_at_once() {
     let site = Site::healthy();
     site.tool("etcdctl", "echo begun >>\"$RAN\"; trap '' TERM; sleep 6108; :");
     let run = site.interrupt(&[], &[0, 600]);
-    assert_eq!((run.code, run.stdout.as_str()), (130, ""), "{}", run.told());
+    assert_eq!((run.code, run.stdout.as_str()), (130, ""), "{}", run.describe());
     assert!(run.stderr.lines().last().unwrap().ends_with(&*site.bundle().to_string_lossy()), "{}", run.stderr);
-    assert_eq!((site.entries_in_out(), site::processes_with(&["6108"])), (1, Vec::new()), "{}", run.told());
+    assert_eq!((site.entries_in_out(), site::processes_with(&["6108"])), (1, Vec::new()), "{}", run.describe());
     assert_eq!(state_of(&site.manifest(), "http/version.json")["state"], "collected");
 }
 
@@ -94,7 +94,7 @@ fn a_collector_that_was_killed_leaves_a_folder_that_can_be_read_and_that_the_nex
 }
 
 #[test]
-fn of_a_log_beyond_the_cap_the_end_is_kept_and_of_a_whole_journal_its_starts_and_ends() {
+fn an_oversized_log_keeps_its_end_and_the_history_keeps_starts_and_stops() {
     let site = Site::healthy();
     site.tool(
         "journalctl",
@@ -107,7 +107,7 @@ fn of_a_log_beyond_the_cap_the_end_is_kept_and_of_a_whole_journal_its_starts_and
          esac",
     );
     let run = site.collect(&["--interval", "0s"]);
-    assert_eq!(run.code, 0, "a cut log is no gap: {}", run.told());
+    assert_eq!(run.code, 0, "a cut log is no gap: {}", run.describe());
     let manifest = site.manifest();
     let row = state_of(&manifest, "journal/etcd.log");
     assert_eq!(row["state"], "truncated");
@@ -125,7 +125,7 @@ fn of_a_log_beyond_the_cap_the_end_is_kept_and_of_a_whole_journal_its_starts_and
 }
 
 #[test]
-fn it_stands_back_at_the_disk_and_says_what_it_cost() {
+fn collection_uses_idle_io_priority_and_records_its_cost() {
     let site = Site::healthy();
     site.tool("ionice", r#"echo "ionice $*" >>"$RAN""#);
     site.collect(&["--interval", "0s"]);
@@ -136,7 +136,7 @@ fn it_stands_back_at_the_disk_and_says_what_it_cost() {
 }
 
 #[test]
-fn when_etcd_has_become_slow_requests_wait_and_no_member_is_made_to_read_all_its_data() {
+fn when_etcd_slows_down_requests_are_delayed_and_hashkv_is_skipped() {
     let site = Site::healthy();
     // etcd responds quickly at first, but `alarm list` takes over a second.
     site.tool(
@@ -168,7 +168,7 @@ fn when_etcd_has_become_slow_requests_wait_and_no_member_is_made_to_read_all_its
 }
 
 #[test]
-fn around_a_moment_what_is_nearest_to_it_is_kept() {
+fn around_keeps_the_lines_nearest_to_the_given_time() {
     let site = Site::healthy();
     // Each side has 30 MB, more than half of a log's cap. Lines are numbered outward from the given time.
     site.tool(

@@ -23,10 +23,10 @@ use serde_json::Value;
 use site::{Site, analyze, rows, state_of};
 
 #[test]
-fn a_bundle_holds_what_the_tools_said_and_gives_the_same_diagnosis_anywhere() {
+fn a_bundle_holds_the_tool_output_and_gives_the_same_diagnosis_unpacked() {
     let site = Site::healthy();
     let run = site.collect(&["--interval", "100ms"]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     let bundle = site.bundle();
     assert_eq!(fs::metadata(&bundle).unwrap().permissions().mode() & 0o777, 0o600);
     let names = site::names_in(&bundle);
@@ -50,7 +50,7 @@ fn a_zip_holds_the_same_evidence() {
     let site = Site::healthy();
     let zip = site.out().join("case 4711.zip");
     let run = site.collect(&["--interval", "0s", "-o", &zip.to_string_lossy()]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     let diagnosis = analyze(&zip);
     assert_eq!(diagnosis["verdict"]["primary"], "healthy");
     assert_eq!(diagnosis["input"]["layout"], "bundle");
@@ -62,7 +62,7 @@ fn what_a_dry_run_prints_is_what_runs() {
     // Use a fixed start, because the default window moves between the two runs.
     let since = ["--interval", "0s", "--since", "2026-11-26 08:00:00"];
     let dry = site.collect(&[&since[..], &["--dry-run"]].concat());
-    assert_eq!((dry.code, site.entries_in_out()), (0, 0), "{}", dry.told());
+    assert_eq!((dry.code, site.entries_in_out()), (0, 0), "{}", dry.describe());
     assert!(!site.was_run(), "a dry run starts nothing");
     site.collect(&since);
     let manifest = site.manifest();
@@ -85,7 +85,7 @@ fn a_journal_that_may_not_be_read_is_denied_though_journalctl_ends_with_0() {
         "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2; echo '-- No entries --'",
     );
     let run = site.collect(&["--interval", "0s"]);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let row = state_of(&site.manifest(), "journal/etcd.log");
     assert_eq!(row["state"], "denied");
     assert!(row["why"].as_str().unwrap().contains("not seeing messages"), "{row}");
@@ -104,7 +104,7 @@ fn user_and_password_reach_etcdctl_by_its_environment_and_nobody_else() {
     let secret = site.out().join("../password");
     fs::write(&secret, "hunter2-from-file\n").unwrap();
     let run = site.collect(&["--interval", "0s", "--user", "root", "--password-file", &secret.to_string_lossy()]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     let beside = |name: &str| fs::read_to_string(format!("{}{name}", site.ran().display())).unwrap();
     assert!(beside(".etcdctl.env").contains("ETCDCTL_USER=root:hunter2-from-file"));
     assert!(!beside(".curl.env").contains("hunter2"));
@@ -132,14 +132,14 @@ fn no_secret_that_a_log_a_process_or_an_url_holds_is_in_the_bundle_or_on_the_scr
     site.tool("ps", "echo 'USER COMMAND'; echo 'root etcd --name a --password=s23-psflag --cert-file=/etc/etcd/a.crt'");
     site.tool("etcdctl", "echo 'Error: dial https://root:s24-stderr@10.0.0.1:2379: refused' >&2; exit 1");
     let run = site.collect_at("http://root:s25-endpoint@10.0.0.1:2379", &["--interval", "0s"]);
-    let (bundle, screen) = (site.whole_text(), run.told());
+    let (bundle, screen) = (site.whole_text(), run.describe());
     let planted = SECRETS.iter().map(|(secret, _)| *secret);
     let planted: Vec<&str> = planted.chain(["MIIEvs22", "s23-psflag", "s24-stderr", "s25-endpoint"]).collect();
     assert!(planted.len() > 60);
     let leaked: Vec<&&str> = planted.iter().filter(|secret| bundle.contains(**secret) || screen.contains(**secret)).collect();
     assert_eq!(leaked, Vec::<&&str>::new());
     let plan =
-        site.collect_at("http://root:s25-endpoint@10.0.0.1:2379,http://eve:s26-second@10.0.0.2:2379", &["--dry-run"]).told();
+        site.collect_at("http://root:s25-endpoint@10.0.0.1:2379,http://eve:s26-second@10.0.0.2:2379", &["--dry-run"]).describe();
     assert!(!plan.contains("s25-endpoint") && !plan.contains("s26-second"), "{plan}");
     // The text that the analysis needs is kept, and the manifest counts the redactions.
     for kept in [
@@ -172,7 +172,7 @@ fn nothing_of_the_operators_environment_reaches_the_tools() {
 }
 
 #[test]
-fn wrong_use_is_told_before_anything_runs() {
+fn usage_errors_are_reported_before_anything_runs() {
     let site = Site::healthy();
     let folder = site.out().to_string_lossy().into_owned();
     fs::write(site.out().join("there.tar.gz"), "").unwrap();
@@ -187,35 +187,35 @@ fn wrong_use_is_told_before_anything_runs() {
         (vec!["--user", "root", "--password-file", "/nowhere"], "/nowhere"),
     ] {
         let run = site.collect(&flags);
-        assert_eq!(run.code, 2, "{flags:?}: {}", run.told());
+        assert_eq!(run.code, 2, "{flags:?}: {}", run.describe());
         assert!(run.stderr.contains(words), "{flags:?}: {}", run.stderr);
     }
     assert!(!site.was_run());
 }
 
 #[test]
-fn the_last_screen_names_the_evidence_and_a_host_with_its_log_in_a_file_lacks_no_journal() {
+fn the_summary_shows_the_digest_and_a_log_file_replaces_the_journal() {
     let site = Site::healthy();
     site.tool("journalctl", "echo 'No journal files were found.' >&2; echo '-- No entries --'");
     let log = site.home().join("my etcd.log");
     fs::write(&log, "{\"level\":\"info\",\"ts\":\"2026-11-26T09:00:00.000Z\",\"msg\":\"ready to serve client requests\"}\n")
         .unwrap();
     let run = site.collect(&["--interval", "0s", "--log-file", &log.to_string_lossy()]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     assert!(site.text("logs/etcd-file.log").contains("ready to serve"));
     let diagnosis = analyze(&site.bundle());
     let digest = &diagnosis["input"]["digest"].as_str().unwrap()[..12];
     assert!(run.stdout.contains(&format!(" UTC, digest {digest}")), "{}", run.stdout);
     site.take();
     let run = site.collect(&["--interval", "0s"]);
-    assert!(run.code == 3 && run.stdout.contains("--log-file FILE"), "{}", run.told());
+    assert!(run.code == 3 && run.stdout.contains("--log-file FILE"), "{}", run.describe());
 }
 
 #[test]
-fn to_standard_output_goes_the_archive_alone_and_nothing_stays_behind() {
+fn standard_output_gets_only_the_archive_and_no_file_is_left() {
     let site = Site::healthy();
     let (archive, run) = site.collect_to_stdout();
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     assert!(run.stderr.contains("was written to standard output") && run.stderr.contains("healthy"), "{}", run.stderr);
     let file = site.out().join("taken.tar.gz");
     fs::write(&file, archive).unwrap();

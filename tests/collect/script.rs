@@ -23,7 +23,7 @@ const SHELLS: &[&[&str]] = &[&["dash"], &["bash", "--posix"], &["bash"], &["busy
 const FLAGS: &[&str] = &["--interval", "0s", "--since", "2026-11-26 08:00:00"];
 
 /// Removes the fields of a row that depend on when it was collected. The output of tools like `ps` varies between runs.
-fn lasting(row: &Value) -> Value {
+fn without_volatile_fields(row: &Value) -> Value {
     let mut row = row.clone();
     let fields = row.as_object_mut().unwrap();
     for moment in ["started", "ms", "bytes", "sha256", "stderr", "redactions"] {
@@ -35,7 +35,7 @@ fn lasting(row: &Value) -> Value {
 #[track_caller]
 fn assert_same_rows(by_script: &Value, by_program: &Value, shell: &str) {
     for (script, program) in rows(by_script).into_iter().zip(rows(by_program)) {
-        assert_eq!(lasting(script), lasting(program), "{shell}");
+        assert_eq!(without_volatile_fields(script), without_volatile_fields(program), "{shell}");
         assert_eq!(script.get("started").is_some(), program.get("started").is_some(), "{shell}: {script}");
     }
     assert_eq!(rows(by_script).len(), rows(by_program).len(), "{shell}");
@@ -57,13 +57,13 @@ fn in_every_shell_the_script_has_the_rows_states_and_diagnosis_of_the_program() 
     site.tool("timedatectl", "echo 'System has not been booted with systemd as init system (PID 1).' >&2; exit 1");
     site.tool("journalctl", r#"case "$*" in *kernel*) echo 'Hint: you are currently not seeing messages from other users' >&2; echo x;; *) echo '-- No entries --';; esac"#);
     let run = site.collect(FLAGS);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let (program, diagnosis) = site.take();
     for shell in SHELLS {
         let run = site.run_in(shell, &site.script(FLAGS));
-        assert_eq!(run.code, 3, "{shell:?} {}", run.told());
+        assert_eq!(run.code, 3, "{shell:?} {}", run.describe());
         let inspected = site::run(&["inspect", "--hashes", &site.bundle().to_string_lossy()]);
-        assert!(inspected.stdout.contains("manifest") && !inspected.stdout.contains("altered"), "{}", inspected.told());
+        assert!(inspected.stdout.contains("manifest") && !inspected.stdout.contains("altered"), "{}", inspected.describe());
         assert_eq!(fs::metadata(site.bundle()).unwrap().permissions().mode() & 0o777, 0o600);
         assert!(site::names_in(&site.bundle())[0].ends_with("/manifest.json"));
         assert_eq!(site.entries_in_out(), 1, "{shell:?} leaves nothing else behind");
@@ -110,7 +110,7 @@ fn a_program_that_hangs_costs_its_time_and_leaves_nothing_running() {
         let begun = Instant::now();
         let run = site.run_in(shell, &script);
         assert!(begun.elapsed() < Duration::from_secs(40), "{:?}", begun.elapsed());
-        assert_eq!(run.code, 3, "{}", run.told());
+        assert_eq!(run.code, 3, "{}", run.describe());
         let (manifest, _) = site.take();
         let row = state_of(&manifest, "http/version.json");
         assert_eq!((row["state"].as_str(), row["bytes"].as_u64()), (Some("timed out"), Some(8)), "{row}");
@@ -141,11 +141,11 @@ fn a_script_whose_reader_is_gone_ends_its_row_and_itself_soon() {
 }
 
 #[test]
-fn a_deadline_ends_the_script_with_every_row_told() {
+fn a_deadline_ends_the_script_with_a_state_for_every_row() {
     let site = Site::healthy();
     site.tool("etcdctl", "sleep 7615");
     let run = site.run_in(&["dash"], &site.script(&["--interval", "0s", "--deadline", "3s"]));
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let (manifest, _) = site.take();
     assert_eq!(manifest["ended_by"], "deadline");
     assert!(rows(&manifest).iter().all(|row| row["state"].is_string()), "every row is told");
@@ -154,7 +154,7 @@ fn a_deadline_ends_the_script_with_every_row_told() {
 }
 
 #[test]
-fn a_signal_seals_what_is_there() {
+fn a_signal_finishes_the_bundle_with_the_rows_so_far() {
     let site = Site::healthy();
     site.tool("etcdctl", "echo begun >>\"$RAN\"; exec sleep 7616");
     let script = site.script(FLAGS);
@@ -265,7 +265,7 @@ const PLANTED: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn no_secret_that_was_planted_is_in_the_bundle_and_what_etcd_says_of_itself_stays() {
+fn planted_secrets_are_removed_and_ordinary_lines_are_kept() {
     let site = Site::healthy();
     let ordinary = [
         r#"{"level":"info","msg":"opened backend db","path":"/var/lib/etcd/member/snap/db","took":"5.1ms"}"#,
@@ -285,7 +285,7 @@ fn no_secret_that_was_planted_is_in_the_bundle_and_what_etcd_says_of_itself_stay
     site.tool("etcdctl", r#"cat "$ANSWERS/log" >&2; exit 1"#);
     for shell in [&["dash"][..], &["busybox", "sh"]] {
         let run: Run = site.run_in(shell, &site.script(FLAGS));
-        assert_eq!(run.code, 3, "{}", run.told());
+        assert_eq!(run.code, 3, "{}", run.describe());
         let text = site.whole_text();
         for (line, secret) in PLANTED {
             assert!(!text.contains(secret), "{secret} of {line}");
@@ -314,7 +314,7 @@ fn words_with<'t>(text: &'t str, begins: &str) -> Vec<&'t str> {
 }
 
 #[test]
-fn of_all_secrets_that_logs_hold_at_any_level_none_is_in_the_bundle_of_the_program_or_of_the_script() {
+fn neither_program_nor_script_leaks_a_secret_from_debug_logs() {
     let mut log = AT_LEVEL_DEBUG.to_owned();
     SECRETS.iter().for_each(|(_, text)| log.push_str(&format!("{text}\n")));
     let numbered: Vec<String> = words_with(AT_LEVEL_DEBUG, "hush").iter().map(|rest| format!("hush{}", &rest[..2])).collect();
@@ -349,7 +349,7 @@ fn a_df_that_hangs_costs_its_row_and_not_the_bundle() {
     let run = site.run_in(&["dash"], &site.script(FLAGS));
     assert!(begun.elapsed() < Duration::from_secs(300), "{:?}", begun.elapsed());
     let (manifest, _) = site.take();
-    assert_eq!(state_of(&manifest, "host/df.txt")["state"], "timed out", "{}", run.told());
+    assert_eq!(state_of(&manifest, "host/df.txt")["state"], "timed out", "{}", run.describe());
     assert_eq!(state_of(&manifest, "host/data-dir.txt")["state"], "collected");
     assert_eq!(site::processes_with(&["7631"]), Vec::<String>::new(), "nothing is left running");
 }

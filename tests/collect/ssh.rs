@@ -41,11 +41,11 @@ fn row(manifest: &Value, path: &str) -> Value {
 }
 
 #[test]
-fn other_nodes_stand_in_one_bundle_and_one_that_is_dead_or_unknown_costs_the_others_nothing() {
+fn all_nodes_go_into_one_bundle_even_if_one_is_dead_or_unknown() {
     let site = Site::healthy();
     site.tool("ssh", SSH);
     let run = collect(&site, &["--ssh", "db-2,root@10.0.0.3,dead,stranger,cut,chatty"]);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let asked = fs::read_to_string(site.ran().with_extension("ssh")).unwrap();
     let line = "-T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -- db-2 sh -s -- -o -";
     assert!(asked.lines().any(|asked| asked == line), "{asked}");
@@ -54,7 +54,7 @@ fn other_nodes_stand_in_one_bundle_and_one_that_is_dead_or_unknown_costs_the_oth
         assert!(names.iter().any(|name| name.ends_with(&format!("/nodes/{host}/etcdctl/member-list.json"))), "{names:?}");
     }
     let inspected = site::run(&["inspect", "--hashes", &site.bundle().to_string_lossy()]);
-    assert!(!inspected.stdout.contains("altered"), "{}", inspected.told());
+    assert!(!inspected.stdout.contains("altered"), "{}", inspected.describe());
     let (manifest, _) = site.take();
     assert_eq!(row(&manifest, "nodes/db-2/ssh")["state"], "collected");
     assert_eq!(row(&manifest, "nodes/db-2/http/health.json")["state"], "collected");
@@ -82,7 +82,7 @@ fn a_host_that_hangs_ends_at_the_deadline_and_leaves_nothing_running() {
     let site = Site::healthy();
     site.tool("ssh", SSH);
     let run = collect(&site, &["--ssh", "hangs,db-2", "--deadline", "30s"]);
-    assert_eq!(run.code, 3, "{}", run.told());
+    assert_eq!(run.code, 3, "{}", run.describe());
     let (manifest, _) = site.take();
     assert_eq!(row(&manifest, "nodes/hangs/ssh")["state"], "timed out");
     assert_eq!(row(&manifest, "nodes/db-2/ssh")["state"], "collected");
@@ -103,12 +103,12 @@ fn sudo_is_asked_for_no_password_and_a_login_goes_over_standard_input_alone() {
     let asked = fs::read_to_string(site.ran().with_extension("ssh")).unwrap();
     assert!(asked.contains("exec sudo -n sh -s -- -o -") && !asked.contains("hunter2"), "{asked}");
     let ctl = fs::read_to_string(site.ran().with_extension("ctl")).unwrap();
-    assert!(ctl.contains("member list -w json / root:hunter2"), "{ctl} {}", run.told());
+    assert!(ctl.contains("member list -w json / root:hunter2"), "{ctl} {}", run.describe());
     assert!(!site.whole_text().contains("hunter2"));
 }
 
 #[test]
-fn a_dry_run_shows_the_commands_and_what_ssh_would_take_for_a_flag_is_no_host() {
+fn a_dry_run_shows_the_commands_and_a_host_that_looks_like_a_flag_is_rejected() {
     let site = Site::healthy();
     site.tool("ssh", SSH);
     let run = collect(&site, &["--ssh", "db-2", "--dry-run"]);
@@ -116,7 +116,7 @@ fn a_dry_run_shows_the_commands_and_what_ssh_would_take_for_a_flag_is_no_host() 
     assert!(run.stdout.contains("collect --print-script"), "{}", run.stdout);
     assert!(!site.ran().with_extension("ssh").exists(), "nothing was run");
     let run = collect(&site, &["--ssh=-oProxyCommand=x"]);
-    assert_eq!(run.code, 2, "{}", run.told());
+    assert_eq!(run.code, 2, "{}", run.describe());
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn a_host_without_sudo_is_asked_without_it_and_says_so() {
 const SLOW_AT_THE_END: &str = "[ ! -e \"$RAN.late\" ] || sleep 0.2; exec /usr/bin/tr \"$@\"";
 
 #[test]
-fn a_signal_or_a_deadline_costs_rows_of_a_node_and_not_the_node_and_a_silent_one_is_not_waited_for() {
+fn a_signal_or_deadline_keeps_a_nodes_earlier_rows_and_does_not_wait_for_a_silent_node() {
     for ends in ["deadline", "signal"] {
         let site = Site::healthy();
         site.tool("ssh", SSH);
@@ -163,7 +163,7 @@ fn a_signal_or_a_deadline_costs_rows_of_a_node_and_not_the_node_and_a_silent_one
         }
         let signalled = Instant::now();
         let run = Run::of(&child.wait_with_output().unwrap());
-        assert_eq!(run.code, 3, "{ends}: {}", run.told());
+        assert_eq!(run.code, 3, "{ends}: {}", run.describe());
         assert!(ends == "deadline" || signalled.elapsed() < Duration::from_secs(15), "{:?}", signalled.elapsed());
         let (manifest, _) = site.take();
         let why = if ends == "signal" {
@@ -172,7 +172,7 @@ fn a_signal_or_a_deadline_costs_rows_of_a_node_and_not_the_node_and_a_silent_one
             "the deadline of the collection came before"
         };
         assert_eq!(row(&manifest, "nodes/db-2/host/mounts.txt")["why"], why, "{ends}");
-        assert_eq!(row(&manifest, "nodes/db-2/ssh")["state"], "collected", "{ends}: {}", run.told());
+        assert_eq!(row(&manifest, "nodes/db-2/ssh")["state"], "collected", "{ends}: {}", run.describe());
         assert_eq!(row(&manifest, "nodes/db-2/http/version.json")["state"], "collected", "{ends}");
         assert_eq!(site::processes_with(&["7641", "7623"]), Vec::<String>::new(), "{ends}: nothing is left running");
     }
@@ -183,14 +183,14 @@ fn a_second_signal_waits_for_no_node_and_leaves_no_folder() {
     let site = Site::healthy();
     site.tool("ssh", SSH);
     let run = site.interrupt(&["--ssh", "deaf"], &[300, 600]);
-    assert_eq!((run.code, run.stdout.as_str(), site.entries_in_out()), (130, "", 0), "{}", run.told());
+    assert_eq!((run.code, run.stdout.as_str(), site.entries_in_out()), (130, "", 0), "{}", run.describe());
     let last: Vec<&str> = run.stderr.lines().rev().take(2).collect();
     assert!(last[0].contains("nothing is left") && last[1].contains("press Ctrl-C again"), "{}", run.stderr);
     assert_eq!(site::processes_with(&["7622"]), Vec::<String>::new(), "nothing is left running");
 }
 
 /// Builds an archive that contains `files` at arbitrary paths. Its manifest also lists `lost`, which the archive lacks.
-fn lie(site: &Site, files: &[(&str, &str)], lost: &[(&str, &str)]) -> Vec<u8> {
+fn forged_archive(site: &Site, files: &[(&str, &str)], lost: &[(&str, &str)]) -> Vec<u8> {
     let folder = site.home().join("lie");
     let rows: Vec<Value> = files
         .iter()
@@ -208,7 +208,7 @@ fn lie(site: &Site, files: &[(&str, &str)], lost: &[(&str, &str)]) -> Vec<u8> {
 }
 
 /// Returns a tar archive with one file, as a string.
-fn within(path: &str, text: &str) -> String {
+fn tar_with_file(path: &str, text: &str) -> String {
     let mut archive = tar::Builder::new(Vec::new());
     let mut header = tar::Header::new_ustar();
     header.set_size(text.len() as u64);
@@ -225,10 +225,10 @@ fn what_a_node_sends_stays_in_its_own_folder_and_goes_through_the_redactor() {
         ("nodes/../../../evil/x", "out of it\n"),
         ("nodes/db-1/deep/er/than/is/planned", "too deep\n"),
         ("nodes/db-1/host/\u{1b}[2Jname.txt", "plain\n"),
-        ("nodes/db-1/host/within.tar", &within("nodes/db-1/journal/kernel.log", "packed into another file\n")),
+        ("nodes/db-1/host/within.tar", &tar_with_file("nodes/db-1/journal/kernel.log", "packed into another file\n")),
     ];
     let lost = [("nodes/db-1/journal/kernel.log", "planned\n")];
-    fs::write(site.home().join("answers/lie"), lie(&site, &files, &lost)).unwrap();
+    fs::write(site.home().join("answers/lie"), forged_archive(&site, &files, &lost)).unwrap();
     collect(&site, &["--ssh", "liar"]);
     let text = site.whole_text();
     for bad in ["hunter2", "hunter3", "out of it", "too deep", "packed into", "\u{1b}", "\u{7}"] {
@@ -255,9 +255,9 @@ fn a_bundle_of_the_script_is_packed_again_with_the_same_diagnosis() {
     fs::rename(site.bundle(), &bundle).unwrap();
     let before = analyze(&bundle);
     let run = site.collect(&["--from", &bundle.to_string_lossy()]);
-    assert!(run.stdout.contains(before["id"].as_str().unwrap()), "{}", run.told());
+    assert!(run.stdout.contains(before["id"].as_str().unwrap()), "{}", run.describe());
     let inspected = site::run(&["inspect", "--hashes", &site.bundle().to_string_lossy()]);
-    assert!(!inspected.stdout.contains("altered"), "{}", inspected.told());
+    assert!(!inspected.stdout.contains("altered"), "{}", inspected.describe());
     let again = site.home().join("again.tar.gz");
     fs::rename(site.bundle(), &again).unwrap();
     let ours = analyze(&again);
@@ -273,6 +273,6 @@ fn a_bundle_of_the_script_is_packed_again_with_the_same_diagnosis() {
     };
     assert_eq!(told(&first), told(&second));
     let run = site.collect(&["--from", &site.home().join("answers/log").to_string_lossy()]);
-    assert_eq!(run.code, 2, "{}", run.told());
+    assert_eq!(run.code, 2, "{}", run.describe());
     assert_eq!(site.leftovers(), Vec::<String>::new());
 }

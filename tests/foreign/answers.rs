@@ -6,12 +6,12 @@ use super::recording::{Node, Recording};
 
 /// Builds `endpoint health -w json` for all endpoints from the plain output.
 pub(super) fn health_json(node: &Node) -> String {
-    health_list(&node.both("etcdctl/endpoint-health-cluster.txt"))
+    health_list(&node.stdout_and_stderr("etcdctl/endpoint-health-cluster.txt"))
 }
 
 /// Builds `endpoint health -w json` for the node's own endpoint.
 pub(super) fn own_health_json(node: &Node) -> String {
-    health_list(&node.both("etcdctl/endpoint-health.txt"))
+    health_list(&node.stdout_and_stderr("etcdctl/endpoint-health.txt"))
 }
 
 fn health_list(text: &str) -> String {
@@ -42,7 +42,7 @@ fn words(list: &Value) -> String {
 /// `member list` without `-w`; etcdctl 3.3 has no learners.
 pub(super) fn member_lines(node: &Node) -> String {
     let list = value(node.stdout("etcdctl/member-list.json"));
-    let Some(members) = list["members"].as_array() else { return node.both("etcdctl/member-list.json") };
+    let Some(members) = list["members"].as_array() else { return node.stdout_and_stderr("etcdctl/member-list.json") };
     let has_learners = !node.stdout("http/version.json").contains("3.3.");
     let line = |member: &Value| {
         let name = member["name"].as_str().unwrap_or_default();

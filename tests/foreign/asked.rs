@@ -8,7 +8,7 @@ use tempfile::NamedTempFile;
 use super::{program::program, recording::Files};
 
 /// A finding's code, members and count. The count is omitted for a symptom that a cause explains.
-pub(super) type Told = (String, Vec<String>, Option<u64>);
+pub(super) type FindingKey = (String, Vec<String>, Option<u64>);
 
 /// The parts of a diagnosis that tests compare.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub(super) struct Answer {
     pub(super) primary: Option<String>,
     pub(super) also: Vec<String>,
     pub(super) layout: String,
-    pub(super) told: BTreeSet<Told>,
+    pub(super) findings: BTreeSet<FindingKey>,
     /// The codes of findings that a cause explains.
     pub(super) accounted: BTreeSet<String>,
 }
@@ -35,14 +35,14 @@ impl From<&Value> for Answer {
             primary: word(&diagnosis["verdict"]["primary"]),
             also: words(&diagnosis["verdict"]["also"]),
             layout: word(&diagnosis["input"]["layout"]).expect("a layout"),
-            told: findings.iter().filter(|finding| finding["severity"] != "info").map(told).collect(),
+            findings: findings.iter().filter(|finding| finding["severity"] != "info").map(told).collect(),
             accounted: findings.iter().filter(is_accounted).filter_map(|finding| word(&finding["code"])).collect(),
         }
     }
 }
 
 /// Analyzes the inputs and returns the parts to compare.
-pub(super) fn ask(inputs: &[Files]) -> Answer {
+pub(super) fn analyze_inputs(inputs: &[Files]) -> Answer {
     (&diagnosis(inputs)).into()
 }
 

@@ -135,7 +135,7 @@ fn rancher_etcd(node: &Node) -> Files {
     vec![
         file("etcd/memberlist", member_lines(node)),
         file("etcd/endpointstatus", status_table(node)),
-        file("etcd/endpointhealth", node.both("etcdctl/endpoint-health-cluster.txt")),
+        file("etcd/endpointhealth", node.stdout_and_stderr("etcdctl/endpoint-health-cluster.txt")),
         file("etcd/alarmlist", answers::alarm_lines(node)),
         file("etcd/findvarlibetcd", listing(node)),
     ]
@@ -211,7 +211,7 @@ fn kubespray(recording: &Recording) -> Vec<Files> {
         let (commands, logs) =
             (format!("collect-info/commands/{}", node.name), format!("collect-info/logs/{}/var/log", node.name));
         files.push(file(format!("{commands}/proc_info"), node.stdout("host/ps.txt")));
-        files.push(file(format!("{commands}/etcd_info"), node.both("etcdctl/endpoint-health-cluster.txt")));
+        files.push(file(format!("{commands}/etcd_info"), node.stdout_and_stderr("etcdctl/endpoint-health-cluster.txt")));
         let syslog = |text: &str| -> String { text.lines().filter_map(|line| syslog_line(line, &node.name)).collect() };
         files.push(file(format!("{logs}/syslog"), syslog(&node.journal())));
         files.push(file(format!("{logs}/kern.log"), syslog(node.stdout("journal/kernel.log"))));
@@ -296,9 +296,9 @@ fn sosreport(recording: &Recording) -> Vec<Files> {
         vec![
             file(format!("{top}/version.txt"), "sosreport: 4.7.2\n"),
             file(format!("{top}/sos_commands/host/hostname"), format!("{}\n", node.name)),
-            file(format!("{etcd}/etcdctl_member_list_-w_json"), node.both("etcdctl/member-list.json")),
-            file(format!("{etcd}/etcdctl_endpoint_health"), node.both("etcdctl/endpoint-health.txt")),
-            file(format!("{etcd}/etcdctl_endpoint_status_-w_json"), node.both("etcdctl/endpoint-status.json")),
+            file(format!("{etcd}/etcdctl_member_list_-w_json"), node.stdout_and_stderr("etcdctl/member-list.json")),
+            file(format!("{etcd}/etcdctl_endpoint_health"), node.stdout_and_stderr("etcdctl/endpoint-health.txt")),
+            file(format!("{etcd}/etcdctl_endpoint_status_-w_json"), node.stdout_and_stderr("etcdctl/endpoint-status.json")),
             file(format!("{etcd}/etcdctl_alarm_list"), answers::alarm_lines(node)),
             file(format!("{etcd}/journalctl_--no-pager_--unit_etcd"), node.journal()),
             file(format!("{etcd}/ls_-lR_.var.lib.etcd"), node.stdout("host/data-dir.txt")),

@@ -1,10 +1,9 @@
 //! Tests the output of kubespray's `scripts/collect-info.yaml`: duplicate lines count once, failed units are detected, and the report mentions hosts whose shell left all output empty.
 
 use super::{
-    diagnose,
+    diagnose, finding_keys,
     forms::FORMS,
     recording::{Files, Recording},
-    told,
 };
 
 fn collected(name: &str) -> (Recording, Files) {
@@ -20,7 +19,7 @@ fn text<'f>(files: &'f Files, end: &str) -> &'f str {
 }
 
 #[test]
-fn lines_that_stand_in_syslog_daemon_log_and_errors_info_count_once() {
+fn lines_repeated_in_syslog_daemon_log_and_errors_info_count_once() {
     for name in ["lab-partition-3.5.30", "lab-oom-3.5.1", "lab-clock-ahead-3.4.23", "lab-slow-disk-3.5.16"] {
         let (recording, files) = collected(name);
         let mut more: Files = files.iter().filter(|(path, _)| !path.ends_with("errors_info")).cloned().collect();
@@ -35,12 +34,12 @@ fn lines_that_stand_in_syslog_daemon_log_and_errors_info_count_once() {
         }
         let (expected, got) = (diagnose(vec![files]), diagnose(vec![more]));
         assert_eq!(got.verdict.primary, expected.verdict.primary, "{name}");
-        assert_eq!(told(&got), told(&expected), "{name}");
+        assert_eq!(finding_keys(&got), finding_keys(&expected), "{name}");
     }
 }
 
 #[test]
-fn a_failed_unit_in_the_list_of_a_node_is_a_member_that_stands_still() {
+fn a_failed_unit_means_that_the_member_is_down() {
     let (recording, mut files) = collected("lab-idle-3.5.1");
     let node = &recording.nodes[1].name;
     let units =
@@ -53,11 +52,11 @@ fn a_failed_unit_in_the_list_of_a_node_is_a_member_that_stands_still() {
         let found = diagnosis.findings.iter().filter(|finding| finding.code.to_string() == "member.down");
         found.flat_map(|finding| finding.members.iter().map(|member| member.raw().to_owned())).collect()
     };
-    assert_eq!((down(&before), down(&got)), (Vec::new(), vec![node.clone()]), "{:?}", told(&got));
+    assert_eq!((down(&before), down(&got)), (Vec::new(), vec![node.clone()]), "{:?}", finding_keys(&got));
 }
 
 #[test]
-fn answers_that_the_shell_left_empty_are_told_with_their_hosts() {
+fn empty_command_output_is_reported_with_its_host() {
     let (recording, files) = collected("lab-idle-3.5.1");
     let silent = &recording.nodes[0].name;
     let emptied: Files = files

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, fs};
 
 use super::{
-    asked::{Answer, ask},
+    asked::{Answer, analyze_inputs},
     recording::{Files, Recording},
     shown,
     table::{Shown, Table},
@@ -86,7 +86,7 @@ fn is_log(bytes: &[u8]) -> bool {
 }
 
 /// Returns a form's files plus the named artifacts from our own bundle.
-fn with(recording: &Recording, flat: &Files, names: &[&str]) -> Files {
+fn with_artifacts(recording: &Recording, flat: &Files, names: &[&str]) -> Files {
     let replaces_logs = names.contains(&"logs");
     let mut files: Files = flat.iter().filter(|(_, bytes)| !(replaces_logs && is_log(bytes))).cloned().collect();
     let paths = ARTIFACTS.iter().filter(|(name, _)| names.contains(name)).flat_map(|(_, paths)| *paths);
@@ -105,7 +105,7 @@ fn with(recording: &Recording, flat: &Files, names: &[&str]) -> Files {
 /// Whether these artifacts bring the diagnosis back.
 pub(super) fn brings_back(recording: &Recording, native: &Answer, flat: &Files, wants: &str) -> bool {
     let names: Vec<&str> = wants.split(" + ").collect();
-    shown(native, &ask(&[with(recording, flat, &names)])) == Shown::Same
+    shown(native, &analyze_inputs(&[with_artifacts(recording, flat, &names)])) == Shown::Same
 }
 
 /// Returns the smallest set of artifacts that restores the diagnosis.

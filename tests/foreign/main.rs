@@ -25,7 +25,7 @@ mod traps;
 
 use std::{collections::BTreeSet, env, fs, thread};
 
-use asked::{Answer, ask};
+use asked::{Answer, analyze_inputs};
 use etcd_triage::{
     analyze,
     bundle::{Input, Limits},
@@ -50,7 +50,7 @@ fn diagnose(inputs: Vec<Files>) -> Diagnosis {
 }
 
 /// Returns the code, members and count of each finding above info. The count is omitted for a symptom that a cause explains.
-fn told(diagnosis: &Diagnosis) -> BTreeSet<(String, Vec<String>, Option<u64>)> {
+fn finding_keys(diagnosis: &Diagnosis) -> BTreeSet<(String, Vec<String>, Option<u64>)> {
     let of = |f: &Finding| {
         let members = f.members.iter().map(|member| member.raw().to_owned()).collect();
         (f.code.to_string(), members, f.count.filter(|_| f.explained_by.is_none()))
@@ -62,11 +62,11 @@ fn told(diagnosis: &Diagnosis) -> BTreeSet<(String, Vec<String>, Option<u64>)> {
 fn shown(native: &Answer, form: &Answer) -> Shown {
     let is_same = native.primary == form.primary
         && native.also == form.also
-        && native.told.is_subset(&form.told)
-        && form.told.difference(&native.told).all(|(code, ..)| form.accounted.contains(code));
+        && native.findings.is_subset(&form.findings)
+        && form.findings.difference(&native.findings).all(|(code, ..)| form.accounted.contains(code));
     if is_same {
         Shown::Same
-    } else if form.primary == native.primary || form.told.iter().any(|(code, ..)| Some(code) == native.primary.as_ref()) {
+    } else if form.primary == native.primary || form.findings.iter().any(|(code, ..)| Some(code) == native.primary.as_ref()) {
         Shown::Otherwise
     } else {
         Shown::Not
@@ -74,7 +74,7 @@ fn shown(native: &Answer, form: &Answer) -> Shown {
 }
 
 /// Moves the files into per-node folders as in our own layout, under names that do not reveal the form.
-fn plain(recording: &Recording, inputs: &[Files]) -> Files {
+fn neutral_layout(recording: &Recording, inputs: &[Files]) -> Files {
     let is_one_each = inputs.len() == recording.nodes.len();
     let mut all: Vec<_> =
         inputs.iter().enumerate().flat_map(|(at, input)| input.iter().map(move |(path, bytes)| (at, path, bytes))).collect();
@@ -93,18 +93,18 @@ fn plain(recording: &Recording, inputs: &[Files]) -> Files {
 }
 
 /// Returns what a form loses of a recording, or an error. Searches for the missing artifacts unless `known` still applies.
-fn hold(recording: &Recording, native: &Answer, form: &Form, known: Option<&Lost>) -> Result<Option<Lost>, String> {
+fn check_form(recording: &Recording, native: &Answer, form: &Form, known: Option<&Lost>) -> Result<Option<Lost>, String> {
     let inputs = (form.make)(recording);
     if inputs.is_empty() {
         return Ok(None);
     }
-    let files = plain(recording, &inputs);
-    let flat = ask(std::slice::from_ref(&files));
-    let got = ask(&inputs);
+    let files = neutral_layout(recording, &inputs);
+    let flat = analyze_inputs(std::slice::from_ref(&files));
+    let got = analyze_inputs(&inputs);
     if got.layout != form.layout {
         return Err(format!("is taken for {}", got.layout));
     }
-    if flat.told != got.told || flat.primary != got.primary {
+    if flat.findings != got.findings || flat.primary != got.primary {
         return Err(format!("the layout changes findings: {flat:?}, in the form {got:?}"));
     }
     let shown = shown(native, &got);
@@ -119,7 +119,7 @@ fn hold(recording: &Recording, native: &Answer, form: &Form, known: Option<&Lost
 }
 
 /// The names of a form and a recording, and the result of checking them.
-type Held = ((String, String), Result<Option<Lost>, String>);
+type FormResult = ((String, String), Result<Option<Lost>, String>);
 
 /// Each run checks every nth recording. `ETCD_TRIAGE_ALL` checks all of them, which takes minutes.
 const STEP: usize = 37;
@@ -132,13 +132,13 @@ fn a_recording_in_each_form_has_the_diagnosis_of_our_own_form_or_it_is_known_wha
     let names: Vec<String> = names.step_by(if all { 1 } else { STEP }).collect();
     let workers = thread::available_parallelism().map_or(1, usize::from);
     let known = lost::known();
-    let of = |name: &String| -> Vec<Held> {
+    let of = |name: &String| -> Vec<FormResult> {
         let recording = Recording::read(name);
-        let native = ask(std::slice::from_ref(&recording.native));
+        let native = analyze_inputs(std::slice::from_ref(&recording.native));
         let key = |form: &Form| (form.name.to_owned(), name.clone());
-        FORMS.iter().map(|form| (key(form), hold(&recording, &native, form, known.get(&key(form))))).collect()
+        FORMS.iter().map(|form| (key(form), check_form(&recording, &native, form, known.get(&key(form))))).collect()
     };
-    let held: Vec<Held> = thread::scope(|scope| {
+    let held: Vec<FormResult> = thread::scope(|scope| {
         let part = |n: usize| names.iter().skip(n).step_by(workers).flat_map(of).collect::<Vec<_>>();
         let started: Vec<_> = (0..workers).map(|n| scope.spawn(move || part(n))).collect();
         started.into_iter().flat_map(|worker| worker.join().unwrap()).collect()
@@ -173,7 +173,7 @@ fn the_page_says_of_each_form_what_is_lost_of_any_recording() {
         let rows = table.iter().flat_map(|(form, row)| row.iter().map(move |(shown, codes)| (form, shown, codes)));
         rows.flat_map(|(form, shown, codes)| codes.iter().map(move |code| (form.clone(), *shown, code.clone()))).collect()
     };
-    let (known, page) = (rows(&lost::by_code(&lost::known())), rows(&table::of_page()));
+    let (known, page) = (rows(&lost::by_code(&lost::known())), rows(&table::read_page()));
     let missing: Vec<_> = known.difference(&page).collect();
     assert!(missing.is_empty(), "docs/foreign-bundles.md does not say: {missing:#?}");
     let stale: Vec<_> = page.difference(&known).collect();

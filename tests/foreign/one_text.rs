@@ -1,7 +1,7 @@
 //! Tests the logs of all members in one text, as printed by stern, compose, pdsh, tail or a loop over hosts. Each line or section names its host, so the findings must equal those of the separate logs.
 
 use super::{
-    asked::ask,
+    asked::analyze_inputs,
     recording::{Files, Recording},
     recordings, shown,
     table::Shown,
@@ -21,7 +21,7 @@ fn lines(recording: &Recording) -> Vec<Line> {
         let mut last = String::new();
         for logged in node.runs(&journal).iter().flatten() {
             // Text logs have whole seconds, so keep each line after the earlier lines of its host.
-            last = last.max(logged.moment());
+            last = last.max(logged.timestamp());
             lines.push(Line { host: node.name.clone(), moment: last.clone(), text: logged.printed() });
         }
     }
@@ -59,19 +59,19 @@ fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
     let is_all = std::env::var_os("ETCD_TRIAGE_ALL").is_some();
     let step = if is_all { 1 } else { 5 };
     let mut turns = 0..;
-    let is_told = |name: &str| name.bytes().any(|b| b.is_ascii_digit() || b == b'-');
+    let looks_like_host = |name: &str| name.bytes().any(|b| b.is_ascii_digit() || b == b'-');
     let (mut read, mut wrong) = (0, Vec::new());
     for name in recordings().into_iter().step_by(step) {
         let recording = Recording::read(&name);
         let lines = lines(&recording);
-        if lines.is_empty() || recording.nodes.len() < 3 || !recording.nodes.iter().all(|node| is_told(&node.name)) {
+        if lines.is_empty() || recording.nodes.len() < 3 || !recording.nodes.iter().all(|node| looks_like_host(&node.name)) {
             continue;
         }
         let of =
             |host: &str| lines.iter().filter(|line| line.host == host).map(|line| line.text.clone() + "\n").collect::<String>();
         let hosts = || recording.nodes.iter().map(|node| node.name.as_str()).filter(|host| !of(host).is_empty());
         let apart: Files = hosts().map(|host| (format!("nodes/{host}/etcd.log"), of(host).into_bytes())).collect();
-        let apart = ask(&[apart]);
+        let apart = analyze_inputs(&[apart]);
         let mut by_time: Vec<&Line> = lines.iter().collect();
         by_time.sort_by_key(|line| &line.moment);
         let named = NAMED.iter().map(|(form, with)| (*form, by_time.iter().map(|line| with(line) + "\n").collect::<String>()));
@@ -79,12 +79,12 @@ fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
             HEADED.iter().map(|(form, head)| (*form, hosts().map(|host| format!("{}\n{}", head(host), of(host))).collect()));
         let is_due = |_: &(&str, String)| is_all || turns.next().is_some_and(|turn| turn % 4 == 0);
         for (form, text) in named.chain(headed).filter(is_due) {
-            let together = ask(&[vec![("input".into(), text.into_bytes())]]);
+            let together = analyze_inputs(&[vec![("input".into(), text.into_bytes())]]);
             read += 1;
             // Additional symptoms that a cause explains do not count as a difference.
             if shown(&apart, &together) != Shown::Same {
-                let less: Vec<_> = apart.told.difference(&together.told).collect();
-                let more: Vec<_> = together.told.difference(&apart.told).collect();
+                let less: Vec<_> = apart.findings.difference(&together.findings).collect();
+                let more: Vec<_> = together.findings.difference(&apart.findings).collect();
                 wrong.push(format!(
                     "{name} by {form}: {:?}, not {:?}; not told: {less:?}; told: {more:?}",
                     together.primary, apart.primary

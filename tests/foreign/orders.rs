@@ -7,13 +7,13 @@ use serde_json::Value;
 use super::{
     asked::diagnosis,
     forms::FORMS,
-    plain,
+    neutral_layout,
     recording::{Files, Recording},
     recordings,
 };
 
 /// Summarizes a diagnosis without paths: the verdict, the members, and each finding with its members, count and state.
-fn said(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
+fn summary(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     let members =
         |finding: &Value| list(&finding["members"]).iter().map(|member| named(&member.to_string())).collect::<BTreeSet<_>>();
@@ -27,7 +27,7 @@ fn said(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
 }
 
 /// Prefixes each path with a folder that reverses the sort order. Files of the same `group` move together.
-fn turned(files: &Files, group: fn(&str) -> &str) -> Files {
+fn reversed(files: &Files, group: fn(&str) -> &str) -> Files {
     let mut groups: Vec<&str> = files.iter().map(|(path, _)| group(path)).collect();
     groups.sort_unstable();
     groups.dedup();
@@ -78,22 +78,22 @@ fn of_recording(name: &String) -> Vec<String> {
     }
     let recording = Recording::read(name);
     let nodes: Vec<String> = recording.nodes.iter().map(|node| node.name.clone()).collect();
-    let as_told = |inputs: Vec<Files>| said(&diagnosis(&inputs), str::to_owned);
+    let as_told = |inputs: Vec<Files>| summary(&diagnosis(&inputs), str::to_owned);
     let under_other_names = |inputs: &[Files]| {
         let inputs: Vec<Files> = inputs.iter().map(|files| renamed(files, &nodes)).collect();
-        said(&diagnosis(&inputs), |line| named_back(line, &nodes))
+        summary(&diagnosis(&inputs), |line| named_back(line, &nodes))
     };
     let native = vec![recording.native.clone()];
     let expected = as_told(native.clone());
-    let mut wrong = differences(&format!("{name}, turned"), &expected, &as_told(vec![turned(&recording.native, top)]));
+    let mut wrong = differences(&format!("{name}, turned"), &expected, &as_told(vec![reversed(&recording.native, top)]));
     wrong.extend(differences(&format!("{name}, renamed"), &expected, &under_other_names(&native)));
     for form in FORMS {
         let inputs = (form.make)(&recording);
         if inputs.is_empty() {
             continue;
         }
-        let flat = plain(&recording, &inputs);
-        let back = as_told(vec![turned(&flat, |path| path)]);
+        let flat = neutral_layout(&recording, &inputs);
+        let back = as_told(vec![reversed(&flat, |path| path)]);
         wrong.extend(differences(&format!("{name} as {}, turned", form.name), &as_told(vec![flat]), &back));
         let other = under_other_names(&inputs);
         wrong.extend(differences(&format!("{name} as {}, renamed", form.name), &as_told(inputs), &other));
@@ -102,7 +102,7 @@ fn of_recording(name: &String) -> Vec<String> {
 }
 
 #[test]
-fn folders_and_names_that_turn_the_order_of_paths_around_change_nothing_that_is_said() {
+fn reversing_the_order_of_paths_does_not_change_the_diagnosis() {
     let step = env::var("ETCD_TRIAGE_STEP").map_or(29, |step| step.parse().unwrap());
     let only = env::var("ETCD_TRIAGE_ONLY").unwrap_or_default();
     let names: Vec<String> = recordings().into_iter().filter(|name| name.contains(&only)).step_by(step).collect();

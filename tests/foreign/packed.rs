@@ -15,10 +15,9 @@ use etcd_triage::{
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
 use super::{
-    diagnose,
+    diagnose, finding_keys,
     forms::FORMS,
     recording::{Files, Node, Recording, logged},
-    told,
 };
 
 /// Packs files like Info-ZIP's `zip -r`, which stores `.zip` files uncompressed.
@@ -40,7 +39,7 @@ fn opened(archive: &[u8]) -> Diagnosis {
 }
 
 fn assert_same(one: &Diagnosis, apart: &Diagnosis, what: &str) {
-    assert_eq!(one.id, apart.id, "{what}: {:?} and {:?}", told(one), told(apart));
+    assert_eq!(one.id, apart.id, "{what}: {:?} and {:?}", finding_keys(one), finding_keys(apart));
     assert_eq!(one.input.layout, apart.input.layout, "{what}");
     assert_eq!(one.input.digest, apart.input.digest, "{what}");
     assert!(one.coverage.unread.is_empty(), "{what}: {:?}", one.coverage.unread);
@@ -64,7 +63,7 @@ fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
         assert_eq!(whole.input.layout, "rancher-bundle");
         // Evidence that is only in a node's archive counts: here, the OOM kills in the kernel log.
         let without = opened(&zip(&inputs[0]));
-        let has_kernel = |diagnosis: &Diagnosis| told(diagnosis).iter().any(|(code, ..)| code == "mem.oom");
+        let has_kernel = |diagnosis: &Diagnosis| finding_keys(diagnosis).iter().any(|(code, ..)| code == "mem.oom");
         assert_eq!((has_kernel(&whole), has_kernel(&without)), (name.contains("oom"), false), "{name}");
     }
 }
@@ -127,7 +126,7 @@ fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
 
 /// support-bundle-kit's Longhorn collector takes `dmesg -HTx`, the kubelet log and a process list, none of which names the host.
 #[test]
-fn the_archive_of_a_node_in_rancher_s_bundle_says_whose_its_files_are() {
+fn a_node_archive_in_a_rancher_bundle_identifies_the_host_of_its_files() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
     let recording = Recording::read("lab-oom-3.5.1");
     let mut sent = (form.make)(&recording).remove(0);

@@ -43,7 +43,7 @@ impl Logged<'_> {
     }
 
     /// Returns the timestamp that a container runtime puts before the line.
-    pub(super) fn moment(&self) -> String {
+    pub(super) fn timestamp(&self) -> String {
         let ts = self.text.split_once("\"ts\":\"").and_then(|(_, rest)| rest.split('"').next()).filter(|ts| ts.ends_with('Z'));
         let (second, fraction) = ts.and_then(|ts| ts.trim_end_matches('Z').split_once('.')).unwrap_or((self.date, "0"));
         format!("{second}.{fraction:0<9}Z")
@@ -77,7 +77,7 @@ impl Node {
     }
 
     /// Returns a command's output as with `2>&1`.
-    pub(super) fn both(&self, path: &str) -> String {
+    pub(super) fn stdout_and_stderr(&self, path: &str) -> String {
         format!("{}{}", self.stdout(path), self.stdout(&format!("{path}.stderr")))
     }
 
@@ -110,7 +110,7 @@ impl Node {
 /// Formats lines as a container log.
 pub(super) fn print(lines: &[Logged<'_>], stamped: bool) -> String {
     let line = |logged: &Logged<'_>| match stamped {
-        true => format!("{} {}\n", logged.moment(), logged.printed()),
+        true => format!("{} {}\n", logged.timestamp(), logged.printed()),
         false => format!("{}\n", logged.printed()),
     };
     lines.iter().map(line).collect()

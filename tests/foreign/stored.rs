@@ -88,7 +88,7 @@ fn the_stored_bundles_of_other_projects_are_what_their_collectors_make_of_the_re
 }
 
 #[test]
-fn inspect_names_the_form_its_writer_s_version_and_whose_the_files_are() {
+fn inspect_reports_the_form_its_collector_version_and_the_hosts() {
     for (name, form_name, _) in STORED {
         let layout = form(form_name).layout;
         let version = match layout {

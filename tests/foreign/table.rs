@@ -20,7 +20,7 @@ pub(super) enum Shown {
 pub(super) type Table = BTreeMap<String, BTreeMap<Shown, BTreeSet<String>>>;
 
 /// Reads the table from the page.
-pub(super) fn of_page() -> Table {
+pub(super) fn read_page() -> Table {
     let page = fs::read_to_string(PAGE).unwrap();
     let (_, behind) = page.split_once(HEADER).expect("the page has the table");
     let codes = |cell: &str| -> BTreeSet<String> { cell.split('`').skip(1).step_by(2).map(str::to_owned).collect() };

@@ -6,10 +6,9 @@ use etcd_triage::diagnosis::State;
 use serde_json::Value;
 
 use super::{
-    diagnose,
+    diagnose, finding_keys,
     forms::{FORMS, must_gather},
     recording::{Files, Recording},
-    told,
 };
 
 fn with(mut files: Files, name: &str, text: &str) -> Files {
@@ -55,7 +54,7 @@ fn a_size_that_is_zero_absent_or_null_is_unknown_and_no_fault() {
     let before = diagnose(vec![whole.clone()]);
     for size in [None, Some(0.into()), Some(Value::Null), Some("20 kB".into())] {
         let got = spoil(size.clone());
-        assert_eq!((got.verdict.primary, told(&got)), (before.verdict.primary, told(&before)), "{size:?}");
+        assert_eq!((got.verdict.primary, finding_keys(&got)), (before.verdict.primary, finding_keys(&before)), "{size:?}");
         assert!(got.members.iter().all(|member| member.db_bytes.is_none()), "{size:?}");
     }
 }
@@ -73,11 +72,11 @@ fn must_gathers_of_one_cluster_are_one_evidence_and_a_bundle_takes_an_extra_log(
     };
     let merged = diagnose(vec![part(2), part(0), part(1)]);
     assert_eq!(merged.verdict.primary, expected.verdict.primary);
-    assert_eq!(told(&merged), told(&expected));
+    assert_eq!(finding_keys(&merged), finding_keys(&expected));
     assert_eq!(merged.members.len(), expected.members.len());
     // A duplicate must-gather counts once.
     let twice = diagnose(vec![whole.clone(), whole]);
-    assert_eq!(told(&twice), told(&expected));
+    assert_eq!(finding_keys(&twice), finding_keys(&expected));
     // Our own bundle of two nodes, and the third one's log.
     let (log, rest): (Files, Files) = recording.native.iter().cloned().partition(|(path, _)| path.contains("/nodes/etcd-b/"));
     let log: Files = log
@@ -91,7 +90,7 @@ fn must_gathers_of_one_cluster_are_one_evidence_and_a_bundle_takes_an_extra_log(
 }
 
 #[test]
-fn what_somebody_took_out_of_a_log_counts_once_and_a_log_of_another_time_counts_for_itself() {
+fn an_excerpt_of_a_log_counts_once_and_a_log_of_another_time_counts_separately() {
     let recording = Recording::read("lab-partition-3.5.30");
     let form = FORMS.iter().find(|form| form.name == "kubectl logs").unwrap();
     let files = (form.make)(&recording).remove(0);
@@ -105,21 +104,21 @@ fn what_somebody_took_out_of_a_log_counts_once_and_a_log_of_another_time_counts_
         diagnose(vec![files.iter().cloned().chain(more).collect()])
     };
     let alone = diagnose(vec![files.clone()]);
-    assert!(told(&alone).iter().any(|(.., count)| count.is_some_and(|count| count > 1)), "{:?}", told(&alone));
+    assert!(finding_keys(&alone).iter().any(|(.., count)| count.is_some_and(|count| count > 1)), "{:?}", finding_keys(&alone));
     for renamed in [("logs/", "excerpts/"), ("logs/", "logs/warnings of "), ("logs/", "logs/0 ")] {
         let both = with(&|path| path.replace(renamed.0, renamed.1), &str::to_owned);
-        assert_eq!(told(&both), told(&alone), "{renamed:?}");
+        assert_eq!(finding_keys(&both), finding_keys(&alone), "{renamed:?}");
     }
     let both = with(&|path| path.replace(".log", ".2.log"), &|text| text.replace("T02:", "T03:"));
-    assert_ne!(told(&both), told(&alone));
+    assert_ne!(finding_keys(&both), finding_keys(&alone));
     // An excerpt under an uninformative name counts separately only if its lines differ.
     let nameless = |text: &str| {
         let more = [("errors.txt".to_owned(), text.as_bytes().to_vec())];
         diagnose(vec![files.iter().cloned().chain(more).collect()])
     };
     let (_, text) = taken.iter().find(|(path, _)| path.contains("etcd-a")).unwrap();
-    assert_eq!(told(&nameless(text)), told(&alone));
-    assert_ne!(told(&nameless(&text.replace("T02:15", "T02:16"))), told(&alone));
+    assert_eq!(finding_keys(&nameless(text)), finding_keys(&alone));
+    assert_ne!(finding_keys(&nameless(&text.replace("T02:15", "T02:16"))), finding_keys(&alone));
 }
 
 /// Returns the log of a successful start, five minutes after `BEFORE`.
@@ -137,7 +136,7 @@ const BEFORE: &str = concat!(
 );
 
 #[test]
-fn what_a_container_s_run_before_says_of_its_end_is_over_once_it_runs_again() {
+fn the_failure_of_a_previous_container_is_recovered_once_it_runs_again() {
     let gz = |text: &str| {
         let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         std::io::Write::write_all(&mut packed, text.as_bytes()).unwrap();

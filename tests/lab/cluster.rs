@@ -15,15 +15,15 @@ use crate::{
     network::Network,
     node::{Blueprint, Node},
     plan::{Plan, Settings},
-    program::said,
+    program::describe_output,
     tls::{Authority, GOOD, Pair, Validity},
     unit::Unit,
 };
 
 /// The maximum time to wait for a cluster condition.
-const LIMIT: Duration = Duration::from_secs(45);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(45);
 /// The interval between checks of a condition.
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The data directory of the packaged units.
 pub(crate) const DATA: &str = "/var/lib/etcd";
@@ -69,11 +69,11 @@ impl Cluster {
         for index in 0..plan.members {
             let node = cluster.node(index, dice);
             let settings = cluster.settings(&node, &cluster.initial(plan.members));
-            let (argv, environment) = told(plan, &settings);
+            let (argv, environment) = argv_and_environment(plan, &settings);
             let scheme = cluster.scheme();
             cluster.members.push(Member { unit: Unit::new(&node, argv, environment), node, scheme });
         }
-        cluster.hand_out(GOOD);
+        cluster.distribute_certificates(GOOD);
         for member in &mut cluster.members {
             member.unit.start();
         }
@@ -85,12 +85,12 @@ impl Cluster {
     pub(crate) fn enlarge(&mut self, state: &str, dice: &mut Dice) -> usize {
         let index = self.members.len();
         let node = self.node(index, dice);
-        let (argv, environment) = told(self.plan, &self.settings(&node, &self.initial(index + 1)));
+        let (argv, environment) = argv_and_environment(self.plan, &self.settings(&node, &self.initial(index + 1)));
         let mut unit = Unit::new(&node, argv, environment);
         unit.set("initial-cluster-state", state);
         let scheme = self.scheme();
         self.members.push(Member { unit, node, scheme });
-        self.hand_out(GOOD);
+        self.distribute_certificates(GOOD);
         index
     }
 
@@ -169,7 +169,7 @@ impl Cluster {
     }
 
     /// Gives every node its certificates, if the cluster has any.
-    fn hand_out(&self, validity: Validity) {
+    fn distribute_certificates(&self, validity: Validity) {
         let Some(authority) = &self.authority else { return };
         for node in self.members.iter().map(|member| &member.node).chain([self.client()]) {
             node.write(&format!("{PKI}/ca.crt"), &authority.certificate());
@@ -186,7 +186,7 @@ impl Cluster {
     }
 
     /// Gives a member a peer certificate from the cluster's CA that names another host.
-    pub(crate) fn mistake(&self, who: usize, name: &str, address: Ipv4Addr) {
+    pub(crate) fn certify_as_other_host(&self, who: usize, name: &str, address: Ipv4Addr) {
         let authority = self.authority.as_ref().expect("a cluster with TLS");
         let pair = authority.issue_without_loopback(name, address);
         self.members[who].node.write(&format!("{PKI}/peer.crt"), &pair.certificate);
@@ -194,7 +194,7 @@ impl Cluster {
     }
 
     /// Replaces a member's binaries with those of another version.
-    pub(crate) fn exchange(&self, who: usize, version: &str) {
+    pub(crate) fn replace_binaries(&self, who: usize, version: &str) {
         for program in ["etcd", "etcdctl"] {
             let binary = fs::read(programs(version).join(program)).expect("a program of etcd can be read");
             self.members[who].node.write(&format!("/usr/local/bin/{program}"), &binary);
@@ -246,10 +246,10 @@ impl Cluster {
 
     /// Waits for a condition. On timeout, fails with the last lines of every journal.
     pub(crate) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + WAIT_TIMEOUT;
         while !holds() {
             assert!(Instant::now() < until, "waited in vain for: {what}\n{}", self.journals());
-            thread::sleep(PAUSE);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -285,7 +285,7 @@ impl Cluster {
                 return String::from_utf8_lossy(&output.stdout).contains("\"StateLeader\"");
             }
             let output = self.etcdctl(who, &["endpoint", "status"]);
-            assert!(output.status.success(), "{}", said(&["etcdctl", "endpoint", "status"], &output));
+            assert!(output.status.success(), "{}", describe_output(&["etcdctl", "endpoint", "status"], &output));
             String::from_utf8_lossy(&output.stdout).split(", ").nth(4) == Some("true")
         };
         (0..self.members.len()).find(|who| leads(*who)).expect("a healthy cluster has a leader")
@@ -299,7 +299,7 @@ fn store(node: &Node, pair: &Pair) {
 }
 
 /// Returns the command line and environment that pass the settings to etcd.
-fn told(plan: Plan, settings: &[(String, String)]) -> (Vec<String>, Vec<(String, String)>) {
+fn argv_and_environment(plan: Plan, settings: &[(String, String)]) -> (Vec<String>, Vec<(String, String)>) {
     let program = "/usr/local/bin/etcd".to_owned();
     match plan.settings {
         Settings::Flags => {

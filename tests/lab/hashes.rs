@@ -8,7 +8,7 @@ use crate::{
     cluster::Cluster,
     dice::Dice,
     faults::damage,
-    live::{elsewhere, manifest},
+    live::{analyze_isolated, manifest},
     load::{self, Load},
     node::Node,
     plan::Plan,
@@ -54,7 +54,7 @@ fn by_program(node: &Node) -> Vec<u8> {
     run_collect(node, &["--interval", "1s"]).1
 }
 
-fn told_under_writes(version: &'static str, seed: u64, collect: Collect) {
+fn check_hashes_under_writes(version: &'static str, seed: u64, collect: Collect) {
     let mut dice = Dice::new(seed);
     let mut cluster = Cluster::start(Plan::of(version), &mut dice);
     cluster.await_all();
@@ -62,7 +62,7 @@ fn told_under_writes(version: &'static str, seed: u64, collect: Collect) {
     let writing = load::start(&cluster, 0, &[0, 1, 2], WRITES, &mut dice);
     let bundle = collect(&cluster.members[1].node);
     assert_at_one_revision(&bundle);
-    let (diagnosis, _) = elsewhere(&bundle);
+    let (diagnosis, _) = analyze_isolated(&bundle);
     assert!(!diagnosis["findings"].to_string().contains("data.inconsistent"), "{diagnosis:#}");
     assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{diagnosis:#}");
     drop(writing);
@@ -75,7 +75,7 @@ fn told_under_writes(version: &'static str, seed: u64, collect: Collect) {
     let _writing = load::start(&cluster, 0, &[0, 1, 2], WRITES, &mut dice);
     let bundle = collect(&cluster.members[1].node);
     assert_at_one_revision(&bundle);
-    let (diagnosis, _) = elsewhere(&bundle);
+    let (diagnosis, _) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "data.inconsistent", "{diagnosis:#}");
     let finding = &diagnosis["findings"][0];
     assert_eq!(finding["members"], serde_json::json!(["etcd-c"]), "{finding:#}");
@@ -83,12 +83,12 @@ fn told_under_writes(version: &'static str, seed: u64, collect: Collect) {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn under_writes_members_of_3_4_that_agree_are_healthy_and_one_with_other_data_is_told() {
-    told_under_writes("3.4.23", 51, by_program);
+fn under_writes_only_a_3_4_member_with_different_data_is_reported() {
+    check_hashes_under_writes("3.4.23", 51, by_program);
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn under_writes_members_of_3_5_that_agree_are_healthy_and_one_with_other_data_is_told() {
-    told_under_writes("3.5.16", 52, |node| run_script(node, "busybox sh"));
+fn under_writes_only_a_3_5_member_with_different_data_is_reported() {
+    check_hashes_under_writes("3.5.16", 52, |node| run_script(node, "busybox sh"));
 }

@@ -13,7 +13,7 @@ use crate::{plan::Disk, program::must, record};
 const FRAIL_MIB: u64 = 96;
 
 /// The overhead in MiB of an in-memory image beyond its content.
-const FOR_THE_FILE_SYSTEM: u64 = 16;
+const OVERHEAD_MIB: u64 = 16;
 
 /// A disk image that is not mounted yet.
 pub(crate) struct Image {
@@ -32,8 +32,8 @@ impl Image {
         let name = format!("disk-{}-{}.img", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let (path, beside) = match disk {
-            Disk::Sound if record::is_for_keeps() => (path, None),
-            Disk::Sound => in_memory(&path, mib + FOR_THE_FILE_SYSTEM),
+            Disk::Sound if record::is_recording_or_trial() => (path, None),
+            Disk::Sound => in_memory(&path, mib + OVERHEAD_MIB),
             Disk::Frail => in_memory(&path, FRAIL_MIB),
         };
         File::create(&path).and_then(|file| file.set_len(mib << 20)).expect("the image of a disk can be made");

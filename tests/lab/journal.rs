@@ -61,7 +61,7 @@ impl Journal {
     }
 
     /// Sets the node's clock ahead, or back.
-    pub(crate) fn set_off(&self, ahead_us: i64) {
+    pub(crate) fn shift_clock(&self, ahead_us: i64) {
         self.ahead_us.store(ahead_us, Ordering::Relaxed);
     }
 
@@ -78,7 +78,7 @@ impl Journal {
     ///
     /// Under systemd, capnslog sends message, level and package as separate fields (`init.go` and `journald_formatter.go` in github.com/coreos/pkg). The lab has no systemd, so the printed line is split here.
     pub(crate) fn printed(&self, at_us: u64, pid: u32, line: &str) {
-        let mut fields = match handed_over(line) {
+        let mut fields = match parse_capnslog(line) {
             Some((priority, package, message)) => vec![
                 ("_TRANSPORT", "journal".to_owned()),
                 ("PRIORITY", priority.to_owned()),
@@ -188,7 +188,7 @@ impl Journal {
 }
 
 /// Priority, package and message of a line like `2026-01-02 03:04:05.678901 I | raft: 8211f1d0f64f3269 became leader at term 2`.
-fn handed_over(line: &str) -> Option<(&'static str, &str, &str)> {
+fn parse_capnslog(line: &str) -> Option<(&'static str, &str, &str)> {
     let (stamp, rest) = line.split_at_checked("2026-01-02 03:04:05.678901".len())?;
     let shaped = stamp
         .bytes()
@@ -209,12 +209,12 @@ fn handed_over(line: &str) -> Option<(&'static str, &str, &str)> {
 }
 
 #[test]
-fn a_line_of_the_older_logger_is_taken_apart_as_it_is_handed_to_journald() {
+fn a_capnslog_line_is_split_into_journald_fields() {
     let line = "2026-01-02 03:04:05.678901 W | rafthttp: health check for peer 8211f1d0f64f3269 could not connect: EOF";
     let message = "health check for peer 8211f1d0f64f3269 could not connect: EOF";
-    assert_eq!(handed_over(line), Some(("4", "rafthttp", message)));
-    assert_eq!(handed_over("{\"level\":\"info\",\"ts\":\"2026-01-02T03:04:05.678Z\",\"msg\":\"x | y: z\"}"), None);
-    assert_eq!(handed_over("panic: freepages: failed to get all reachable pages"), None);
+    assert_eq!(parse_capnslog(line), Some(("4", "rafthttp", message)));
+    assert_eq!(parse_capnslog("{\"level\":\"info\",\"ts\":\"2026-01-02T03:04:05.678Z\",\"msg\":\"x | y: z\"}"), None);
+    assert_eq!(parse_capnslog("panic: freepages: failed to get all reachable pages"), None);
 }
 
 #[test]

@@ -11,19 +11,22 @@ use crate::{
     faults::process::kill,
     node::Node,
     plan::{Plan, Settings},
-    program::{self, said},
+    program::{self, describe_output},
     record::{self, PROGRAM, bring_program, named, program as binary, run_collect},
 };
 
 /// Analyzes a bundle in an empty chroot without a network.
-pub(crate) fn elsewhere(bundle: &[u8]) -> (Value, Vec<u8>) {
+pub(crate) fn analyze_isolated(bundle: &[u8]) -> (Value, Vec<u8>) {
     let root = TempDir::new().expect("a folder can be made");
     fs::copy(binary(), root.path().join("etcd-triage")).expect("the program can be copied");
     fs::write(root.path().join("b.tar.gz"), bundle).expect("the bundle can be written");
     let path = root.path().to_string_lossy().into_owned();
     let argv = ["unshare", "-n", "chroot", &path, "/etcd-triage", "analyze", "--format", "json", "/b.tar.gz"];
     let output = program::run(&argv, &[], Vec::new(), std::time::Duration::from_secs(30));
-    (serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", said(&argv, &output))), output.stdout)
+    (
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", describe_output(&argv, &output))),
+        output.stdout,
+    )
 }
 
 pub(crate) fn manifest(bundle: &[u8]) -> Value {
@@ -44,15 +47,15 @@ fn stdout(output: &Output) -> String {
 }
 
 /// Starts a cluster that requires client certificates and collects on one node. The diagnosis must be the same on the node and in isolation.
-fn healthy_cluster_is_told_alike(plan: Plan) {
+fn check_healthy_cluster(plan: Plan) {
     let cluster = Cluster::start(plan, &mut Dice::new(21));
     cluster.await_all();
     let node = &cluster.members[1].node;
     node.store_journal();
     let (output, bundle) = run_collect(node, &["--interval", "1s"]);
-    let told = said(&["etcd-triage", "collect"], &output);
+    let told = describe_output(&["etcd-triage", "collect"], &output);
     assert_eq!(output.status.code(), Some(0), "every row was obtained: {told}");
-    let (diagnosis, bytes) = elsewhere(&bundle);
+    let (diagnosis, bytes) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{diagnosis:#}");
     let id = diagnosis["id"].as_str().expect("an id");
     assert!(stdout(&output).contains(id), "{id} is not in: {told}");
@@ -71,35 +74,35 @@ fn healthy_cluster_is_told_alike(plan: Plan) {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_healthy_cluster_of_3_3_with_tls_is_told_alike_on_both_sides() {
-    healthy_cluster_is_told_alike(Plan::of("3.3.25").tls());
+fn a_healthy_3_3_cluster_with_tls_gets_the_same_diagnosis_anywhere() {
+    check_healthy_cluster(Plan::of("3.3.25").tls());
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_healthy_cluster_of_3_4_with_tls_is_told_alike_on_both_sides() {
-    healthy_cluster_is_told_alike(Plan { settings: Settings::Environment, ..Plan::of("3.4.23").tls() });
+fn a_healthy_3_4_cluster_with_tls_gets_the_same_diagnosis_anywhere() {
+    check_healthy_cluster(Plan { settings: Settings::Environment, ..Plan::of("3.4.23").tls() });
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_healthy_cluster_of_3_5_1_with_tls_is_told_alike_on_both_sides() {
-    healthy_cluster_is_told_alike(Plan::of("3.5.1").tls());
+fn a_healthy_3_5_1_cluster_with_tls_gets_the_same_diagnosis_anywhere() {
+    check_healthy_cluster(Plan::of("3.5.1").tls());
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn healthy_clusters_of_later_3_5_with_tls_are_told_alike_on_both_sides() {
+fn healthy_later_3_5_clusters_with_tls_get_the_same_diagnosis_anywhere() {
     for version in ["3.5.16", "3.5.30"] {
-        healthy_cluster_is_told_alike(Plan::of(version).tls());
+        check_healthy_cluster(Plan::of(version).tls());
     }
 }
 
 /// The request limit for a collection on three members. Each of the nine etcdctl runs sends one request, or lists the members and queries each.
-const MOST_REQUESTS: f64 = 20.0;
+const MAX_REQUESTS: f64 = 20.0;
 
 /// Raft entries of a collection on a cluster of three, as `docs/collecting.md` states them.
-const MOST_RAFT_ENTRIES: f64 = 5.0;
+const MAX_RAFT_ENTRIES: f64 = 5.0;
 
 /// Returns the total number of gRPC requests handled by all members, from their metrics.
 fn requests(cluster: &Cluster) -> f64 {
@@ -137,10 +140,10 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
     let (output, bundle) = run_collect(node, &["--interval", "1s"]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     let own = requests(&cluster) - asked;
-    assert!((1.0..=MOST_REQUESTS).contains(&own), "{own} requests");
+    assert!((1.0..=MAX_REQUESTS).contains(&own), "{own} requests");
     assert_eq!(revision(), before, "no key was changed");
     let added = committed() - entries;
-    assert!(added <= MOST_RAFT_ENTRIES, "{added} raft entries");
+    assert!(added <= MAX_RAFT_ENTRIES, "{added} raft entries");
     let manifest = manifest(&bundle);
     let cost = &manifest["cost"];
     assert_eq!(state(&manifest, "logs/etcd-file.log"), "collected");
@@ -150,7 +153,7 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn with_two_of_three_members_dead_there_is_a_bundle_within_the_deadline_and_every_row_is_told() {
+fn with_two_of_three_members_dead_the_bundle_is_on_time_and_every_row_has_a_state() {
     let mut cluster = Cluster::start(Plan::of("3.4.23"), &mut Dice::new(22));
     cluster.await_all();
     kill(&mut cluster, 1);
@@ -165,19 +168,19 @@ fn with_two_of_three_members_dead_there_is_a_bundle_within_the_deadline_and_ever
     let manifest = manifest(&bundle);
     let rows = manifest["rows"].as_array().expect("rows");
     assert!(rows.iter().all(|row| row["state"].is_string()), "{manifest:#}");
-    let (diagnosis, _) = elsewhere(&bundle);
+    let (diagnosis, _) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "quorum.lost", "{diagnosis:#}");
     assert!(stdout(&output).contains(diagnosis["id"].as_str().expect("an id")));
 }
 
 /// Whether the verdict is healthy or absent.
-fn is_no_accusation(diagnosis: &Value) -> bool {
+fn is_healthy_or_undecided(diagnosis: &Value) -> bool {
     matches!(diagnosis["verdict"]["primary"].as_str(), None | Some("healthy"))
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_still_give_their_part() {
+fn missing_tools_or_a_frozen_etcd_do_not_affect_the_other_rows() {
     let cluster = Cluster::start(Plan { members: 1, ..Plan::of("3.5.1") }, &mut Dice::new(23));
     cluster.await_all();
     let node = &cluster.members[0].node;
@@ -208,8 +211,8 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
         assert_eq!(state(&manifest, gone), "not found", "without {tool}");
         assert_eq!(state(&manifest, there), "collected", "without {tool}");
         assert!(stdout(&output).contains(&format!("there is no {tool}")), "{}", stdout(&output));
-        let (diagnosis, _) = elsewhere(&bundle);
-        assert!(is_no_accusation(&diagnosis), "without {tool}: {diagnosis:#}");
+        let (diagnosis, _) = analyze_isolated(&bundle);
+        assert!(is_healthy_or_undecided(&diagnosis), "without {tool}: {diagnosis:#}");
         node.shell(&unmask);
     }
     // Without any of the tools, host data is still collected and no fault is diagnosed.
@@ -222,8 +225,8 @@ fn without_one_of_the_tools_or_all_or_with_an_etcd_that_stands_still_the_others_
         assert_eq!(state(&rows, gone), "not found", "without all");
     }
     assert_eq!((state(&rows, "host/data-dir.txt"), state(&rows, "host/etcd-cmdline.txt")), ("collected", "collected"));
-    let (diagnosis, _) = elsewhere(&bundle);
-    assert!(is_no_accusation(&diagnosis), "{diagnosis:#}");
+    let (diagnosis, _) = analyze_isolated(&bundle);
+    assert!(is_healthy_or_undecided(&diagnosis), "{diagnosis:#}");
     // A stopped etcd accepts connections but never responds.
     node.shell("kill -STOP $(pidof etcd)");
     let begun = Instant::now();
@@ -252,7 +255,7 @@ fn collect_by_shell(node: &Node, before: &str) -> (String, Vec<u8>) {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn without_root_etcd_is_asked_all_the_same_and_the_rest_is_named_with_the_commands_for_it() {
+fn without_root_etcd_is_still_queried_and_sudo_commands_are_suggested() {
     let cluster = Cluster::start(Plan::of("3.5.30"), &mut Dice::new(26));
     cluster.await_all();
     let node = &cluster.members[0].node;
@@ -262,12 +265,12 @@ fn without_root_etcd_is_asked_all_the_same_and_the_rest_is_named_with_the_comman
     assert_eq!(state(&manifest, "etcdctl/endpoint-health-cluster.txt"), "collected", "{told}");
     assert_eq!(state(&manifest, "host/data-dir.txt"), "denied", "{told}");
     assert!(told.contains("\n  sudo ls -lAR --full-time "), "{told}");
-    assert_eq!(elsewhere(&bundle).0["verdict"]["primary"], "healthy", "{told}");
+    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{told}");
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn with_authentication_on_what_needs_no_name_is_there_and_with_a_name_all_is() {
+fn with_authentication_on_only_a_login_collects_everything() {
     let cluster = Cluster::start(Plan::of("3.4.23"), &mut Dice::new(27));
     cluster.await_all();
     let node = &cluster.members[0].node;
@@ -277,14 +280,14 @@ fn with_authentication_on_what_needs_no_name_is_there_and_with_a_name_all_is() {
     ));
     node.store_journal();
     let (told, bundle) = collect_by_shell(node, "env");
-    let (rows, diagnosis) = (manifest(&bundle), elsewhere(&bundle).0);
+    let (rows, diagnosis) = (manifest(&bundle), analyze_isolated(&bundle).0);
     assert_eq!(state(&rows, "metrics/1.prom"), "collected", "{told}");
     assert_eq!(state(&rows, "etcdctl/endpoint-health.txt"), "failed", "{told}");
     assert_ne!(diagnosis["verdict"]["impact"], "outage", "who may not ask does not make an outage: {diagnosis:#}");
     let (told, bundle) = collect_by_shell(node, "env ETCDCTL_USER=root ETCDCTL_PASSWORD=secret-of-the-lab");
     assert_eq!(state(&manifest(&bundle), "etcdctl/alarm-list.json"), "collected", "{told}");
     assert!(!told.contains("secret-of-the-lab"), "{told}");
-    assert_eq!(elsewhere(&bundle).0["verdict"]["primary"], "healthy", "{told}");
+    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{told}");
 }
 
 /// Returns what two recordings of one fault must share: each finding's code, state and number of members. CPU starvation is left out, because the program correctly reports it when this machine is too busy.

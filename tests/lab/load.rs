@@ -2,7 +2,7 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
-use crate::{cluster::Cluster, dice::Dice, program::said, task::Task};
+use crate::{cluster::Cluster, dice::Dice, program::describe_output, task::Task};
 
 /// The size and rate of the writes.
 #[derive(Clone, Copy)]
@@ -67,7 +67,7 @@ pub(crate) fn put_values(cluster: &Cluster, who: usize, kib: u64, most: u32) -> 
         let command = format!("etcdctl {put} value/{} </tmp/value", taken % 10);
         let output = node.run(&["sh", "-c", &command], &environment);
         if !output.status.success() {
-            return Put { taken, refusal: Some(said(&[&command], &output)) };
+            return Put { taken, refusal: Some(describe_output(&[&command], &output)) };
         }
     }
     Put { taken: most, refusal: None }

@@ -78,7 +78,7 @@ fn has_all(text: &str, words: &[&str]) {
 fn write_time(cluster: &Cluster) -> Duration {
     let before = Instant::now();
     let output = cluster.etcdctl(0, &["put", "key", "value"]);
-    assert!(output.status.success(), "{}", program::said(&["etcdctl", "put"], &output));
+    assert!(output.status.success(), "{}", program::describe_output(&["etcdctl", "put"], &output));
     before.elapsed()
 }
 
@@ -89,7 +89,7 @@ fn processes(node: &Node) -> String {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_killed_member_is_missed_and_the_journal_tells_what_systemd_would() {
+fn a_killed_member_is_detected_by_peers_and_journaled_as_by_systemd() {
     let mut cluster = healthy(Plan::of("3.5.1"), 1);
     has_all(&processes(&cluster.members[0].node), &["etcd\n"]);
     let told = kill(&mut cluster, 1);
@@ -130,7 +130,7 @@ fn a_member_that_is_cut_off_has_no_quorum_until_the_cut_is_healed() {
     cut(&cluster, 0, Traffic::Clients, Way::In);
     assert!(!cluster.healthy(0), "clients should not reach the member");
     let on_loopback = cluster.etcdctl(0, &["endpoint", "health"]);
-    assert!(on_loopback.status.success(), "the loopback is not cut: {}", program::said(&["etcdctl"], &on_loopback));
+    assert!(on_loopback.status.success(), "the loopback is not cut: {}", program::describe_output(&["etcdctl"], &on_loopback));
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn an_expired_certificate_is_refused_by_the_others() {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_recording_holds_each_node_and_tells_what_was_done() {
+fn a_recording_holds_each_node_and_its_provenance() {
     let fixtures = TempDir::new().expect("a folder for the fixture can be made");
     let recording = Recording { plan: Plan::of("3.5.1"), ..record::named("lab-paused-3.5.16")[0] };
     let folder = record::record(&recording, 7, record::collect, fixtures.path());
@@ -244,7 +244,7 @@ fn scenarios_are_recorded_where_the_environment_asks_for_it() {
     names.sort_unstable();
     names.dedup();
     assert_eq!(names.len(), record::named("all").len(), "two scenarios have one name");
-    let Some(wish) = record::wish() else { return };
+    let Some(wish) = record::requested_recordings() else { return };
     for recording in wish.recordings {
         record::record(&recording, wish.seed, record::collect, &wish.into);
     }

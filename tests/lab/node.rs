@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// The default timeout for a command in a node.
-const USUAL: Duration = Duration::from_secs(20);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(20);
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/node.sh");
 
@@ -114,7 +114,7 @@ impl Node {
 
     /// Runs a command in the node.
     pub(crate) fn run(&self, argv: &[&str], environment: &[(&str, &str)]) -> Output {
-        self.run_within(argv, environment, USUAL)
+        self.run_within(argv, environment, DEFAULT_TIMEOUT)
     }
 
     /// Runs a command in the node that must succeed, and gives its standard output.

@@ -39,7 +39,7 @@ pub(crate) fn run(argv: &[&str], environment: &[(&str, &str)], input: Vec<u8>, l
 }
 
 /// Formats a command's status and output for a failure message.
-pub(crate) fn said(argv: &[&str], output: &Output) -> String {
+pub(crate) fn describe_output(argv: &[&str], output: &Output) -> String {
     let ended = match output.status.code() {
         Some(TIMED_OUT) => "did not end in time".to_owned(),
         _ => output.status.to_string(),
@@ -51,6 +51,6 @@ pub(crate) fn said(argv: &[&str], output: &Output) -> String {
 /// Runs a command that must succeed, and gives its standard output.
 pub(crate) fn must(argv: &[&str], input: Vec<u8>) -> String {
     let output = run(argv, &[], input, Duration::from_secs(20));
-    assert!(output.status.success(), "{}", said(argv, &output));
+    assert!(output.status.success(), "{}", describe_output(argv, &output));
     String::from_utf8_lossy(&output.stdout).into_owned()
 }

@@ -16,7 +16,7 @@ use crate::{
     dice::Dice,
     node::Node,
     plan::Plan,
-    program::{run, said},
+    program::{describe_output, run},
     scenarios::{Recording, all},
     stage::Stage,
 };
@@ -55,7 +55,7 @@ pub(crate) fn run_collect(node: &Node, flags: &[&str]) -> (Output, Vec<u8>) {
     let argv = [&[PROGRAM, "collect", "-o", OUTPUT], flags].concat();
     // A debug build on a busy machine needs a minute to pack and analyse the log of an API server that has lost etcd.
     let output = node.run_within(&argv, &[], Duration::from_secs(240));
-    assert!(matches!(output.status.code(), Some(0 | 3)), "{}", said(&argv, &output));
+    assert!(matches!(output.status.code(), Some(0 | 3)), "{}", describe_output(&argv, &output));
     let files = fs::read_dir(node.path(OUTPUT)).expect("the output folder is there");
     let bundles: Vec<PathBuf> = files.map(|entry| entry.expect("an entry can be read").path()).collect();
     let [bundle] = bundles.as_slice() else { panic!("one bundle should be there, not {bundles:?}") };
@@ -69,7 +69,7 @@ pub(crate) fn collect(node: &Node) -> Vec<u8> {
 }
 
 /// Puts the bundles into one archive, each in the top folder that it came with.
-pub(crate) fn together(bundles: &[Vec<u8>]) -> Vec<u8> {
+pub(crate) fn merge_bundles(bundles: &[Vec<u8>]) -> Vec<u8> {
     let mut out = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::best()));
     for bundle in bundles {
         let mut bundle = tar::Archive::new(MultiGzDecoder::new(bundle.as_slice()));
@@ -96,7 +96,7 @@ pub(crate) fn record(recording: &Recording, seed: u64, gather: Gather, fixtures:
     for member in &stage.cluster.members {
         member.node.store_journal();
     }
-    look_on(&name, &stage);
+    run_inspection_script(&name, &stage);
     for member in &stage.cluster.members {
         stage.story.note(format!("the evidence of {} was gathered", member.node.name()));
         bundles.push(gather(&member.node));
@@ -107,13 +107,13 @@ pub(crate) fn record(recording: &Recording, seed: u64, gather: Gather, fixtures:
         let written = File::create(folder.join(name)).and_then(|mut file| file.write_all(content));
         written.expect("a file of the fixture can be written");
     };
-    write("input.tar.gz", &together(&bundles));
+    write("input.tar.gz", &merge_bundles(&bundles));
     write("provenance.md", stage.story.provenance(&name, recording.scenario.about, seed, &stage.cluster).as_bytes());
     folder
 }
 
 /// Runs the script named by `ETCD_TRIAGE_LOOK_ON`, if set, before the evidence is collected. Its arguments are the recording's name, and then each node's name, address and first process id.
-fn look_on(name: &str, stage: &Stage) {
+fn run_inspection_script(name: &str, stage: &Stage) {
     let Some(script) = env::var_os("ETCD_TRIAGE_LOOK_ON") else { return };
     let script = script.to_string_lossy().into_owned();
     let node = |member: &Member| {
@@ -122,7 +122,7 @@ fn look_on(name: &str, stage: &Stage) {
     let nodes: Vec<String> = stage.cluster.members.iter().flat_map(node).collect();
     let argv: Vec<&str> = [&*script, name].into_iter().chain(nodes.iter().map(String::as_str)).collect();
     let output = run(&argv, &[], Vec::new(), Duration::from_secs(180));
-    assert!(output.status.success(), "{}", said(&argv, &output));
+    assert!(output.status.success(), "{}", describe_output(&argv, &output));
 }
 
 /// Builds a recording for a version that the scenario does not list, such as a new release. Uses the settings of the newest listed version.
@@ -150,7 +150,7 @@ pub(crate) fn named(names: &str) -> Vec<Recording> {
 }
 
 /// The recordings requested through environment variables.
-pub(crate) struct Wish {
+pub(crate) struct RecordRequest {
     pub(crate) recordings: Vec<Recording>,
     pub(crate) seed: u64,
     /// The output folder.
@@ -158,15 +158,15 @@ pub(crate) struct Wish {
 }
 
 /// Whether this run is a recording or a trial rather than an ordinary test.
-pub(crate) fn is_for_keeps() -> bool {
+pub(crate) fn is_recording_or_trial() -> bool {
     ["ETCD_TRIAGE_RECORD", "ETCD_TRIAGE_TRY"].iter().any(|name| env::var_os(name).is_some())
 }
 
 /// Reads `ETCD_TRIAGE_RECORD` (names or `all`), `ETCD_TRIAGE_SEED` (a number) and `ETCD_TRIAGE_INTO` (a folder instead of `fixtures`).
-pub(crate) fn wish() -> Option<Wish> {
+pub(crate) fn requested_recordings() -> Option<RecordRequest> {
     let names = env::var("ETCD_TRIAGE_RECORD").ok()?;
     let seed = env::var("ETCD_TRIAGE_SEED").map_or(1, |seed| seed.parse().expect("ETCD_TRIAGE_SEED is a number"));
     let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
     let into = env::var_os("ETCD_TRIAGE_INTO").map_or(fixtures, PathBuf::from);
-    Some(Wish { recordings: named(&names), seed, into })
+    Some(RecordRequest { recordings: named(&names), seed, into })
 }

@@ -8,10 +8,10 @@ use crate::{
     cluster::Cluster,
     dice::Dice,
     faults::process::kill,
-    live::{elsewhere, manifest},
+    live::{analyze_isolated, manifest},
     node::Node,
     plan::{Plan, Settings},
-    program::said,
+    program::describe_output,
     record::{PROGRAM, bring_program, run_collect},
 };
 
@@ -23,7 +23,7 @@ pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
     let line = format!("exec {shell} {folder}/script -o {folder}");
     let argv = ["sh", "-c", &line];
     let output = node.run_within(&argv, &[], Duration::from_secs(90));
-    assert!(matches!(output.status.code(), Some(0 | 3)), "{}", said(&argv, &output));
+    assert!(matches!(output.status.code(), Some(0 | 3)), "{}", describe_output(&argv, &output));
     let bundle = node.shell(&format!("ls {folder}/*.tar.gz")).trim().to_owned();
     fs::read(node.path(&bundle)).expect("the bundle can be read")
 }
@@ -50,11 +50,11 @@ fn assert_alike(cluster: &Cluster, at: usize) -> Value {
     let node = &cluster.members[at].node;
     node.store_journal();
     let (_, program) = run_collect(node, &["--interval", "1s"]);
-    let diagnosis = elsewhere(&program).0;
+    let diagnosis = analyze_isolated(&program).0;
     for shell in ["sh", "busybox sh"] {
         let script = run_script(node, shell);
         assert_eq!(rows(&script), rows(&program), "{shell}");
-        let by_script = elsewhere(&script).0;
+        let by_script = analyze_isolated(&script).0;
         assert_eq!(codes(&by_script), codes(&diagnosis), "{shell}");
         assert_eq!(by_script["verdict"]["primary"], diagnosis["verdict"]["primary"], "{shell}");
         assert_eq!(by_script["id"], diagnosis["id"], "{shell}");

@@ -12,10 +12,10 @@ use serde_json::Value;
 use crate::{
     cluster::Cluster,
     dice::Dice,
-    live::{elsewhere, manifest},
+    live::{analyze_isolated, manifest},
     node::Node,
     plan::Plan,
-    program::said,
+    program::describe_output,
     record::{PROGRAM, run_collect},
     task::Task,
 };
@@ -123,7 +123,7 @@ impl Site {
 
 #[test]
 #[ignore = "needs root and openssh-server; tests/run runs it"]
-fn of_several_real_sshd_those_that_live_are_in_the_bundle_and_the_dead_and_the_silent_are_told_in_time() {
+fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
     let site = Site::start();
     let cluster = &site.cluster;
     for member in &cluster.members[..3] {
@@ -139,7 +139,7 @@ fn of_several_real_sshd_those_that_live_are_in_the_bundle_and_the_dead_and_the_s
     let (output, bundle) =
         run_collect(client, &["--interval", "1s", "--command-timeout", "2s", "--deadline", "35s", "--ssh", hosts]);
     let took = begun.elapsed();
-    let told = said(&["collect"], &output);
+    let told = describe_output(&["collect"], &output);
     assert_eq!(output.status.code(), Some(3), "{told}");
     assert!(took < Duration::from_secs(35), "{took:?}");
     let manifest = manifest(&bundle);
@@ -164,7 +164,7 @@ fn of_several_real_sshd_those_that_live_are_in_the_bundle_and_the_dead_and_the_s
         assert_eq!(rows.filter(|row| row["path"].as_str().is_some_and(|path| path.starts_with(&its))).count(), 1, "{host}");
         assert!(told.contains(host), "the closing screen names {host}: {told}");
     }
-    let (diagnosis, _) = elsewhere(&bundle);
+    let (diagnosis, _) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "member.down", "{diagnosis:#}");
     assert!(told.contains(diagnosis["id"].as_str().expect("an id")), "{told}");
     await_nothing_left(client, &before_here);

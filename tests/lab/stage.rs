@@ -5,7 +5,7 @@ use std::{thread, time::Duration};
 use crate::{
     cluster::Cluster,
     dice::Dice,
-    faults::{Lasting, process},
+    faults::{FaultGuard, process},
     load::{self, Load, put_values},
     plan::Plan,
     story::Story,
@@ -14,7 +14,7 @@ use crate::{
 /// The cluster that a scenario acts on.
 pub(crate) struct Stage {
     /// Active faults and loads. Declared first so that they are dropped before the nodes in which they run.
-    pub(crate) lasting: Vec<Lasting>,
+    pub(crate) lasting: Vec<FaultGuard>,
     pub(crate) cluster: Cluster,
     pub(crate) dice: Dice,
     pub(crate) story: Story,
@@ -32,7 +32,7 @@ impl Stage {
     }
 
     /// Picks a random member.
-    pub(crate) fn anyone(&mut self) -> usize {
+    pub(crate) fn random_member(&mut self) -> usize {
         self.dice.index(self.cluster.members.len())
     }
 
@@ -42,7 +42,7 @@ impl Stage {
     }
 
     /// Sleeps for a random time, so that the last step leaves traces in the logs.
-    pub(crate) fn go_on(&mut self, least_ms: u64, most_ms: u64) {
+    pub(crate) fn sleep_between(&mut self, least_ms: u64, most_ms: u64) {
         thread::sleep(Duration::from_millis(self.dice.between(least_ms, most_ms)));
     }
 
@@ -89,13 +89,13 @@ impl Stage {
     }
 
     /// Notes a fault and keeps it active until the scenario ends.
-    pub(crate) fn keep(&mut self, (told, lasting): (String, Lasting)) {
+    pub(crate) fn keep(&mut self, (told, lasting): (String, FaultGuard)) {
         self.story.note(told);
         self.lasting.push(lasting);
     }
 
     /// Writes `count` values of `kib` KiB through a member. All must succeed.
-    pub(crate) fn values(&mut self, who: usize, kib: u64, count: u32, why: &str) {
+    pub(crate) fn write_values(&mut self, who: usize, kib: u64, count: u32, why: &str) {
         let put = put_values(&self.cluster, who, kib, count);
         assert_eq!(put.refusal, None, "a healthy cluster takes values");
         self.story.note(format!("{} values of {kib} KiB were written{why}", put.taken));

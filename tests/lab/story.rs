@@ -31,7 +31,7 @@ impl Story {
     }
 
     /// Whether any action involved the node with this name.
-    pub(crate) fn tells_of(&self, node: &str) -> bool {
+    pub(crate) fn involves(&self, node: &str) -> bool {
         self.lines.iter().any(|(_, line)| line.contains(node) || line.contains("all members were re"))
     }
 

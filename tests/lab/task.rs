@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// How long a program may take to start, or to end once it was killed.
-const SOON: Duration = Duration::from_secs(20);
+const START_STOP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Takes each line that the program prints, with the time of its arrival in µs since 1970.
 pub(crate) type OnLine = Box<dyn FnMut(u64, u32, &str) + Send>;
@@ -78,7 +78,7 @@ impl Task {
             // The receiver may be gone.
             let _ = tell_end.send(());
         });
-        let pid = pid.recv_timeout(SOON).expect("a program in a node tells its process id");
+        let pid = pid.recv_timeout(START_STOP_TIMEOUT).expect("a program in a node tells its process id");
         Self { node: Arc::clone(node), keeper, pid, ended, over: false }
     }
 
@@ -115,8 +115,8 @@ impl Drop for Task {
         if !self.await_end(Duration::ZERO) {
             // It may have ended by itself since.
             let _ = self.node.run(&["kill", "-s", "KILL", &self.pid.to_string()], &[]);
-            let _ = run(&["kill", "-s", "CONT", &self.keeper.to_string()], &[], Vec::new(), SOON);
-            self.await_end(SOON);
+            let _ = run(&["kill", "-s", "CONT", &self.keeper.to_string()], &[], Vec::new(), START_STOP_TIMEOUT);
+            self.await_end(START_STOP_TIMEOUT);
         }
     }
 }

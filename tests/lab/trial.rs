@@ -6,14 +6,14 @@ use serde_json::Value;
 
 use crate::{
     dice::Dice,
-    live::elsewhere,
-    record::{named, run_collect, together},
+    live::analyze_isolated,
+    record::{merge_bundles, named, run_collect},
     scenarios::Recording,
     stage::Stage,
 };
 
 /// The acceptable codes for each scenario, most specific first.
-const RIGHT: &[(&str, &[&str])] = &[
+const EXPECTED_CODES: &[(&str, &[&str])] = &[
     ("bootstrapped", &["member.mismatch", "data.lost"]),
     ("busy-host", HEALTHY),
     ("client-refused", &["client.auth"]),
@@ -78,7 +78,7 @@ const RIGHT: &[(&str, &[&str])] = &[
 ];
 
 /// Faults in the shared data, for which no single member is touched.
-const OF_ALL: &[&str] = &["fragmented", "quota"];
+const CLUSTER_WIDE_FAULTS: &[&str] = &["fragmented", "quota"];
 
 const HEALTHY: &[&str] = &["healthy", "healthy.transient"];
 
@@ -93,15 +93,15 @@ fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String>
         asked.into_iter().map(|asked| asked.join().expect("a collection ends")).collect()
     });
     for (output, bundle) in &answers {
-        let alone = elsewhere(bundle).0;
+        let alone = analyze_isolated(bundle).0;
         let id = alone["id"].as_str().expect("an id");
         if !String::from_utf8_lossy(&output.stdout).contains(id) {
             return Some(format!("the desk's {id} is not what the site saw: {}", alone["verdict"]));
         }
     }
     let bundles: Vec<Vec<u8>> = answers.into_iter().map(|(_, bundle)| bundle).collect();
-    let bundles = together(&bundles);
-    let told = elsewhere(&bundles).0;
+    let bundles = merge_bundles(&bundles);
+    let told = analyze_isolated(&bundles).0;
     let verdict = &told["verdict"];
     let primary = verdict["primary"].as_str().unwrap_or("undecided");
     if !right.contains(&primary) {
@@ -109,8 +109,9 @@ fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String>
     }
     let findings = told["findings"].as_array().expect("findings").iter().filter(|finding| finding["code"] == primary);
     let members = findings.filter_map(|finding| finding["members"].as_array()).flatten().filter_map(Value::as_str);
-    let innocent: Vec<&str> =
-        members.filter(|member| !OF_ALL.contains(&recording.scenario.fault) && !stage.story.tells_of(member)).collect();
+    let innocent: Vec<&str> = members
+        .filter(|member| !CLUSTER_WIDE_FAULTS.contains(&recording.scenario.fault) && !stage.story.involves(member))
+        .collect();
     let names = innocent.join(", ");
     (!innocent.is_empty()).then(|| format!("{primary} names {names}, to whom nothing was done: {}", keep(recording, &bundles)))
 }
@@ -122,34 +123,35 @@ fn keep(recording: &Recording, bundles: &[u8]) -> String {
     path.display().to_string()
 }
 
-fn right(recording: &Recording) -> Option<&'static [&'static str]> {
-    RIGHT.iter().find(|(fault, _)| *fault == recording.scenario.fault).map(|(_, right)| *right)
+fn expected_codes(recording: &Recording) -> Option<&'static [&'static str]> {
+    EXPECTED_CODES.iter().find(|(fault, _)| *fault == recording.scenario.fault).map(|(_, right)| *right)
 }
 
-fn assert_told(recording: &str) {
+fn assert_diagnosed(recording: &str) {
     for recording in named(recording) {
-        let told = complaint(&recording, right(&recording).expect("it is known what is right"), 41);
+        let told = complaint(&recording, expected_codes(&recording).expect("it is known what is right"), 41);
         assert_eq!(told, None, "{}", recording.name());
     }
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_lost_quorum_is_told_by_who_is_asked_on_every_node() {
-    assert_told("lab-quorum-lost-3.5.1");
+fn collecting_on_every_node_diagnoses_a_lost_quorum() {
+    assert_diagnosed("lab-quorum-lost-3.5.1");
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_cut_member_is_told_by_who_is_asked_on_every_node() {
-    assert_told("lab-partition-follower-3.4.23");
+fn collecting_on_every_node_diagnoses_a_partitioned_member() {
+    assert_diagnosed("lab-partition-follower-3.4.23");
 }
 
 #[test]
 #[ignore = "plays the faults that ETCD_TRIAGE_TRY names, or all; this takes an hour"]
 fn faults_are_told_where_the_environment_asks_for_a_trial() {
     let Ok(names) = env::var("ETCD_TRIAGE_TRY") else { return };
-    let known: Vec<_> = named(&names).into_iter().filter_map(|recording| Some((recording, right(&recording)?))).collect();
+    let known: Vec<_> =
+        named(&names).into_iter().filter_map(|recording| Some((recording, expected_codes(&recording)?))).collect();
     // A scenario that the lab cannot reproduce fails without stopping the others.
     let told = |(recording, right): &(Recording, &'static [&'static str])| {
         let played = thread::scope(|scope| scope.spawn(|| complaint(recording, right, 41)).join());

@@ -5,9 +5,9 @@ const BLOCK: usize = 128 * 1024;
 
 /// A seeded random number generator (SplitMix64).
 #[derive(Clone)]
-pub(crate) struct Chance(pub(crate) u64);
+pub(crate) struct SplitMix(pub(crate) u64);
 
-impl Chance {
+impl SplitMix {
     /// Returns the next random number.
     pub(crate) fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -27,7 +27,7 @@ impl Chance {
 pub(crate) const KINDS: [&str; 6] = ["cut", "flipped", "lost", "doubled", "moved to a border", "many flipped"];
 
 /// Damages `bytes` and returns a description of the damage.
-pub(crate) fn damage(bytes: &mut Vec<u8>, kind: usize, chance: &mut Chance) -> String {
+pub(crate) fn damage(bytes: &mut Vec<u8>, kind: usize, chance: &mut SplitMix) -> String {
     if bytes.is_empty() {
         return "empty".to_owned();
     }
@@ -70,7 +70,7 @@ mod tests {
         for (kind, name) in KINDS.iter().enumerate() {
             let done = |seed| {
                 let mut bytes = b"Aug 28 09:36:01 db-1 etcd: a line\nanother\n".repeat(5);
-                let how = damage(&mut bytes, kind, &mut Chance(seed));
+                let how = damage(&mut bytes, kind, &mut SplitMix(seed));
                 (bytes, how)
             };
             assert_eq!(done(7), done(7));

@@ -17,8 +17,8 @@ use etcd_triage::bundle::Input;
 use flate2::read::MultiGzDecoder;
 
 use super::{
-    LONGEST, MOST_MEMORY_KIB, answers,
-    damage::{Chance, damage},
+    MAX_ANALYSIS_TIME, MAX_MEMORY_KIB, analyze_and_render,
+    damage::{SplitMix, damage},
     peak,
 };
 
@@ -93,11 +93,11 @@ pub(crate) fn every(plan: Plan, fixtures: &[(PathBuf, Vec<u8>)], keep: &Path) ->
             let (path, bytes) = &fixtures[run.fixture];
             let mut bytes = form(bytes, run.number);
             let place = (run.fixture as u64) << 32 | (run.kind as u64) << 31 | run.number;
-            let how = damage(&mut bytes, run.kind, &mut Chance(plan.seed ^ place.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
+            let how = damage(&mut bytes, run.kind, &mut SplitMix(plan.seed ^ place.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
             fs::write(&file, &bytes).expect("a file can be written");
             under_way.lock().expect("nobody panics with it").insert(worker, format!("{} {how}", path.display()));
             let begun = Instant::now();
-            let answered = thread::scope(|scope| scope.spawn(|| answers(&[Input::Path(file.clone())])).join());
+            let answered = thread::scope(|scope| scope.spawn(|| analyze_and_render(&[Input::Path(file.clone())])).join());
             let took = begun.elapsed();
             counts[run.fixture].fetch_add(1, Ordering::Relaxed);
             let mut done = done.lock().expect("nobody panics with it");
@@ -107,8 +107,8 @@ pub(crate) fn every(plan: Plan, fixtures: &[(PathBuf, Vec<u8>)], keep: &Path) ->
             done.peak_kib = done.peak_kib.max(peak_kib);
             let what = match answered {
                 Err(_) => "it panicked".to_owned(),
-                Ok(()) if took > LONGEST => format!("it took {took:?}"),
-                Ok(()) if peak_kib > MOST_MEMORY_KIB => {
+                Ok(()) if took > MAX_ANALYSIS_TIME => format!("it took {took:?}"),
+                Ok(()) if peak_kib > MAX_MEMORY_KIB => {
                     format!(
                         "{} MiB of memory, where these were read: {:?}",
                         peak_kib >> 10,

@@ -19,7 +19,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use damage::{Chance, KINDS, damage};
+use damage::{KINDS, SplitMix, damage};
 use etcd_triage::{
     analyze,
     bundle::{Input, Limits},
@@ -30,7 +30,7 @@ use etcd_triage::{
 use proptest::{prelude::*, test_runner::RngSeed};
 
 /// Sample input for every parser: the evidence of the pages' cases, and the first customer's paste.
-static FOOD: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
+static SAMPLES: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
     let cases = RULES.iter().flat_map(Rule::cases).flat_map(|case| case.files);
     let paste = include_bytes!("../../fixtures/cloudos-wal-not-found/input.txt").to_vec();
     cases.map(|(_, text)| text.into_bytes()).chain([paste]).collect()
@@ -66,13 +66,13 @@ proptest! {
 
     #[test]
     fn cut_anywhere(which in any::<prop::sample::Index>(), at in any::<prop::sample::Index>()) {
-        let food = which.get(&FOOD);
+        let food = which.get(&SAMPLES);
         survives(vec![("nodes/a/file.txt".into(), food[..at.index(food.len().max(1)).min(food.len())].to_vec())]);
     }
 
     #[test]
     fn any_bytes_altered(which in any::<prop::sample::Index>(), at in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..20)) {
-        let mut food = which.get(&FOOD).clone();
+        let mut food = which.get(&SAMPLES).clone();
         for (at, byte) in at {
             let at = at.index(food.len());
             food[at] = byte;
@@ -82,7 +82,7 @@ proptest! {
 
     #[test]
     fn lines_of_two_texts_mixed(a in any::<prop::sample::Index>(), b in any::<prop::sample::Index>(), take in any::<u64>()) {
-        let (a, b) = (a.get(&FOOD), b.get(&FOOD));
+        let (a, b) = (a.get(&SAMPLES), b.get(&SAMPLES));
         let lines = a.split(|c| *c == b'\n').zip(b.split(|c| *c == b'\n')).enumerate();
         let mixed: Vec<&[u8]> = lines.map(|(n, (a, b))| if take >> (n % 64) & 1 == 0 { a } else { b }).collect();
         survives(vec![("mixed.txt".into(), mixed.join(&b'\n'))]);
@@ -101,10 +101,10 @@ const SECONDS: u64 = 20;
 const EVERY_SECONDS: u64 = 10;
 
 /// The time limit for one analysis. The largest fixture takes several seconds in an unoptimized build on a busy machine.
-const LONGEST: Duration = Duration::from_secs(60);
+const MAX_ANALYSIS_TIME: Duration = Duration::from_secs(60);
 
 /// The limit on this process's peak memory, including all loaded fixtures.
-const MOST_MEMORY_KIB: u64 = 600 << 10;
+const MAX_MEMORY_KIB: u64 = 600 << 10;
 
 /// Bytes of an entry that are damaged and read in one go.
 const PART: usize = 6 << 10;
@@ -156,19 +156,19 @@ fn entries(path: &Path, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
 }
 
 /// Returns a few lines of an entry, from its start or from a random position.
-fn part_of(content: &[u8], chance: &mut Chance) -> Vec<u8> {
+fn part_of(content: &[u8], chance: &mut SplitMix) -> Vec<u8> {
     let start = if content.is_empty() || chance.below(2) == 0 { 0 } else { chance.below(content.len()) };
     content[start..(start + PART).min(content.len())].to_vec()
 }
 
-fn answers(inputs: &[Input]) {
+fn analyze_and_render(inputs: &[Input]) {
     // Rejecting the input is a valid result.
     let Ok(diagnosis) = analyze::analyze(inputs, &Limits::default(), &EN) else { return };
     render::json::write(&diagnosis, &mut Vec::new()).expect("memory takes all");
     render::text::write_all(&diagnosis, &EN, 80, &mut Vec::new()).expect("memory takes all");
 }
 
-fn asked(name: &str) -> Option<u64> {
+fn env_number(name: &str) -> Option<u64> {
     env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is no number")))
 }
 
@@ -181,7 +181,7 @@ fn with_each_seed(test: fn(u64)) {
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let stored: Vec<u64> = lines.map(|line| line.parse().expect("a seed is a number")).collect();
     assert!(!stored.is_empty(), "{SEEDS_FILE} has no seed");
-    for seed in asked("ETCD_TRIAGE_FUZZ_SEED").map_or_else(|| stored.clone(), |seed| vec![seed]) {
+    for seed in env_number("ETCD_TRIAGE_FUZZ_SEED").map_or_else(|| stored.clone(), |seed| vec![seed]) {
         if let Err(panic) = std::panic::catch_unwind(|| test(seed)) {
             if !stored.contains(&seed) {
                 fs::write(SEEDS_FILE, format!("{text}{seed}\n")).expect("the seed can be stored");
@@ -197,9 +197,9 @@ fn every_fixture_cut_and_flipped_gets_an_answer_or_a_refusal() {
 }
 
 fn cut_and_flip_every_fixture(seed: u64) {
-    let (cuts, flips) = (asked("ETCD_TRIAGE_FUZZ_CUTS"), asked("ETCD_TRIAGE_FUZZ_FLIPS"));
+    let (cuts, flips) = (env_number("ETCD_TRIAGE_FUZZ_CUTS"), env_number("ETCD_TRIAGE_FUZZ_FLIPS"));
     let is_full = cuts.is_some() || flips.is_some();
-    let seconds = asked("ETCD_TRIAGE_FUZZ_SECONDS").or((!is_full).then_some(EVERY_SECONDS));
+    let seconds = env_number("ETCD_TRIAGE_FUZZ_SECONDS").or((!is_full).then_some(EVERY_SECONDS));
     let begun = Instant::now();
     let plan = every::Plan {
         seed,
@@ -211,7 +211,7 @@ fn cut_and_flip_every_fixture(seed: u64) {
     let done = every::every(plan, &fixtures, Path::new(env!("CARGO_TARGET_TMPDIR")));
     let (peak, [cut, flipped]) = (done.peak_kib, done.kinds);
     let took = begun.elapsed().as_secs();
-    writeln_told(&format!(
+    print_summary(&format!(
         "ETCD_TRIAGE_FUZZ_SEED={}, {took} s: {cut} cut and {flipped} flipped, of {} fixtures ({} in all), each at least {} times; \
          {:?} at most, {} MiB at most; {} findings",
         plan.seed,
@@ -233,11 +233,11 @@ fn damaged_fixtures_get_an_answer_or_a_refusal_in_time_and_in_bounded_memory() {
 }
 
 fn damage_random_fixtures(seed: u64) {
-    let seconds = asked("ETCD_TRIAGE_FUZZ_SECONDS").unwrap_or(SECONDS);
+    let seconds = env_number("ETCD_TRIAGE_FUZZ_SECONDS").unwrap_or(SECONDS);
     let containers = containers();
     assert!(containers.len() > 200, "{} fixtures", containers.len());
     let home = tempfile::tempdir().expect("a folder can be made");
-    let mut chance = Chance(seed);
+    let mut chance = SplitMix(seed);
     let begun = Instant::now();
     let mut done = [0_u64; KINDS.len()];
     let mut whole = 0_u64;
@@ -263,26 +263,26 @@ fn damage_random_fixtures(seed: u64) {
                 (Input::Memory(vec![(name.clone(), part)]), format!("{name} of {} {how}", path.display()))
             };
             let started = Instant::now();
-            let answered = std::panic::catch_unwind(|| answers(&[input]));
+            let answered = std::panic::catch_unwind(|| analyze_and_render(&[input]));
             let took = started.elapsed();
             assert!(answered.is_ok(), "ETCD_TRIAGE_FUZZ_SEED={seed}: it panicked on {what} ({:#x})", before.0);
-            assert!(took < LONGEST, "ETCD_TRIAGE_FUZZ_SEED={seed}: {took:?} for {what}");
+            assert!(took < MAX_ANALYSIS_TIME, "ETCD_TRIAGE_FUZZ_SEED={seed}: {took:?} for {what}");
             done[kind] += 1;
         }
     }
     let peak = peak::kib();
     let counts: Vec<String> = KINDS.iter().zip(done).map(|(kind, n)| format!("{n} {kind}")).collect();
-    writeln_told(&format!(
+    print_summary(&format!(
         "ETCD_TRIAGE_FUZZ_SEED={seed}, {seconds} s: {}; {whole} of them whole archives; {} MiB at most",
         counts.join(", "),
         peak >> 10
     ));
     assert!(done.iter().all(|n| *n > 0), "each kind of damage was done: {done:?}");
-    assert!(peak < MOST_MEMORY_KIB, "{peak} KiB of memory, with ETCD_TRIAGE_FUZZ_SEED={seed}");
+    assert!(peak < MAX_MEMORY_KIB, "{peak} KiB of memory, with ETCD_TRIAGE_FUZZ_SEED={seed}");
 }
 
 /// Writes a summary directly to standard error, bypassing the test harness's output capture.
-fn writeln_told(words: &str) {
+fn print_summary(words: &str) {
     use std::io::Write as _;
     // Nothing can be done about a closed stderr.
     let _ = writeln!(std::io::stderr().lock(), "{words}");

@@ -36,7 +36,7 @@ impl Run {
     }
 
     /// Formats the exit code and output for test failure messages.
-    pub(crate) fn told(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         format!("exit {}\n{}\n{}", self.code, self.stdout, self.stderr)
     }
 }
@@ -133,7 +133,7 @@ impl Site {
     pub(crate) fn script(&self, flags: &[&str]) -> PathBuf {
         let output = self.command(URL, &[&["-o", "unused", "--print-script"], flags].concat()).output().unwrap();
         let run = Run { stdout: String::new(), ..Run::of(&output) };
-        assert_eq!(run.code, 0, "{}", run.told());
+        assert_eq!(run.code, 0, "{}", run.describe());
         let path = self.home.path().join("script");
         fs::write(&path, output.stdout).unwrap();
         path
@@ -312,7 +312,7 @@ pub(crate) fn run_analyze(input: &Path) -> Run {
 /// The diagnosis of an input.
 pub(crate) fn analyze(input: &Path) -> Value {
     let run = run_analyze(input);
-    serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}: {}", run.told()))
+    serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}: {}", run.describe()))
 }
 
 /// The one diagnosis of several inputs.
@@ -320,7 +320,7 @@ pub(crate) fn analyze_all(inputs: &[&Path]) -> Value {
     let inputs = inputs.iter().map(|input| input.to_string_lossy().into_owned());
     let arguments: Vec<String> = ["analyze", "--format", "json"].map(str::to_owned).into_iter().chain(inputs).collect();
     let run = run(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
-    serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}: {}", run.told()))
+    serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}: {}", run.describe()))
 }
 
 /// The names in an archive, as the system's tar lists them.

@@ -4,21 +4,21 @@
 
 use std::{fs, path::PathBuf};
 
-use super::{FIRST_PART, Text, begun, looks_pasted, read_with};
+use super::{PASTE_PROBE_BYTES, Text, looks_pasted, read_with, start_reader};
 use crate::{
     bundle::{Input, Limits, Lines},
     heuristics::Knowledge,
 };
 
-fn read(input: &Input, familiar: bool) -> Vec<(String, String)> {
-    let mut each = |lines: &mut Lines<'_>| -> Text { read_with(lines, familiar, &Knowledge::built_in()) };
+fn read(input: &Input, use_fast_path: bool) -> Vec<(String, String)> {
+    let mut each = |lines: &mut Lines<'_>| -> Text { read_with(lines, use_fast_path, &Knowledge::built_in()) };
     let contents = input.read(&Limits::default(), &mut each).unwrap();
     contents.entries.into_iter().map(|entry| (entry.source.path().to_owned(), format!("{:#?}", entry.content.extract))).collect()
 }
 
-fn of_text(text: &[u8], familiar: bool) -> String {
+fn of_text(text: &[u8], use_fast_path: bool) -> String {
     let input = Input::Memory(vec![("nodes/a/etcd.log".into(), text.to_vec())]);
-    read(&input, familiar).pop().map(|(_, said)| said).unwrap_or_default()
+    read(&input, use_fast_path).pop().map(|(_, said)| said).unwrap_or_default()
 }
 
 /// Shows the first difference between two results.
@@ -41,7 +41,7 @@ fn recordings() -> Vec<PathBuf> {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn recordings_say_the_same_read_in_full_and_by_what_lines_have_in_common() {
+fn recordings_give_the_same_result_on_both_paths() {
     // Every sixteenth recording, which covers journals with and without levels; all of them if `ETCD_TRIAGE_ALL` is set.
     let step = if std::env::var_os("ETCD_TRIAGE_ALL").is_some() { 1 } else { 16 };
     let (mut texts, mut differ) = (0, Vec::new());
@@ -192,9 +192,9 @@ const ROWS: &[&str] = &[
 ];
 
 /// A seeded pseudo-random number generator.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn below(&mut self, n: usize) -> usize {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         usize::try_from(self.0 >> 33).unwrap() % n
@@ -246,7 +246,7 @@ impl Dice {
 }
 
 #[test]
-fn damaged_and_mixed_lines_say_the_same_read_in_full_and_by_what_they_have_in_common() {
+fn damaged_and_mixed_lines_give_the_same_result_on_both_paths() {
     compare_random_texts(std::env::var("ETCD_TRIAGE_ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(40));
 }
 
@@ -259,14 +259,14 @@ fn many_damaged_and_mixed_lines_say_the_same_on_both_paths() {
 fn compare_random_texts(rounds: u64) {
     let seed: u64 = std::env::var("ETCD_TRIAGE_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(20_261_126);
     for round in 0..rounds {
-        let text = Dice(seed.wrapping_add(round.wrapping_mul(0x9e37_79b9))).text();
+        let text = Rng(seed.wrapping_add(round.wrapping_mul(0x9e37_79b9))).text();
         let what = difference(&of_text(&text, false), &of_text(&text, true));
         assert_eq!(what, None, "ETCD_TRIAGE_SEED={seed}, round {round}:\n{}", String::from_utf8_lossy(&text));
     }
 }
 
 #[test]
-fn a_date_that_is_cut_off_tells_nothing_of_the_lines_behind_it() {
+fn a_truncated_date_does_not_affect_later_lines() {
     let slow = r#"{"level":"warn","ts":"2026-11-22T15:46:32.123456Z","caller":"etcdserver/util.go:170","msg":"apply request took too long","took":"152.3ms","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/a\" ","response":"range_response_count:1 size:9"}"#;
     let next = slow.replace("15:46", "15:47");
     let torn = r#"{"level":"warn","ts":"2026-11-22T15:47:33.1234"#;
@@ -284,8 +284,8 @@ fn read_in_full(text: String) -> u32 {
             reader.line(line);
             while let Some(block) = lines.block() {
                 let taken = reader.run(&block);
-                reader.leave(&block);
-                lines.pass(taken.bytes, taken.lines);
+                reader.finish_block(&block);
+                lines.advance(taken.bytes, taken.lines);
                 if taken.lines == 0 {
                     break;
                 }
@@ -348,25 +348,25 @@ fn rows_of_the_kernels_files_are_taken_without_a_full_reading() {
 }
 
 #[test]
-fn what_is_begun_without_a_full_reading_is_no_paste() {
+fn a_text_started_on_the_fast_path_is_not_a_paste() {
     let mut begun_texts = 0;
     let mut look = |text: &str| {
         let mut each = |lines: &mut Lines<'_>| {
-            let words = lines.words_ahead(FIRST_PART).into_owned();
-            drop(begun(lines));
+            let words = lines.peek_text(PASTE_PROBE_BYTES).into_owned();
+            drop(start_reader(lines));
             lines.number() > 0 && looks_pasted(&words)
         };
         let contents =
             Input::Memory(vec![("nodes/a/host/x.txt".into(), text.into())]).read(&Limits::default(), &mut each).unwrap();
         assert!(contents.entries.iter().all(|entry| !entry.content), "it was taken for no paste, and is one:\n{text}");
         let begins = |lines: &mut Lines<'_>| {
-            drop(begun(lines));
+            drop(start_reader(lines));
             lines.number() > 0
         };
         let contents = Input::Memory(vec![("x".into(), text.into())]).read(&Limits::default(), &mut { begins }).unwrap();
         begun_texts += contents.entries.iter().filter(|entry| entry.content).count();
     };
-    let mut dice = Dice(7);
+    let mut dice = Rng(7);
     for _ in 0..300 {
         look(&String::from_utf8_lossy(&dice.text()));
     }
@@ -386,7 +386,7 @@ fn a_log_is_no_paste_wherever_its_first_part_ends() {
     let line = "Nov 22 15:46:41 etcd-a etcd[81]: failed to send out heartbeat on time (exceeded the 100ms timeout for 12.5ms)\n";
     for more in 0..line.len() {
         let log = format!("Nov 22 15:46:41 etcd-a etcd[81]: {}\n{}", "x".repeat(more), line.repeat(800));
-        let mut each = |lines: &mut Lines<'_>| looks_pasted(&lines.words_ahead(FIRST_PART));
+        let mut each = |lines: &mut Lines<'_>| looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES));
         let contents = Input::Memory(vec![("etcd.log".into(), log.into_bytes())]).read(&Limits::default(), &mut each).unwrap();
         assert!(contents.entries.iter().all(|entry| !entry.content), "{more} signs more in front");
     }

@@ -12,24 +12,24 @@ use ruzstd::decoding::{
 use super::gzip::Members;
 
 /// Maximum memory that an xz stream may request, in KiB: `xz -9` needs 65 MiB to decompress (xz(1), the table of presets).
-const XZ_KIB: u32 = 80 << 10;
+const MAX_XZ_MEMORY_KIB: u32 = 80 << 10;
 /// Maximum window of a zstd stream, in bytes: the limit of zstd itself without `--long=31` (zstd(1): 128 MiB).
-const ZSTD_WINDOW: u64 = 128 << 20;
+const MAX_ZSTD_WINDOW_BYTES: u64 = 128 << 20;
 /// The size of the read buffer for a compressed stream, in bytes.
-const AHEAD: usize = 128 << 10;
+const BUFFER_BYTES: usize = 128 << 10;
 
 /// A compression format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::bundle) enum Packing {
+pub(in crate::bundle) enum Compression {
     Gzip,
     Xz,
     Zstd,
     Bzip2,
 }
 
-impl Packing {
+impl Compression {
     /// Detects the format from the first bytes.
-    pub(in crate::bundle) fn of(head: &[u8]) -> Option<Self> {
+    pub(in crate::bundle) fn detect(head: &[u8]) -> Option<Self> {
         match head {
             [0x1f, 0x8b, ..] => Some(Self::Gzip),
             [0xfd, b'7', b'z', b'X', b'Z', 0, ..] => Some(Self::Xz),
@@ -53,26 +53,26 @@ impl Packing {
     }
 
     /// Returns a reader that decompresses the stream.
-    pub(in crate::bundle) fn unpack<R: Read>(self, from: R) -> Unpacked<R> {
-        let from = BufReader::with_capacity(AHEAD, from);
+    pub(in crate::bundle) fn decompress<R: Read>(self, from: R) -> Decompressor<R> {
+        let from = BufReader::with_capacity(BUFFER_BYTES, from);
         match self {
-            Self::Gzip => Unpacked::Gzip(Box::new(Members::new(from))),
-            Self::Xz => Unpacked::Xz(Box::new(XzReader::new_mem_limit(from, true, XZ_KIB))),
-            Self::Zstd => Unpacked::Zstd(Box::new(Frames::new(from))),
-            Self::Bzip2 => Unpacked::Bzip2(MultiBzDecoder::new(from)),
+            Self::Gzip => Decompressor::Gzip(Box::new(Members::new(from))),
+            Self::Xz => Decompressor::Xz(Box::new(XzReader::new_mem_limit(from, true, MAX_XZ_MEMORY_KIB))),
+            Self::Zstd => Decompressor::Zstd(Box::new(Frames::new(from))),
+            Self::Bzip2 => Decompressor::Bzip2(MultiBzDecoder::new(from)),
         }
     }
 }
 
 /// A reader that decompresses a stream.
-pub(in crate::bundle) enum Unpacked<R: Read> {
+pub(in crate::bundle) enum Decompressor<R: Read> {
     Gzip(Box<Members<BufReader<R>>>),
     Xz(Box<XzReader<BufReader<R>>>),
     Zstd(Box<Frames<BufReader<R>>>),
     Bzip2(MultiBzDecoder<BufReader<R>>),
 }
 
-impl<R: Read> Read for Unpacked<R> {
+impl<R: Read> Read for Decompressor<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         match self {
             Self::Gzip(stream) => stream.read(into),
@@ -87,14 +87,14 @@ impl<R: Read> Read for Unpacked<R> {
 pub(in crate::bundle) struct Frames<R> {
     from: R,
     decoder: FrameDecoder,
-    is_within: bool,
+    in_frame: bool,
 }
 
 impl<R: BufRead> Frames<R> {
     fn new(from: R) -> Self {
         let mut decoder = FrameDecoder::new();
-        decoder.set_max_window_size(ZSTD_WINDOW);
-        Self { from, decoder, is_within: false }
+        decoder.set_max_window_size(MAX_ZSTD_WINDOW_BYTES);
+        Self { from, decoder, in_frame: false }
     }
 
     /// Goes to the next frame; `false` at the end of the stream.
@@ -102,7 +102,7 @@ impl<R: BufRead> Frames<R> {
         while !self.from.fill_buf()?.is_empty() {
             match self.decoder.init(&mut self.from) {
                 Ok(()) => {
-                    self.is_within = true;
+                    self.in_frame = true;
                     return Ok(true);
                 }
                 Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame { length, .. })) => {
@@ -116,9 +116,9 @@ impl<R: BufRead> Frames<R> {
 
     /// Finishes a frame and verifies its checksum.
     fn end(&mut self) -> io::Result<()> {
-        self.is_within = false;
+        self.in_frame = false;
         match (self.decoder.get_checksum_from_data(), self.decoder.get_calculated_checksum()) {
-            (Some(told), Some(found)) if told != found => Err(io::Error::other("the checksum of a zstd frame is wrong")),
+            (Some(stored), Some(found)) if stored != found => Err(io::Error::other("the checksum of a zstd frame is wrong")),
             _ => Ok(()),
         }
     }
@@ -127,7 +127,7 @@ impl<R: BufRead> Frames<R> {
 impl<R: BufRead> Read for Frames<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         loop {
-            if !self.is_within && !self.begin()? {
+            if !self.in_frame && !self.begin()? {
                 return Ok(0);
             }
             while self.decoder.can_collect() == 0 && !self.decoder.is_finished() {
@@ -154,14 +154,16 @@ mod tests {
 
     fn unpacked(bytes: &[u8]) -> io::Result<String> {
         let mut out = String::new();
-        Packing::of(bytes).unwrap().unpack(bytes).read_to_string(&mut out)?;
+        Compression::detect(bytes).unwrap().decompress(bytes).read_to_string(&mut out)?;
         Ok(out)
     }
 
     #[test]
     fn each_form_is_known_by_its_beginning_and_unpacked_with_all_its_members() {
-        for (bytes, form) in [(GZIP, Packing::Gzip), (XZ, Packing::Xz), (ZSTD, Packing::Zstd), (BZIP2, Packing::Bzip2)] {
-            assert_eq!(Packing::of(bytes), Some(form));
+        for (bytes, form) in
+            [(GZIP, Compression::Gzip), (XZ, Compression::Xz), (ZSTD, Compression::Zstd), (BZIP2, Compression::Bzip2)]
+        {
+            assert_eq!(Compression::detect(bytes), Some(form));
             assert_eq!(unpacked(bytes).unwrap(), "etcd\n", "{form:?}");
             assert_eq!(unpacked(&[bytes, bytes].concat()).unwrap(), "etcd\netcd\n", "{form:?}");
         }
@@ -169,15 +171,15 @@ mod tests {
         let skipped = [b"\x50\x2a\x4d\x18\x04\0\0\0abcd".as_slice(), ZSTD].concat();
         assert_eq!(unpacked(&skipped).unwrap(), "etcd\n");
         for text in ["BZh is a word", "BZh9", "(\u{b5}/", ""] {
-            assert_eq!(Packing::of(text.as_bytes()), None, "{text}");
+            assert_eq!(Compression::detect(text.as_bytes()), None, "{text}");
         }
     }
 
     #[test]
-    fn a_stream_that_is_cut_or_altered_is_an_error_and_what_wants_much_memory_is_refused() {
+    fn truncated_corrupt_and_memory_hungry_streams_are_errors() {
         for bytes in [GZIP, XZ, ZSTD, BZIP2] {
             for cut in 10..bytes.len() - 1 {
-                assert!(unpacked(&bytes[..cut]).is_err(), "{cut} bytes of {:?}", Packing::of(bytes));
+                assert!(unpacked(&bytes[..cut]).is_err(), "{cut} bytes of {:?}", Compression::detect(bytes));
             }
         }
         let mut altered = ZSTD.to_vec();

@@ -5,7 +5,7 @@ use std::io::{self, BufRead, Read};
 use flate2::bufread::{DeflateDecoder, GzDecoder};
 
 /// The decoder's position in the stream.
-enum At<R> {
+enum State<R> {
     /// Before a member, or at the end.
     Header(R),
     Body(DeflateDecoder<R>, crc32fast::Hasher),
@@ -13,37 +13,37 @@ enum At<R> {
 }
 
 /// A reader that decompresses all members of a gzip stream.
-pub(in crate::bundle) struct Members<R>(At<R>);
+pub(in crate::bundle) struct Members<R>(State<R>);
 
 impl<R: BufRead> Members<R> {
     pub(in crate::bundle) fn new(from: R) -> Self {
-        Self(At::Header(from))
+        Self(State::Header(from))
     }
 
     /// Verifies the checksum and length after a member's body, and returns the next state.
-    fn behind(mut body: DeflateDecoder<R>, crc: crc32fast::Hasher) -> io::Result<At<R>> {
+    fn read_trailer(mut body: DeflateDecoder<R>, crc: crc32fast::Hasher) -> io::Result<State<R>> {
         let (mut sum, mut length) = ([0; 4], [0; 4]);
         body.get_mut().read_exact(&mut sum)?;
         body.get_mut().read_exact(&mut length)?;
         // The length is kept modulo 2^32.
-        let is_long = body.total_out().to_le_bytes().starts_with(&length);
-        if !is_long || u32::from_le_bytes(sum) != crc.finalize() {
+        let length_matches = body.total_out().to_le_bytes().starts_with(&length);
+        if !length_matches || u32::from_le_bytes(sum) != crc.finalize() {
             return Err(io::Error::other("the checksum of a gzip stream is wrong"));
         }
         let mut from = body.into_inner();
         let is_end = from.fill_buf()?.is_empty();
-        Ok(if is_end { At::End } else { At::Header(from) })
+        Ok(if is_end { State::End } else { State::Header(from) })
     }
 }
 
 /// Reads a member's header.
-fn begin<R: BufRead>(from: R) -> io::Result<At<R>> {
+fn read_header<R: BufRead>(from: R) -> io::Result<State<R>> {
     let mut header = GzDecoder::new(from);
     if header.header().is_none() {
         // `GzDecoder` returns the header error on the next read.
         header.read_exact(&mut [0])?;
     }
-    Ok(At::Body(DeflateDecoder::new(header.into_inner()), crc32fast::Hasher::new()))
+    Ok(State::Body(DeflateDecoder::new(header.into_inner()), crc32fast::Hasher::new()))
 }
 
 impl<R: BufRead> Read for Members<R> {
@@ -52,7 +52,7 @@ impl<R: BufRead> Read for Members<R> {
             return Ok(0);
         }
         loop {
-            if let At::Body(body, crc) = &mut self.0 {
+            if let State::Body(body, crc) = &mut self.0 {
                 let n = body.read(into)?;
                 if n > 0 {
                     crc.update(into.get(..n).unwrap_or_default());
@@ -60,10 +60,10 @@ impl<R: BufRead> Read for Members<R> {
                 }
             }
             // After an error, the state remains `End`.
-            self.0 = match std::mem::replace(&mut self.0, At::End) {
-                At::Header(from) => begin(from)?,
-                At::Body(body, crc) => Self::behind(body, crc)?,
-                At::End => return Ok(0),
+            self.0 = match std::mem::replace(&mut self.0, State::End) {
+                State::Header(from) => read_header(from)?,
+                State::Body(body, crc) => Self::read_trailer(body, crc)?,
+                State::End => return Ok(0),
             };
         }
     }
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sums_and_lengths_are_held_against_what_came_out_in_each_member() {
+    fn checksum_and_length_of_each_member_are_verified() {
         let whole = include_bytes!("compression/etcd.gz");
         let read = |bytes: &[u8]| {
             let mut out = Vec::new();

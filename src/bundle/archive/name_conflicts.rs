@@ -3,19 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
-    bundle::{path::shown, walk::Unread},
+    bundle::{path::display_path, walk::Unread},
     text::is_harmless,
 };
 
 /// The properties of an entry that are needed to find conflicts.
-pub(in crate::bundle) struct Named<'a> {
+pub(in crate::bundle) struct EntrySummary<'a> {
     pub(in crate::bundle) path: &'a str,
     pub(in crate::bundle) length: u64,
     pub(in crate::bundle) crc32: u32,
 }
 
 /// Returns notes on conflicting names, and the indices of exact duplicates. `entries` must be sorted by path and checksum.
-pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<String>) -> (Vec<Unread>, BTreeSet<usize>) {
+pub(in crate::bundle) fn find_name_conflicts(
+    entries: &[EntrySummary<'_>],
+    folders: &BTreeSet<String>,
+) -> (Vec<Unread>, BTreeSet<usize>) {
     let (mut notes, mut copies) = (Vec::new(), BTreeSet::new());
     let mut note = |path: &str, why: String| notes.push(Unread::new(path, why));
     let mut at = 0;
@@ -50,7 +53,7 @@ pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<Str
         note(
             path,
             inner.map_or("it is a file and a folder".to_owned(), |inner| {
-                format!("it is a file, and the folder of {}", shown(inner))
+                format!("it is a file, and the folder of {}", display_path(inner))
             }),
         );
     }
@@ -69,7 +72,7 @@ pub(in crate::bundle) fn ambiguous(entries: &[Named<'_>], folders: &BTreeSet<Str
                 other,
                 format!(
                     "it differs from {} in case alone: where case does not count, one hides the other; both were read",
-                    shown(first)
+                    display_path(first)
                 ),
             );
         }
@@ -100,17 +103,17 @@ fn also_folders<'a>(paths: &BTreeSet<&'a str>, folders: &BTreeSet<String>) -> Ve
 mod tests {
     use super::*;
 
-    fn told(entries: &[(&str, u64, u32)], folders: &[&str]) -> (Vec<String>, Vec<usize>) {
-        let entries: Vec<Named<'_>> =
-            entries.iter().map(|(path, length, crc32)| Named { path, length: *length, crc32: *crc32 }).collect();
+    fn conflicts(entries: &[(&str, u64, u32)], folders: &[&str]) -> (Vec<String>, Vec<usize>) {
+        let entries: Vec<EntrySummary<'_>> =
+            entries.iter().map(|(path, length, crc32)| EntrySummary { path, length: *length, crc32: *crc32 }).collect();
         let folders = folders.iter().map(|folder| (*folder).to_owned()).collect();
-        let (notes, copies) = ambiguous(&entries, &folders);
+        let (notes, copies) = find_name_conflicts(&entries, &folders);
         (notes.iter().map(|note| format!("{}: {}", note.path.raw(), note.why)).collect(), copies.into_iter().collect())
     }
 
     #[test]
-    fn a_copy_is_read_once_and_two_contents_of_one_name_are_told() {
-        let (notes, copies) = told(&[("a", 1, 7), ("a", 1, 7), ("a", 1, 8), ("b", 1, 7), ("c", 2, 1), ("c", 2, 1)], &[]);
+    fn duplicates_are_read_once_and_conflicting_contents_are_reported() {
+        let (notes, copies) = conflicts(&[("a", 1, 7), ("a", 1, 7), ("a", 1, 8), ("b", 1, 7), ("c", 2, 1), ("c", 2, 1)], &[]);
         assert_eq!(copies, [1, 5]);
         assert_eq!(notes.len(), 2, "{notes:?}");
         assert!(notes[0].starts_with("a: it is there 3 times with different content"), "{notes:?}");
@@ -118,9 +121,9 @@ mod tests {
     }
 
     #[test]
-    fn case_folders_and_control_characters_are_told_and_plain_names_are_not() {
+    fn case_conflicts_folder_conflicts_and_control_characters_are_reported() {
         let (notes, copies) =
-            told(&[("A/x", 1, 1), ("a/X", 1, 2), ("b", 1, 3), ("b-c", 1, 4), ("b/c", 1, 5), ("d\u{1b}[2J", 1, 6)], &["A"]);
+            conflicts(&[("A/x", 1, 1), ("a/X", 1, 2), ("b", 1, 3), ("b-c", 1, 4), ("b/c", 1, 5), ("d\u{1b}[2J", 1, 6)], &["A"]);
         assert!(copies.is_empty());
         assert_eq!(
             notes,
@@ -130,7 +133,7 @@ mod tests {
                 "a/X: it differs from A/x in case alone: where case does not count, one hides the other; both were read",
             ]
         );
-        assert_eq!(told(&[("nodes/a/etcd.log", 1, 1), ("nodes/b/etcd.log", 1, 1)], &["nodes", "nodes/a"]), (vec![], vec![]));
-        assert_eq!(told(&[("b", 1, 3)], &["b"]).0, ["b: it is a file and a folder"]);
+        assert_eq!(conflicts(&[("nodes/a/etcd.log", 1, 1), ("nodes/b/etcd.log", 1, 1)], &["nodes", "nodes/a"]), (vec![], vec![]));
+        assert_eq!(conflicts(&[("b", 1, 3)], &["b"]).0, ["b: it is a file and a folder"]);
     }
 }

@@ -9,38 +9,38 @@ use std::{
 use tar::{Entry, EntryType};
 
 use crate::{
-    bundle::{entry::Claim, path::shown, tally::Counted, walk::Walk},
+    bundle::{entry::Declared, path::display_path, tally::Counted, walk::Walk},
     text::escape,
 };
 
 /// The allowance for padding between the end of an entry and the next header, in bytes, on top of the header limit.
-const BLOCKS: u64 = 4 * 512;
+const PADDING_BYTES: u64 = 4 * 512;
 
 /// Replaces the previous entry's name in messages when no entry has been read yet.
 const BEGINNING: &str = "its beginning";
 
 /// Limits the bytes read between two entries. Long names and PAX records precede an entry and are loaded into memory, whatever size they declare.
 #[derive(Debug, Default)]
-struct Gate {
+struct HeaderBudget {
     left: Cell<Option<u64>>,
-    is_stopped: Cell<bool>,
-    is_ended: Cell<bool>,
+    is_exceeded: Cell<bool>,
+    at_eof: Cell<bool>,
 }
 
-struct Gated<'g, R> {
+struct BudgetedReader<'g, R> {
     from: R,
-    gate: &'g Gate,
+    budget: &'g HeaderBudget,
 }
 
-impl<R: Read> Read for Gated<'_, R> {
+impl<R: Read> Read for BudgetedReader<'_, R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         let n = self.from.read(into)?;
-        self.gate.is_ended.set(n == 0 && !into.is_empty());
-        if let Some(left) = self.gate.left.get() {
+        self.budget.at_eof.set(n == 0 && !into.is_empty());
+        if let Some(left) = self.budget.left.get() {
             let left = left.checked_sub(n as u64);
-            self.gate.left.set(left.or(Some(0)));
+            self.budget.left.set(left.or(Some(0)));
             if left.is_none() {
-                self.gate.is_stopped.set(true);
+                self.budget.is_exceeded.set(true);
                 return Err(io::Error::other("a header is too long"));
             }
         }
@@ -50,39 +50,39 @@ impl<R: Read> Read for Gated<'_, R> {
 
 /// Reads all entries.
 pub(in crate::bundle) fn read_tar<T>(stream: impl Read, walk: &mut Walk<'_, T>) {
-    let gate = Gate::default();
-    let mut archive = tar::Archive::new(Gated { from: stream, gate: &gate });
+    let budget = HeaderBudget::default();
+    let mut archive = tar::Archive::new(BudgetedReader { from: stream, budget: &budget });
     let entries = match archive.entries() {
         Ok(entries) => entries,
         Err(error) => return walk.unread("", escape(&error.to_string()).to_string()),
     };
-    let (is_whole, last) = read_entries(entries, &gate, walk);
+    let (is_whole, last) = read_entries(entries, &budget, walk);
     if is_whole {
         if last == BEGINNING {
             walk.empty();
         }
-        let is_ended = gate.is_ended.get();
-        gate.left.set(None);
+        let is_ended = budget.at_eof.get();
+        budget.left.set(None);
         read_end(&mut archive.into_inner(), is_ended, &last, walk);
     }
 }
 
 /// Reads the entries. Returns whether the end of the archive was reached, and the path of the last entry.
-fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, gate: &Gate, walk: &mut Walk<'_, T>) -> (bool, String) {
+fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, budget: &HeaderBudget, walk: &mut Walk<'_, T>) -> (bool, String) {
     let mut last = BEGINNING.to_owned();
     loop {
-        gate.left.set(Some(walk.limits.header_bytes + BLOCKS));
+        budget.left.set(Some(walk.limits.header_bytes + PADDING_BYTES));
         let Some(next) = entries.next() else { return (true, last) };
         if walk.is_full() {
             return (false, last);
         }
         let mut entry = match next {
             Ok(entry) => entry,
-            Err(_) if gate.is_stopped.get() => {
-                let most = walk.limits.header_bytes;
+            Err(_) if budget.is_exceeded.get() => {
+                let max_bytes = walk.limits.header_bytes;
                 walk.unread(
                     "",
-                    format!("a name or the PAX records behind {last} are longer than {most} bytes: the rest was not read"),
+                    format!("a name or the PAX records behind {last} are longer than {max_bytes} bytes: the rest was not read"),
                 );
                 return (false, last);
             }
@@ -92,9 +92,9 @@ fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, gate: &Gate, walk:
                 return (false, last);
             }
         };
-        gate.left.set(None);
+        budget.left.set(None);
         let path = entry.path_bytes().into_owned();
-        last = shown(&String::from_utf8_lossy(&path));
+        last = display_path(&String::from_utf8_lossy(&path));
         read_entry(&path, &mut entry, walk);
         // Drain the rest of the entry here, so that skipped bytes also count towards the limits.
         if Counted::new(&mut entry, &walk.tally, walk.limits, false).drain().is_some() {
@@ -110,11 +110,11 @@ fn read_entry<T>(path: &[u8], entry: &mut Entry<'_, impl Read>, walk: &mut Walk<
     if kind == EntryType::XGlobalHeader {
         return read_global(entry, walk);
     }
-    let records = Records::of(entry);
-    if let Some(why) = records.sparse() {
+    let records = PaxRecords::read(entry);
+    if let Some(why) = records.sparse_note() {
         return walk.unread(records.name.as_deref().unwrap_or(&name), why);
     }
-    if let Some(why) = records.twice() {
+    if let Some(why) = records.ambiguity_note() {
         walk.unread(&name, why);
     }
     match kind {
@@ -122,10 +122,10 @@ fn read_entry<T>(path: &[u8], entry: &mut Entry<'_, impl Read>, walk: &mut Walk<
         EntryType::Directory => walk.folder(path),
         EntryType::Regular if path.ends_with(b"/") && entry.size() == 0 => walk.folder(path),
         EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
-            let claim = Claim { length: entry.size(), crc32: None };
+            let claim = Declared { length: entry.size(), crc32: None };
             walk.entry(path, Some(claim), entry);
         }
-        _ => walk.unread(&name, what_is(kind)),
+        _ => walk.unread(&name, describe_special_entry(kind)),
     }
 }
 
@@ -138,8 +138,8 @@ fn read_global<T>(entry: &mut Entry<'_, impl Read>, walk: &mut Walk<'_, T>) {
     if let Ok(Some(records)) = entry.pax_extensions() {
         keys.extend(records.flatten().filter_map(|record| record.key().map(str::to_owned).ok()));
     }
-    let telling = ["path", "linkpath", "size"];
-    let found: Vec<&str> = telling.into_iter().filter(|key| keys.contains(*key)).collect();
+    let significant_keys = ["path", "linkpath", "size"];
+    let found: Vec<&str> = significant_keys.into_iter().filter(|key| keys.contains(*key)).collect();
     if !found.is_empty() {
         let found = found.join(" and ");
         walk.unread("", format!("PAX records for all entries set {found}: each entry was read by its own header instead"));
@@ -148,14 +148,14 @@ fn read_global<T>(entry: &mut Entry<'_, impl Read>, walk: &mut Walk<'_, T>) {
 
 /// The PAX records of an entry that may change its name, size or content.
 #[derive(Default)]
-struct Records {
+struct PaxRecords {
     keys: Vec<String>,
     name: Option<String>,
     is_broken: bool,
 }
 
-impl Records {
-    fn of(entry: &mut Entry<'_, impl Read>) -> Self {
+impl PaxRecords {
+    fn read(entry: &mut Entry<'_, impl Read>) -> Self {
         let mut out = Self::default();
         // An entry without PAX records has nothing to check.
         let Ok(Some(records)) = entry.pax_extensions() else { return out };
@@ -175,12 +175,12 @@ impl Records {
         out
     }
 
-    fn sparse(&self) -> Option<&'static str> {
+    fn sparse_note(&self) -> Option<&'static str> {
         let is_sparse = self.keys.iter().any(|key| key.starts_with("GNU.sparse."));
         is_sparse.then_some("a file with holes in PAX form, which is not read: pack it again without `--sparse`")
     }
 
-    fn twice(&self) -> Option<String> {
+    fn ambiguity_note(&self) -> Option<String> {
         if self.is_broken {
             return Some("its PAX records are damaged: name and length may be others than were meant".to_owned());
         }
@@ -189,7 +189,7 @@ impl Records {
     }
 }
 
-fn what_is(kind: EntryType) -> String {
+fn describe_special_entry(kind: EntryType) -> String {
     match kind {
         EntryType::Symlink => "a symbolic link, which is not followed".to_owned(),
         EntryType::Link => "a hard link, which is not followed: the file that it names is read under its own name".to_owned(),

@@ -8,35 +8,35 @@ use memchr::memmem::rfind_iter;
 const END: (&[u8], usize) = (b"PK\x05\x06", 22);
 const END_64: (&[u8], usize) = (b"PK\x06\x06", 56);
 const LOCATOR_64: (&[u8], usize) = (b"PK\x06\x07", 20);
-const LISTED: (&[u8], usize) = (b"PK\x01\x02", 46);
-const LOCAL: (&[u8], usize) = (b"PK\x03\x04", 30);
+const CENTRAL_HEADER: (&[u8], usize) = (b"PK\x01\x02", 46);
+const LOCAL_HEADER: (&[u8], usize) = (b"PK\x03\x04", 30);
 /// The optional signature of the data descriptor after an entry (4.3.9).
-const SUMS: &[u8] = b"PK\x07\x08";
+const DESCRIPTOR_SIGNATURE: &[u8] = b"PK\x07\x08";
 /// Minimum size of a data descriptor, in bytes.
-pub(in crate::bundle) const SUMS_BYTES: u64 = 12;
+pub(in crate::bundle) const MIN_DESCRIPTOR_BYTES: u64 = 12;
 
 /// Flags of an entry (4.4.4): encrypted, and followed by a data descriptor.
 pub(in crate::bundle) const ENCRYPTED: u16 = 1;
-pub(in crate::bundle) const SUMS_FOLLOW: u16 = 1 << 3;
+pub(in crate::bundle) const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 /// The compression method that all writers use (4.4.5).
 pub(in crate::bundle) const DEFLATED: u16 = 8;
 
 /// Maximum length of the archive comment, in bytes.
-const COMMENT: usize = 0xffff;
+const MAX_COMMENT_LEN: usize = 0xffff;
 
 /// Marks a field that has its real value in a Zip64 record.
-const LARGE: u64 = 0xffff_ffff;
+const ZIP64_MARKER: u64 = 0xffff_ffff;
 
 /// The location of an archive's central directory, with a cursor over its entries.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct Directory {
     /// The number of entries that the directory declares.
-    pub(in crate::bundle) claimed: u64,
+    pub(in crate::bundle) declared_entries: u64,
     /// The number of bytes before the archive.
-    pub(in crate::bundle) before: u64,
+    pub(in crate::bundle) leading_bytes: u64,
     /// The number of bytes after the archive.
-    pub(in crate::bundle) behind: u64,
+    pub(in crate::bundle) trailing_bytes: u64,
     /// The offset of the directory.
     pub(in crate::bundle) start: u64,
     end: u64,
@@ -45,7 +45,7 @@ pub(in crate::bundle) struct Directory {
 
 /// An entry's header in the central directory.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::bundle) struct Listed {
+pub(in crate::bundle) struct CentralHeader {
     pub(in crate::bundle) name: Vec<u8>,
     pub(in crate::bundle) flags: u16,
     pub(in crate::bundle) method: u16,
@@ -62,7 +62,7 @@ pub(in crate::bundle) struct Listed {
 
 /// The header that directly precedes an entry's content.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::bundle) struct Local {
+pub(in crate::bundle) struct LocalHeader {
     pub(in crate::bundle) name: Vec<u8>,
     pub(in crate::bundle) flags: u16,
     pub(in crate::bundle) method: u16,
@@ -70,21 +70,21 @@ pub(in crate::bundle) struct Local {
     pub(in crate::bundle) packed: u64,
     pub(in crate::bundle) length: u64,
     /// The offset of the entry's content.
-    pub(in crate::bundle) content: u64,
+    pub(in crate::bundle) content_offset: u64,
 }
 
 impl Directory {
     /// Finds the central directory. Returns `None` if the archive has no end record.
     pub(in crate::bundle) fn find(file: &mut (impl Read + Seek)) -> io::Result<Option<Self>> {
         let whole = file.seek(SeekFrom::End(0))?;
-        let from = whole.saturating_sub((END.1 + COMMENT) as u64);
+        let from = whole.saturating_sub((END.1 + MAX_COMMENT_LEN) as u64);
         let mut tail = Vec::new();
         file.seek(SeekFrom::Start(from))?;
-        file.by_ref().take((END.1 + COMMENT) as u64).read_to_end(&mut tail)?;
+        file.by_ref().take((END.1 + MAX_COMMENT_LEN) as u64).read_to_end(&mut tail)?;
         for at in rfind_iter(&tail, END.0) {
             let Some(record) = tail.get(at..at + END.1) else { continue };
             let Some(behind) = (tail.len() - at - END.1).checked_sub(usize::from(u16_at(record, 20))) else { continue };
-            if let Some(found) = Self::of_end(file, record, from + at as u64, behind as u64)? {
+            if let Some(found) = Self::from_end_record(file, record, from + at as u64, behind as u64)? {
                 return Ok(Some(found));
             }
         }
@@ -92,11 +92,11 @@ impl Directory {
     }
 
     /// Returns the directory that the end record at `at` points to, if there is one.
-    fn of_end(file: &mut (impl Read + Seek), record: &[u8], at: u64, behind: u64) -> io::Result<Option<Self>> {
+    fn from_end_record(file: &mut (impl Read + Seek), record: &[u8], at: u64, behind: u64) -> io::Result<Option<Self>> {
         let (mut end, mut claimed) = (at, u64::from(u16_at(record, 10)));
         let (mut bytes, mut offset) = (u64::from(u32_at(record, 12)), u64::from(u32_at(record, 16)));
-        if (claimed == 0xffff || bytes == LARGE || offset == LARGE)
-            && let Some((large_at, large)) = large_end(file, at)?
+        if (claimed == 0xffff || bytes == ZIP64_MARKER || offset == ZIP64_MARKER)
+            && let Some((large_at, large)) = zip64_end_record(file, at)?
         {
             (end, claimed) = (large_at, u64_at(&large, 32));
             (bytes, offset) = (u64_at(&large, 40), u64_at(&large, 48));
@@ -104,30 +104,37 @@ impl Directory {
         // If the directory ends at this record, any difference from its declared offset is data before the archive. Otherwise use the declared offset.
         for start in [end.checked_sub(bytes), Some(offset)].into_iter().flatten() {
             let Some(before) = start.checked_sub(offset) else { continue };
-            if claimed == 0 || read_at(file, start, LISTED.0.len())?.as_deref() == Some(LISTED.0) {
-                return Ok(Some(Self { claimed, before, behind, start, end, next: start }));
+            if claimed == 0 || read_at(file, start, CENTRAL_HEADER.0.len())?.as_deref() == Some(CENTRAL_HEADER.0) {
+                return Ok(Some(Self {
+                    declared_entries: claimed,
+                    leading_bytes: before,
+                    trailing_bytes: behind,
+                    start,
+                    end,
+                    next: start,
+                }));
             }
         }
         Ok(None)
     }
 
     /// Creates a directory that begins at `start` and has an unknown end.
-    pub(in crate::bundle) fn from(start: u64) -> Self {
-        Self { claimed: 0, before: 0, behind: 0, start, end: u64::MAX, next: start }
+    pub(in crate::bundle) fn starting_at(start: u64) -> Self {
+        Self { declared_entries: 0, leading_bytes: 0, trailing_bytes: 0, start, end: u64::MAX, next: start }
     }
 
     /// Returns the next entry of a directory with an unknown end, or `None` if other data follows.
-    pub(in crate::bundle) fn next_until_its_end(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<Listed>> {
-        match standing_at(file, self.next)? {
-            Standing::Directory => self.next(file),
-            Standing::Other | Standing::End => Ok(None),
+    pub(in crate::bundle) fn next_until_its_end(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
+        match record_at(file, self.next)? {
+            NextRecord::Directory => self.next(file),
+            NextRecord::Other | NextRecord::End => Ok(None),
         }
     }
 
     /// Whether the entries read are followed by an end record that declares `number` entries and ends the archive.
     pub(in crate::bundle) fn ends_the_archive(&self, file: &mut (impl Read + Seek), number: u64) -> io::Result<bool> {
         let mut rest = Vec::new();
-        let most = END_64.1 + LOCATOR_64.1 + END.1 + COMMENT;
+        let most = END_64.1 + LOCATOR_64.1 + END.1 + MAX_COMMENT_LEN;
         file.seek(SeekFrom::Start(self.next))?;
         file.take(most as u64 + 1).read_to_end(&mut rest)?;
         let large = rest.starts_with(END_64.0);
@@ -140,23 +147,24 @@ impl Directory {
     }
 
     /// Returns the next entry. Fails if the directory contains other data.
-    pub(in crate::bundle) fn next(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<Listed>> {
+    pub(in crate::bundle) fn next(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
         if self.next >= self.end {
             return Ok(None);
         }
         let damaged = || io::Error::other("something else stands there");
-        let head = read_at(file, self.next, LISTED.1)?.filter(|head| head.starts_with(LISTED.0)).ok_or_else(damaged)?;
+        let head =
+            read_at(file, self.next, CENTRAL_HEADER.1)?.filter(|head| head.starts_with(CENTRAL_HEADER.0)).ok_or_else(damaged)?;
         let (name, extra, comment) = (u16_at(&head, 28), u16_at(&head, 30), u16_at(&head, 32));
         let rest = usize::from(name) + usize::from(extra);
-        let rest = read_at(file, self.next + LISTED.1 as u64, rest)?.ok_or_else(damaged)?;
-        self.next += LISTED.1 as u64 + rest.len() as u64 + u64::from(comment);
+        let rest = read_at(file, self.next + CENTRAL_HEADER.1 as u64, rest)?.ok_or_else(damaged)?;
+        self.next += CENTRAL_HEADER.1 as u64 + rest.len() as u64 + u64::from(comment);
         let (name, extra) = rest.split_at_checked(usize::from(name)).ok_or_else(damaged)?;
         let sizes = [u32_at(&head, 24), u32_at(&head, 20), u32_at(&head, 42)].map(u64::from);
-        let [length, packed, at] = with_large(sizes, extra);
+        let [length, packed, at] = apply_zip64_extra(sizes, extra);
         // APPNOTE 4.4.2.2: 0 is FAT, 3 Unix, 10 NTFS, 14 VFAT, 19 macOS.
         let system = head.get(5).copied().unwrap_or_default();
         let mode = u32_at(&head, 38) >> 16;
-        Ok(Some(Listed {
+        Ok(Some(CentralHeader {
             name: name.to_vec(),
             flags: u16_at(&head, 8),
             method: u16_at(&head, 10),
@@ -165,32 +173,32 @@ impl Directory {
             length,
             kind: matches!(system, 3 | 19).then_some(mode & 0o170_000).filter(|kind| *kind != 0),
             is_dos: matches!(system, 0 | 10 | 14),
-            at: at.saturating_add(self.before),
+            at: at.saturating_add(self.leading_bytes),
         }))
     }
 }
 
 /// Reads the local header at an offset, if there is one.
-pub(in crate::bundle) fn local_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<Local>> {
-    let Some(head) = read_at(file, at, LOCAL.1)?.filter(|head| head.starts_with(LOCAL.0)) else { return Ok(None) };
+pub(in crate::bundle) fn local_header_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<LocalHeader>> {
+    let Some(head) = read_at(file, at, LOCAL_HEADER.1)?.filter(|head| head.starts_with(LOCAL_HEADER.0)) else { return Ok(None) };
     let (name, extra) = (usize::from(u16_at(&head, 26)), usize::from(u16_at(&head, 28)));
-    let Some(rest) = read_at(file, at + LOCAL.1 as u64, name + extra)? else { return Ok(None) };
+    let Some(rest) = read_at(file, at + LOCAL_HEADER.1 as u64, name + extra)? else { return Ok(None) };
     let Some((name, extra)) = rest.split_at_checked(name) else { return Ok(None) };
-    let [length, packed, _] = with_large([u64::from(u32_at(&head, 22)), u64::from(u32_at(&head, 18)), 0], extra);
-    Ok(Some(Local {
+    let [length, packed, _] = apply_zip64_extra([u64::from(u32_at(&head, 22)), u64::from(u32_at(&head, 18)), 0], extra);
+    Ok(Some(LocalHeader {
         name: name.to_vec(),
         flags: u16_at(&head, 6),
         method: u16_at(&head, 8),
         crc32: u32_at(&head, 14),
         packed,
         length,
-        content: at + (LOCAL.1 + rest.len()) as u64,
+        content_offset: at + (LOCAL_HEADER.1 + rest.len()) as u64,
     }))
 }
 
 /// The kind of data at an offset that has no readable local header.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::bundle) enum Standing {
+pub(in crate::bundle) enum NextRecord {
     /// The directory.
     Directory,
     /// The archive ends there, or within a header.
@@ -199,31 +207,35 @@ pub(in crate::bundle) enum Standing {
 }
 
 /// Classifies the data at an offset where [`local_header_at`] finds no header.
-pub(in crate::bundle) fn standing_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Standing> {
-    Ok(match read_at(file, at, LISTED.0.len())?.as_deref() {
-        Some(head) if head == LISTED.0 => Standing::Directory,
-        Some(head) if head != LOCAL.0 => Standing::Other,
-        _ => Standing::End,
+pub(in crate::bundle) fn record_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<NextRecord> {
+    Ok(match read_at(file, at, CENTRAL_HEADER.0.len())?.as_deref() {
+        Some(head) if head == CENTRAL_HEADER.0 => NextRecord::Directory,
+        Some(head) if head != LOCAL_HEADER.0 => NextRecord::Other,
+        _ => NextRecord::End,
     })
 }
 
 /// The record that follows an entry if its checksum and sizes were unknown when the header was written (4.3.9).
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::bundle) struct Sums {
+pub(in crate::bundle) struct DataDescriptor {
     pub(in crate::bundle) crc32: u32,
     /// The offset of the descriptor's end.
     pub(in crate::bundle) end: u64,
 }
 
 /// Reads the data descriptor after an entry of `packed` compressed bytes, if there is one: with or without signature, Zip64 or not.
-pub(in crate::bundle) fn sums_at(file: &mut (impl Read + Seek), at: u64, packed: u64) -> io::Result<Option<Sums>> {
-    let signed = read_at(file, at, SUMS.len())?.is_some_and(|head| head == SUMS);
-    let begin = at.saturating_add(if signed { SUMS.len() as u64 } else { 0 });
+pub(in crate::bundle) fn descriptor_at(
+    file: &mut (impl Read + Seek),
+    at: u64,
+    packed: u64,
+) -> io::Result<Option<DataDescriptor>> {
+    let signed = read_at(file, at, DESCRIPTOR_SIGNATURE.len())?.is_some_and(|head| head == DESCRIPTOR_SIGNATURE);
+    let begin = at.saturating_add(if signed { DESCRIPTOR_SIGNATURE.len() as u64 } else { 0 });
     for bytes in [12, 20] {
         let Some(found) = read_at(file, begin, bytes)? else { break };
-        let told = if bytes == 12 { u64::from(u32_at(&found, 4)) } else { u64_at(&found, 4) };
-        if told == packed {
-            return Ok(Some(Sums { crc32: u32_at(&found, 0), end: begin.saturating_add(bytes as u64) }));
+        let declared_size = if bytes == 12 { u64::from(u32_at(&found, 4)) } else { u64_at(&found, 4) };
+        if declared_size == packed {
+            return Ok(Some(DataDescriptor { crc32: u32_at(&found, 0), end: begin.saturating_add(bytes as u64) }));
         }
     }
     Ok(None)
@@ -235,7 +247,7 @@ pub(in crate::bundle) fn reaches(file: &mut (impl Read + Seek), end: u64) -> io:
 }
 
 /// Reads the Zip64 end record through the locator that precedes the ordinary end record.
-fn large_end(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, Vec<u8>)>> {
+fn zip64_end_record(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, Vec<u8>)>> {
     let Some(locator) = at.checked_sub(LOCATOR_64.1 as u64) else { return Ok(None) };
     let Some(found) = read_at(file, locator, LOCATOR_64.1)?.filter(|found| found.starts_with(LOCATOR_64.0)) else {
         return Ok(None);
@@ -250,12 +262,12 @@ fn large_end(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, 
 }
 
 /// Replaces the length, compressed length and offset by their values in the Zip64 extra field (4.5.3), where they overflow.
-fn with_large(mut sizes: [u64; 3], mut extra: &[u8]) -> [u64; 3] {
+fn apply_zip64_extra(mut sizes: [u64; 3], mut extra: &[u8]) -> [u64; 3] {
     while let Some((head, rest)) = extra.split_at_checked(4) {
         let Some((field, rest)) = rest.split_at_checked(usize::from(u16_at(head, 2))) else { break };
         if u16_at(head, 0) == 1 {
             let mut numbers = field.chunks_exact(8).map(|number| u64_at(number, 0));
-            for size in sizes.iter_mut().filter(|size| **size == LARGE) {
+            for size in sizes.iter_mut().filter(|size| **size == ZIP64_MARKER) {
                 *size = numbers.next().unwrap_or(*size);
             }
             break;

@@ -8,35 +8,35 @@ use std::{
 use flate2::bufread::DeflateDecoder;
 
 use super::{
-    zip_directory::{DEFLATED, Directory, ENCRYPTED, Listed, Local, SUMS_FOLLOW, local_at},
-    zip_truncated::read_cut,
+    zip_directory::{CentralHeader, DEFLATED, Directory, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, local_header_at},
+    zip_truncated::read_truncated,
 };
 use crate::{
-    bundle::{entry::Claim, parallel::Opened, path::shown, stream::random_access::Bytes, walk::Walk},
+    bundle::{entry::Declared, parallel::Opened, path::display_path, stream::random_access::Bytes, walk::Walk},
     text::escape,
 };
 
 /// The offsets after an entry at which an unlisted entry may begin: directly, or after a data descriptor.
-const BEHIND: [u64; 5] = [0, 12, 16, 20, 24];
+const DESCRIPTOR_SIZES: [u64; 5] = [0, 12, 16, 20, 24];
 
 /// Reads all entries. Fails with a message if nothing can be read.
 pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) -> Result<(), String> {
-    let mut file = walk.tally.over(walk.limits, archive.reader());
+    let mut file = walk.tally.meter_file(walk.limits, archive.reader());
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
-    walk.tally.know(archive.length());
+    walk.tally.set_input_len(archive.length());
     let Some(mut directory) = Directory::find(&mut file).map_err(failed)? else {
-        return match read_cut(&mut file, walk).map_err(failed)? {
+        return match read_truncated(&mut file, walk).map_err(failed)? {
             true => Ok(()),
             false => Err("it was cut off before its first entry: send it again".into()),
         };
     };
-    if directory.before > 0 {
-        walk.unread("", format!("{} bytes stand before the zip archive and were not read", directory.before));
+    if directory.leading_bytes > 0 {
+        walk.unread("", format!("{} bytes stand before the zip archive and were not read", directory.leading_bytes));
     }
-    if directory.behind > 0 {
-        walk.unread("", format!("{} bytes stand behind the zip archive and were not read", directory.behind));
+    if directory.trailing_bytes > 0 {
+        walk.unread("", format!("{} bytes stand behind the zip archive and were not read", directory.trailing_bytes));
     }
-    let mut taken = Taken::default();
+    let mut taken = UsedRanges::default();
     let mut number = 0;
     loop {
         match directory.next(&mut file) {
@@ -55,10 +55,10 @@ pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) ->
             }
         }
     }
-    if number != directory.claimed {
-        walk.unread("", format!("the archive's directory has {number} entries and says {}", directory.claimed));
+    if number != directory.declared_entries {
+        walk.unread("", format!("the archive's directory has {number} entries and says {}", directory.declared_entries));
     }
-    for name in taken.unlisted(&mut file, directory.before, directory.start).map_err(failed)? {
+    for name in taken.unlisted(&mut file, directory.leading_bytes, directory.start).map_err(failed)? {
         walk.unread(&name, "it lies in the archive and is not in its directory: it was not read");
     }
     Ok(())
@@ -67,37 +67,40 @@ pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) ->
 fn read_listed<T>(
     archive: &Bytes,
     file: &mut (impl Read + Seek),
-    listed: Listed,
+    listed: CentralHeader,
     end: u64,
-    taken: &mut Taken,
+    taken: &mut UsedRanges,
     walk: &mut Walk<'_, T>,
 ) {
-    let path = if listed.is_dos || !has_escapes(&listed.name) { parted(listed.name.clone()) } else { listed.name.clone() };
+    let path =
+        if listed.is_dos || !has_escapes(&listed.name) { normalize_separators(listed.name.clone()) } else { listed.name.clone() };
     let name = String::from_utf8_lossy(&path).into_owned();
     taken.listed.insert(listed.at);
-    let local = match local_at(file, listed.at) {
+    let local = match local_header_at(file, listed.at) {
         Ok(Some(local)) => local,
         Ok(None) => return walk.unread(&name, "the archive's directory says that it lies where it does not"),
         Err(error) => return walk.unread(&name, escape(&error.to_string()).to_string()),
     };
-    let why = match (local.content.checked_add(listed.packed), listed.kind) {
+    let why = match (local.content_offset.checked_add(listed.packed), listed.kind) {
         (None, _) => Some("its length is impossible".to_owned()),
         (Some(to), _) if to > end => Some("it reaches into the archive's directory".to_owned()),
-        (Some(to), _) if !taken.take(listed.at, to) => Some("it shares its bytes with another entry of the archive".to_owned()),
+        (Some(to), _) if !taken.reserve(listed.at, to) => {
+            Some("it shares its bytes with another entry of the archive".to_owned())
+        }
         (_, Some(0o040_000)) => return walk.folder(&path),
         _ if path.ends_with(b"/") => return walk.folder(&path),
         (_, Some(0o120_000)) => Some("a symbolic link, which is not followed".to_owned()),
         (_, Some(kind)) if kind != 0o100_000 => Some("a device or a pipe, not a file".to_owned()),
-        _ => differs(&listed, &local).or_else(|| unreadable(listed.flags, listed.method)),
+        _ => header_mismatch(&listed, &local).or_else(|| unreadable(listed.flags, listed.method)),
     };
     if let Some(why) = why {
         return walk.unread(&name, why);
     }
-    let claim = Claim { length: listed.length, crc32: Some(listed.crc32) };
-    let content = archive.stretch(local.content, listed.packed);
-    let unpacking = if listed.method == DEFLATED { listed.packed.saturating_mul(UNPACKING) } else { 0 };
+    let claim = Declared { length: listed.length, crc32: Some(listed.crc32) };
+    let content = archive.slice(local.content_offset, listed.packed);
+    let unpacking = if listed.method == DEFLATED { listed.packed.saturating_mul(DECOMPRESSION_COST) } else { 0 };
     walk.parallel_entry(&path, Some(claim), listed.length.saturating_add(unpacking), move |tally, limits| {
-        let packed = BufReader::with_capacity(BUFFER, tally.over(limits, content.reader()));
+        let packed = BufReader::with_capacity(BUFFER_BYTES, tally.meter_file(limits, content.reader()));
         Ok(match listed.method {
             DEFLATED => Opened { stream: Box::new(DeflateDecoder::new(packed)), bytes: None },
             _ => Opened { stream: Box::new(packed), bytes: Some(content.clone()) },
@@ -106,9 +109,9 @@ fn read_listed<T>(
 }
 
 /// The cost of decompressing one byte, in bytes read. Of two equally long logs, the one that compresses worse takes a third longer.
-const UNPACKING: u64 = 8;
+const DECOMPRESSION_COST: u64 = 8;
 /// Bytes of the archive that are read at once.
-const BUFFER: usize = 64 * 1024;
+const BUFFER_BYTES: usize = 64 * 1024;
 
 /// Whether a name contains systemd escapes, as in `dev-disk-by\x2dlabel`. On Unix, hardly any other name contains a `\`.
 fn has_escapes(name: &[u8]) -> bool {
@@ -116,7 +119,7 @@ fn has_escapes(name: &[u8]) -> bool {
 }
 
 /// Converts backslashes to `/` in a path that has no `/`. Old Windows programs write backslashes although APPNOTE 4.4.17 forbids it, and some of them claim to run on Unix.
-pub(in crate::bundle) fn parted(mut path: Vec<u8>) -> Vec<u8> {
+pub(in crate::bundle) fn normalize_separators(mut path: Vec<u8>) -> Vec<u8> {
     if !path.contains(&b'/') {
         path.iter_mut().filter(|b| **b == b'\\').for_each(|b| *b = b'/');
     }
@@ -124,11 +127,11 @@ pub(in crate::bundle) fn parted(mut path: Vec<u8>) -> Vec<u8> {
 }
 
 /// Describes a mismatch between an entry's local header and the central directory. Streaming tools follow the local header and would see different content.
-fn differs(listed: &Listed, local: &Local) -> Option<String> {
-    let sums_follow = (listed.flags | local.flags) & SUMS_FOLLOW != 0;
+fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String> {
+    let sums_follow = (listed.flags | local.flags) & HAS_DESCRIPTOR != 0;
     let what = if listed.name != local.name {
         let name = String::from_utf8_lossy(&local.name);
-        format!("it is called {} there", shown(&name))
+        format!("it is called {} there", display_path(&name))
     } else if listed.method != local.method {
         "it is compressed otherwise there".to_owned()
     } else if (listed.flags ^ local.flags) & ENCRYPTED != 0 {
@@ -164,15 +167,15 @@ pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
 
 /// The byte ranges of the archive that belong to an entry, as start and end.
 #[derive(Debug, Default)]
-struct Taken {
+struct UsedRanges {
     ranges: BTreeMap<u64, u64>,
     /// The offsets of the entries in the central directory, whether or not they were read.
     listed: BTreeSet<u64>,
 }
 
-impl Taken {
+impl UsedRanges {
     /// Reserves a range. Returns false if it overlaps an earlier one.
-    fn take(&mut self, from: u64, to: u64) -> bool {
+    fn reserve(&mut self, from: u64, to: u64) -> bool {
         let before = self.ranges.range(..=from).next_back().is_some_and(|(_, end)| *end > from);
         let behind = self.ranges.range(from..).next().is_some_and(|(start, _)| *start < to);
         if before || behind {
@@ -188,8 +191,8 @@ impl Taken {
         let starts = self.ranges.keys().copied().chain([end]);
         let mut names = Vec::new();
         for (from, to) in ends.zip(starts) {
-            for at in BEHIND.iter().map(|more| from + more).filter(|at| *at < to) {
-                if let Some(local) = local_at(file, at)?.filter(|_| !self.listed.contains(&at)) {
+            for at in DESCRIPTOR_SIZES.iter().map(|more| from + more).filter(|at| *at < to) {
+                if let Some(local) = local_header_at(file, at)?.filter(|_| !self.listed.contains(&at)) {
                     names.push(String::from_utf8_lossy(&local.name).into_owned());
                     break;
                 }
@@ -205,11 +208,11 @@ mod tests {
 
     #[test]
     fn bytes_belong_to_one_entry_alone() {
-        let mut taken = Taken::default();
-        assert!(taken.take(100, 200) && taken.take(0, 100) && taken.take(200, 300));
+        let mut taken = UsedRanges::default();
+        assert!(taken.reserve(100, 200) && taken.reserve(0, 100) && taken.reserve(200, 300));
         for (from, to) in [(0, 1), (50, 60), (99, 101), (299, 400), (0, 1000)] {
-            assert!(!taken.take(from, to), "{from}..{to}");
+            assert!(!taken.reserve(from, to), "{from}..{to}");
         }
-        assert!(taken.take(300, 300));
+        assert!(taken.reserve(300, 300));
     }
 }

@@ -3,8 +3,8 @@
 use std::io::{self, Read, Seek};
 
 use super::{
-    zip_directory::{Directory, ENCRYPTED, Listed, Local},
-    zip_truncated::{CUT, InOrder, Stop, read_in_order},
+    zip_directory::{CentralHeader, Directory, ENCRYPTED, LocalHeader},
+    zip_truncated::{ScannedEntries, Stop, TRUNCATED_NOTE, read_in_order},
 };
 use crate::{
     bundle::{stream::forward_only::Forward, walk::Walk},
@@ -16,16 +16,16 @@ pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T
     let mut stream = Forward::new(stream);
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     match read_in_order(&mut stream, walk).map_err(failed)? {
-        Stop::Nothing => return Err("no entry stands at its beginning: give it as an input of its own".into()),
-        Stop::Full => {}
-        Stop::Broken(stopped) => walk.unread("", format!("{CUT}; {stopped}")),
+        Stop::NoEntries => return Err("no entry stands at its beginning: give it as an input of its own".into()),
+        Stop::LimitReached => {}
+        Stop::Broken(stopped) => walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}")),
         Stop::Directory(read) => {
-            if !agrees(&mut stream, read).unwrap_or(false) {
-                let most = walk.limits.held_bytes;
+            if !directory_matches(&mut stream, read).unwrap_or(false) {
+                let max_bytes = walk.limits.held_bytes;
                 walk.unread(
                     "",
                     format!(
-                        "a zip archive of more than {most} bytes within another archive, whose directory tells of links, or otherwise than the \
+                        "a zip archive of more than {max_bytes} bytes within another archive, whose directory tells of links, or otherwise than the \
                          headers before its entries, which were followed: give it as an input of its own"
                     ),
                 );
@@ -36,9 +36,9 @@ pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T
 }
 
 /// Whether the central directory matches the entries that were read, so that tools that use it would see the same files.
-fn agrees(stream: &mut (impl Read + Seek), read: InOrder) -> io::Result<bool> {
-    let InOrder { mut entries, end, .. } = read;
-    let mut directory = Directory::from(end);
+fn directory_matches(stream: &mut (impl Read + Seek), read: ScannedEntries) -> io::Result<bool> {
+    let ScannedEntries { mut entries, end, .. } = read;
+    let mut directory = Directory::starting_at(end);
     let mut claimed = 0_u64;
     while let Some(listed) = directory.next_until_its_end(stream)? {
         claimed += 1;
@@ -50,7 +50,7 @@ fn agrees(stream: &mut (impl Read + Seek), read: InOrder) -> io::Result<bool> {
 }
 
 /// Whether an entry is a file or folder with a local header that matches the central directory.
-fn is_as_listed(listed: &Listed, local: &Local) -> bool {
+fn is_as_listed(listed: &CentralHeader, local: &LocalHeader) -> bool {
     let kind = if listed.name.ends_with(b"/") { 0o040_000 } else { 0o100_000 };
     listed.name == local.name
         && (listed.is_dos || !listed.name.contains(&b'\\'))
@@ -63,7 +63,7 @@ fn is_as_listed(listed: &Listed, local: &Local) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::{Contents, Limits, Lines, walk::Each};
+    use crate::bundle::{Contents, Limits, Lines, walk::EntryParser};
 
     /// Two logs in a folder: packed into a stream, and into a file.
     const ARCHIVES: [&[u8]; 2] = [include_bytes!("zip_truncated/sums-follow.zip"), include_bytes!("zip_truncated/sized.zip")];
@@ -71,7 +71,7 @@ mod tests {
     fn read(bytes: &[u8]) -> Contents<()> {
         let limits = Limits::default();
         let mut each = |lines: &mut Lines<'_>| while lines.next_line().is_some() {};
-        let mut walk = Walk::new(&limits, Each::InTurn(&mut each));
+        let mut walk = Walk::new(&limits, EntryParser::Sequential(&mut each));
         read_stream(bytes, &mut walk).unwrap();
         walk.finish(false)
     }
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn where_the_directory_agrees_nothing_is_to_be_said() {
+    fn a_matching_directory_produces_no_notes() {
         for archive in ARCHIVES {
             let contents = read(archive);
             assert!(contents.unread.is_empty() && contents.entries.len() == 2, "{:?}", contents.unread);
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn where_it_tells_something_else_or_something_stands_behind_it_that_is_said() {
+    fn a_mismatched_directory_or_trailing_data_is_reported() {
         for archive in ARCHIVES {
             let at = listed(archive);
             let altered = |place: usize, byte: u8| {
@@ -126,13 +126,14 @@ mod tests {
     }
 
     #[test]
-    fn whatever_bit_is_turned_something_is_said_or_the_same_was_read() {
+    fn every_bit_flip_is_reported_or_harmless() {
         for archive in ARCHIVES {
             let whole = read(archive).digest;
             for (at, bit) in (0..archive.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
                 let mut bytes = archive.to_vec();
                 bytes[at] ^= 1 << bit;
-                if read_stream(bytes.as_slice(), &mut Walk::new(&Limits::default(), Each::InTurn(&mut |_| ()))).is_ok() {
+                if read_stream(bytes.as_slice(), &mut Walk::new(&Limits::default(), EntryParser::Sequential(&mut |_| ()))).is_ok()
+                {
                     assert!(!notes(&bytes).is_empty() || read(&bytes).digest == whole, "bit {bit} of byte {at}");
                 }
             }
@@ -140,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn where_it_is_cut_off_that_is_said() {
+    fn truncation_is_reported() {
         for archive in ARCHIVES {
             let at = listed(archive);
             for cut in 60..archive.len() {

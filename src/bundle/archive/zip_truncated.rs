@@ -8,12 +8,15 @@ use std::{
 use flate2::{CrcReader, bufread::DeflateDecoder};
 
 use super::{
-    zip_directory::{DEFLATED, ENCRYPTED, Local, SUMS_BYTES, SUMS_FOLLOW, Standing, local_at, reaches, standing_at, sums_at},
-    zip_file::{parted, unreadable},
+    zip_directory::{
+        DEFLATED, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, MIN_DESCRIPTOR_BYTES, NextRecord, descriptor_at, local_header_at,
+        reaches, record_at,
+    },
+    zip_file::{normalize_separators, unreadable},
 };
 use crate::bundle::{
-    entry::{Claim, SUM_WRONG},
-    path::shown,
+    entry::{CHECKSUM_MISMATCH, Declared},
+    path::display_path,
     tally::Counted,
     walk::Walk,
 };
@@ -30,19 +33,19 @@ enum End {
 /// The reason why sequential reading stopped.
 pub(in crate::bundle) enum Stop {
     /// The data does not begin with an entry.
-    Nothing,
+    NoEntries,
     /// A limit was reached and has been reported.
-    Full,
+    LimitReached,
     /// The central directory begins after the last entry.
-    Directory(InOrder),
+    Directory(ScannedEntries),
     /// The archive is truncated or damaged, as the message describes.
     Broken(String),
 }
 
 /// The entries found by sequential reading.
-pub(in crate::bundle) struct InOrder {
+pub(in crate::bundle) struct ScannedEntries {
     /// The local headers by offset, updated with the actual lengths and checksums.
-    pub(in crate::bundle) entries: BTreeMap<u64, Local>,
+    pub(in crate::bundle) entries: BTreeMap<u64, LocalHeader>,
     last: String,
     /// The offset of the central directory.
     pub(in crate::bundle) end: u64,
@@ -51,58 +54,58 @@ pub(in crate::bundle) struct InOrder {
 /// Reads all available entries of a truncated archive. Returns false if the data does not begin with an entry.
 ///
 /// Only the central directory records links, devices and the creating system, so a link is read as a file that contains its target.
-pub(in crate::bundle) fn read_cut<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<bool> {
+pub(in crate::bundle) fn read_truncated<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<bool> {
     let stopped = match read_in_order(file, walk)? {
-        Stop::Nothing => return Ok(false),
-        Stop::Full => return Ok(true),
-        Stop::Directory(InOrder { last, .. }) => format!("behind {last} the directory begins: no entry is missing"),
+        Stop::NoEntries => return Ok(false),
+        Stop::LimitReached => return Ok(true),
+        Stop::Directory(ScannedEntries { last, .. }) => format!("behind {last} the directory begins: no entry is missing"),
         Stop::Broken(stopped) => stopped,
     };
-    walk.unread("", format!("{CUT}; {stopped}"));
+    walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}"));
     Ok(true)
 }
 
 /// The message for an archive without a central directory.
-pub(in crate::bundle) const CUT: &str = "the archive is cut off: its directory, which stands at the end, is missing or in part, and each entry was read by its own header";
+pub(in crate::bundle) const TRUNCATED_NOTE: &str = "the archive is cut off: its directory, which stands at the end, is missing or in part, and each entry was read by its own header";
 
 /// Reads the entries sequentially from the start.
 pub(in crate::bundle) fn read_in_order<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<Stop> {
     let (mut at, mut last) = (0, None);
     let mut entries = BTreeMap::new();
     loop {
-        let Some(mut local) = local_at(file, at)? else {
-            let Some(last) = last.as_deref().map(shown) else { return Ok(Stop::Nothing) };
-            return Ok(match standing_at(file, at)? {
-                Standing::Directory => Stop::Directory(InOrder { entries, last, end: at }),
-                Standing::End => Stop::Broken(format!("it ends behind {last}, what followed is missing")),
-                Standing::Other => Stop::Broken(format!("something else stands behind {last}, the rest is missing")),
+        let Some(mut local) = local_header_at(file, at)? else {
+            let Some(last) = last.as_deref().map(display_path) else { return Ok(Stop::NoEntries) };
+            return Ok(match record_at(file, at)? {
+                NextRecord::Directory => Stop::Directory(ScannedEntries { entries, last, end: at }),
+                NextRecord::End => Stop::Broken(format!("it ends behind {last}, what followed is missing")),
+                NextRecord::Other => Stop::Broken(format!("something else stands behind {last}, the rest is missing")),
             });
         };
         if walk.is_full() {
-            return Ok(Stop::Full);
+            return Ok(Stop::LimitReached);
         }
-        let path = parted(local.name.clone());
+        let path = normalize_separators(local.name.clone());
         let name = String::from_utf8_lossy(&path).into_owned();
         match read_entry(file, &mut local, &path, walk)? {
             End::At(end) => {
                 entries.insert(at, local);
                 (at, last) = (end, Some(name));
             }
-            End::Cut => return Ok(Stop::Broken(format!("it ends in {}, the rest is missing", shown(&name)))),
+            End::Cut => return Ok(Stop::Broken(format!("it ends in {}, the rest is missing", display_path(&name)))),
             End::Unknown => {
-                return Ok(Stop::Broken(format!("nothing shows where {} ends, the rest was not read", shown(&name))));
+                return Ok(Stop::Broken(format!("nothing shows where {} ends, the rest was not read", display_path(&name))));
             }
         }
     }
 }
 
-fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], walk: &mut Walk<'_, T>) -> io::Result<End> {
+fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut LocalHeader, path: &[u8], walk: &mut Walk<'_, T>) -> io::Result<End> {
     let name = String::from_utf8_lossy(path);
-    let sums_follow = local.flags & SUMS_FOLLOW != 0;
+    let sums_follow = local.flags & HAS_DESCRIPTOR != 0;
     if sums_follow && local.method == DEFLATED && local.flags & ENCRYPTED == 0 {
         return read_unsized(file, local, path, walk);
     }
-    let Some(end) = local.content.checked_add(local.packed) else {
+    let Some(end) = local.content_offset.checked_add(local.packed) else {
         walk.unread(&name, "its length is impossible");
         return Ok(End::Unknown);
     };
@@ -115,9 +118,9 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], 
     } else if !is_sized {
         walk.unread(&name, "the archive does not say before it how long it is");
     } else {
-        file.seek(SeekFrom::Start(local.content))?;
+        file.seek(SeekFrom::Start(local.content_offset))?;
         let crc32 = (!sums_follow || local.crc32 != 0).then_some(local.crc32);
-        let claim = (!sums_follow || local.length > 0).then_some(Claim { length: local.length, crc32 });
+        let claim = (!sums_follow || local.length > 0).then_some(Declared { length: local.length, crc32 });
         let packed = BufReader::new(file.take(local.packed));
         match local.method {
             DEFLATED => walk.entry(path, claim, &mut DeflateDecoder::new(packed)),
@@ -127,7 +130,7 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], 
     Ok(match sums_follow {
         _ if !is_sized => End::Unknown,
         _ if !reaches(file, end)? => End::Cut,
-        true => match sums_at(file, end, local.packed)? {
+        true => match descriptor_at(file, end, local.packed)? {
             Some(sums) => {
                 local.crc32 = sums.crc32;
                 End::At(sums.end)
@@ -139,8 +142,13 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], 
 }
 
 /// Reads an entry that has its lengths and checksum in a trailing data descriptor. The deflate stream itself marks the end.
-fn read_unsized<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8], walk: &mut Walk<'_, T>) -> io::Result<End> {
-    file.seek(SeekFrom::Start(local.content))?;
+fn read_unsized<T>(
+    file: &mut (impl Read + Seek),
+    local: &mut LocalHeader,
+    path: &[u8],
+    walk: &mut Walk<'_, T>,
+) -> io::Result<End> {
+    file.seek(SeekFrom::Start(local.content_offset))?;
     let mut stream = CrcReader::new(DeflateDecoder::new(BufReader::new(&mut *file)));
     let is_folder = path.ends_with(b"/");
     if is_folder {
@@ -152,12 +160,12 @@ fn read_unsized<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8]
     }
     let (packed, crc32) = (stream.get_ref().total_in(), stream.crc().sum());
     (local.length, local.packed, local.crc32) = (stream.get_ref().total_out(), packed, crc32);
-    let end = local.content.saturating_add(packed);
-    let Some(sums) = sums_at(file, end, packed)? else {
-        return Ok(if reaches(file, end.saturating_add(SUMS_BYTES))? { End::Unknown } else { End::Cut });
+    let end = local.content_offset.saturating_add(packed);
+    let Some(sums) = descriptor_at(file, end, packed)? else {
+        return Ok(if reaches(file, end.saturating_add(MIN_DESCRIPTOR_BYTES))? { End::Unknown } else { End::Cut });
     };
     if !is_folder && sums.crc32 != crc32 {
-        walk.cut(&String::from_utf8_lossy(path), SUM_WRONG);
+        walk.cut(&String::from_utf8_lossy(path), CHECKSUM_MISMATCH);
     }
     Ok(End::At(sums.end))
 }
@@ -165,7 +173,7 @@ fn read_unsized<T>(file: &mut (impl Read + Seek), local: &mut Local, path: &[u8]
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::{Contents, Limits, archive::zip_file::read_zip, stream::random_access::Bytes, walk::Each};
+    use crate::bundle::{Contents, Limits, archive::zip_file::read_zip, stream::random_access::Bytes, walk::EntryParser};
 
     /// `a/one.log` and `a/two.log`, containing `one` and `two`. Written to a stream by Python's zipfile, so each has a data descriptor.
     const SUMS_FOLLOW: &[u8] = include_bytes!("zip_truncated/sums-follow.zip");
@@ -181,13 +189,13 @@ mod tests {
             }
             text
         };
-        let mut walk = Walk::new(&limits, Each::InTurn(&mut each));
+        let mut walk = Walk::new(&limits, EntryParser::Sequential(&mut each));
         read_zip(&Bytes::of_memory(bytes.to_vec()), &mut walk)?;
         Ok(walk.finish(false))
     }
 
     #[test]
-    fn wherever_an_archive_is_cut_its_whole_entries_are_read_and_the_cut_is_told() {
+    fn truncation_at_any_offset_keeps_complete_entries_and_is_reported() {
         for archive in [SUMS_FOLLOW, SIZED] {
             let whole = read(archive).unwrap();
             assert!(whole.unread.is_empty() && whole.entries.len() == 2, "{:?}", whole.unread);
@@ -215,12 +223,16 @@ mod tests {
     }
 
     #[test]
-    fn a_sum_that_follows_is_held_against_what_was_read() {
+    fn the_checksum_in_a_data_descriptor_is_verified() {
         let at = SUMS_FOLLOW.windows(4).position(|four| four == b"PK\x07\x08").unwrap();
         let mut bytes = SUMS_FOLLOW[..SUMS_FOLLOW.len() - 1].to_vec();
         bytes[at + 4] ^= 1;
         let contents = read(&bytes).unwrap();
         assert_eq!(contents.entries.len(), 2);
-        assert!(contents.unread.iter().any(|it| it.path.raw() == "one.log" && it.why == SUM_WRONG), "{:?}", contents.unread);
+        assert!(
+            contents.unread.iter().any(|it| it.path.raw() == "one.log" && it.why == CHECKSUM_MISMATCH),
+            "{:?}",
+            contents.unread
+        );
     }
 }

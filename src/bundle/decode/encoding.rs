@@ -6,41 +6,41 @@ use std::io::{self, Read};
 use encoding_rs::{Decoder, Encoding, GB18030, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 /// Bytes of UTF-16 that are decoded at once.
-const BLOCK: usize = 32 * 1024;
+const BLOCK_BYTES: usize = 32 * 1024;
 
 /// Minimum number of code units needed to detect UTF-16 without a byte order mark.
-const FEWEST_UNITS: usize = 16;
+const MIN_UTF16_UNITS: usize = 16;
 
 /// Detects UTF-16 and its byte order from the first bytes of a text. PowerShell's `>` writes such files.
 ///
 /// Without a byte order mark, half of the characters must be ASCII. This excludes a run of NULs left in a log by a power cut. A single-byte first line with UTF-16 lines appended is excluded too.
-pub(in crate::bundle) fn wide(head: &[u8]) -> Option<&'static Encoding> {
+pub(in crate::bundle) fn detect_utf16(head: &[u8]) -> Option<&'static Encoding> {
     match head {
         [0xff, 0xfe, 0, 0, ..] => None,
         [0xff, 0xfe, ..] => Some(UTF_16LE),
         [0xfe, 0xff, ..] => Some(UTF_16BE),
         // Every ASCII character in UTF-16 contains a NUL byte.
         _ if memchr::memchr(0, head).is_none() || is_narrow(head) == Some(true) => None,
-        _ if looks_wide(head, u16::from_le_bytes) => Some(UTF_16LE),
-        _ if looks_wide(head, u16::from_be_bytes) => Some(UTF_16BE),
+        _ if looks_like_utf16(head, u16::from_le_bytes) => Some(UTF_16LE),
+        _ if looks_like_utf16(head, u16::from_be_bytes) => Some(UTF_16BE),
         _ => None,
     }
 }
 
-fn looks_wide(head: &[u8], unit: fn([u8; 2]) -> u16) -> bool {
+fn looks_like_utf16(head: &[u8], unit: fn([u8; 2]) -> u16) -> bool {
     let units = || head.as_chunks::<2>().0.iter().map(|pair| unit(*pair));
     let ascii = units().filter(|unit| matches!(unit, 9 | 10 | 13 | 27 | 32..=126)).count();
-    units().count() >= FEWEST_UNITS && ascii * 2 >= units().count() && units().all(|unit| unit < 0xfffe)
+    units().count() >= MIN_UTF16_UNITS && ascii * 2 >= units().count() && units().all(|unit| unit < 0xfffe)
 }
 
 /// The number of leading printable ASCII bytes that rule out UTF-16, in which they would all be rare characters.
-const NARROW: usize = 8;
+const MIN_ASCII_PREFIX_BYTES: usize = 8;
 
 /// Whether the first line uses single-byte code units rather than UTF-16. Returns `None` if the text is too short to decide.
 fn is_narrow(text: &[u8]) -> Option<bool> {
-    let printed = text.iter().take(NARROW).take_while(|byte| matches!(byte, b'\t' | b' '..=b'~')).count();
+    let printed = text.iter().take(MIN_ASCII_PREFIX_BYTES).take_while(|byte| matches!(byte, b'\t' | b' '..=b'~')).count();
     match text.get(printed..)? {
-        _ if printed == NARROW => Some(true),
+        _ if printed == MIN_ASCII_PREFIX_BYTES => Some(true),
         // These two bytes do not form a UTF-16 character.
         [b'\r', b'\n', ..] => Some(true),
         [] | [b'\r'] => None,
@@ -49,23 +49,23 @@ fn is_narrow(text: &[u8]) -> Option<bool> {
 }
 
 /// The number of bytes checked to recognize UTF-8. UTF-16 text is hardly ever valid UTF-8 for this long.
-const WORDS: usize = 24;
+const UTF8_PROBE_BYTES: usize = 24;
 
 /// Whether a line with non-ASCII text is UTF-8. Returns `None` if the text is too short to decide.
 fn is_utf8(text: &[u8]) -> Option<bool> {
-    let begin = text.get(..WORDS).unwrap_or(text);
+    let begin = text.get(..UTF8_PROBE_BYTES).unwrap_or(text);
     let valid = begin.utf8_chunks().next()?.valid();
     // The last character may be cut.
     let is_whole = valid.len() + 3 >= begin.len();
     let is_word = |c: char| !c.is_control() || matches!(c, '\t' | '\r' | '\n');
     match valid.chars().all(is_word) && is_whole {
-        true if begin.len() < WORDS => None,
+        true if begin.len() < UTF8_PROBE_BYTES => None,
         is_narrow => Some(is_narrow),
     }
 }
 
 /// Converts a UTF-16 stream to UTF-8 in bounded memory. From the first appended line in another encoding, the rest is passed through unchanged.
-pub(in crate::bundle) struct Utf8<'r> {
+pub(in crate::bundle) struct Utf16Reader<'r> {
     from: &'r mut dyn Read,
     decoder: Decoder,
     /// The newline character in this byte order.
@@ -81,13 +81,13 @@ pub(in crate::bundle) struct Utf8<'r> {
     ended: bool,
 }
 
-impl<'r> Utf8<'r> {
+impl<'r> Utf16Reader<'r> {
     pub(in crate::bundle) fn new(from: &'r mut dyn Read, encoding: &'static Encoding) -> Self {
         // One unit of two bytes becomes at most three.
-        let text = vec![0; BLOCK * 2];
+        let text = vec![0; BLOCK_BYTES * 2];
         let decoder = encoding.new_decoder_with_bom_removal();
         let line_end = if encoding == UTF_16LE { [b'\n', 0] } else { [0, b'\n'] };
-        let raw = vec![0; BLOCK];
+        let raw = vec![0; BLOCK_BYTES];
         Self { from, decoder, line_end, raw, kept: 0, begins_line: false, is_narrow: false, text, at: 0, filled: 0, ended: false }
     }
 
@@ -96,7 +96,7 @@ impl<'r> Utf8<'r> {
             let n = self.from.read(self.raw.get_mut(self.kept..).unwrap_or_default())?;
             self.ended = n == 0;
             let read = self.kept + n;
-            let end = if self.is_narrow { 0 } else { self.end_of_wide(read) };
+            let end = if self.is_narrow { 0 } else { self.utf16_prefix_len(read) };
             let (raw, rest) = self.raw.get(..read).unwrap_or_default().split_at(end);
             let (_, _, mut written, _) = self.decoder.decode_to_utf8(raw, &mut self.text, self.ended && !self.is_narrow);
             if let Some(room) = self.text.get_mut(written..written + rest.len()).filter(|_| self.is_narrow) {
@@ -111,7 +111,7 @@ impl<'r> Utf8<'r> {
     }
 
     /// Returns how many of the `read` bytes are UTF-16. Bytes that may start a line in another encoding are left for the next call.
-    fn end_of_wide(&mut self, read: usize) -> usize {
+    fn utf16_prefix_len(&mut self, read: usize) -> usize {
         let raw = self.raw.get(..read).unwrap_or_default();
         let units = raw.as_chunks::<2>().0;
         for (at, unit) in (0..).step_by(2).zip(units) {
@@ -128,7 +128,7 @@ impl<'r> Utf8<'r> {
     }
 }
 
-impl Read for Utf8<'_> {
+impl Read for Utf16Reader<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         self.fill()?;
         let mut rest = self.text.get(self.at..self.filled).unwrap_or_default();
@@ -140,31 +140,31 @@ impl Read for Utf8<'_> {
 
 /// Decodes the lines of one text. Some may be in GBK or a code page, as saved by Windows consoles and editors.
 #[derive(Debug, Default)]
-pub(in crate::bundle) struct Words {
+pub(in crate::bundle) struct LineDecoder {
     is_gbk: bool,
 }
 
-impl Words {
+impl LineDecoder {
     /// Decodes a line. Bytes that are not UTF-8, Chinese text in GBK or common Windows punctuation become U+FFFD.
-    pub(in crate::bundle) fn of<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, str> {
-        if let Some(text) = added(bytes) {
+    pub(in crate::bundle) fn decode<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, str> {
+        if let Some(text) = decode_appended_utf16(bytes) {
             return Cow::Owned(text);
         }
         if let Ok(text) = str::from_utf8(bytes) {
             return Cow::Borrowed(text);
         }
-        match chinese(bytes, self.is_gbk) {
+        match decode_gbk(bytes, self.is_gbk) {
             Some(words) => {
                 self.is_gbk = true;
                 words
             }
-            None => signs(bytes).map_or_else(|| String::from_utf8_lossy(bytes), Cow::Owned),
+            None => decode_code_page(bytes).map_or_else(|| String::from_utf8_lossy(bytes), Cow::Owned),
         }
     }
 }
 
 /// Decodes a UTF-16 line appended to a file in another encoding. Lines are split in the middle of the two-byte newline, so the next line begins with its second byte.
-fn added(bytes: &[u8]) -> Option<String> {
+fn decode_appended_utf16(bytes: &[u8]) -> Option<String> {
     let line = match bytes {
         [0, rest @ ..] | [0xff, 0xfe, rest @ ..] => rest,
         [_, 0, ..] => bytes,
@@ -178,7 +178,7 @@ fn added(bytes: &[u8]) -> Option<String> {
 }
 
 /// Decodes the line as GBK if the result looks like Chinese. Most characters must be among the 3755 common ones of GB 2312, and there must be at least two of those or the month character of a date. Latin and Cyrillic text in Windows code pages rarely has such byte pairs.
-fn chinese(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
+fn decode_gbk(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
     // A line that is mostly valid UTF-8 has a damaged byte and is not GBK.
     let wide = |text: &str| text.chars().filter(|c| !c.is_ascii()).map(char::len_utf8).filter(|n| *n > 2).sum::<usize>();
     let utf8: usize = bytes.utf8_chunks().map(|chunk| wide(chunk.valid())).sum();
@@ -207,20 +207,20 @@ fn chinese(bytes: &[u8], is_gbk: bool) -> Option<Cow<'_, str>> {
 }
 
 /// Decodes the symbols that all Windows code pages share: quotation marks, dashes, `µ` and the non-breaking space. Letters differ between code pages and become U+FFFD. Returns `None` if the line contains multi-byte UTF-8, which indicates a damaged byte instead.
-fn signs(bytes: &[u8]) -> Option<String> {
+fn decode_code_page(bytes: &[u8]) -> Option<String> {
     let is_common = |byte: u8| {
         matches!(byte, 0x82 | 0x84..=0x87 | 0x89 | 0x8b | 0x91..=0x97 | 0x99 | 0x9b)
             || matches!(byte, 0xa6 | 0xa7 | 0xa9 | 0xab..=0xae | 0xb0 | 0xb1 | 0xb5..=0xb7 | 0xbb)
     };
     let is_code_page = bytes.utf8_chunks().all(|chunk| chunk.valid().is_ascii());
-    let sign = |byte: &u8| match *byte {
+    let decode_byte = |byte: &u8| match *byte {
         byte if byte.is_ascii() => char::from(byte),
         // Word processors and web pages turn repeated spaces, or all spaces, into non-breaking ones.
         0xa0 => ' ',
         byte if is_common(byte) => WINDOWS_1252.decode_without_bom_handling(&[byte]).0.chars().next().unwrap_or_default(),
         _ => char::REPLACEMENT_CHARACTER,
     };
-    is_code_page.then(|| bytes.iter().map(sign).collect())
+    is_code_page.then(|| bytes.iter().map(decode_byte).collect())
 }
 
 #[cfg(test)]
@@ -229,7 +229,7 @@ mod tests {
 
     fn as_utf8(bytes: &[u8]) -> Option<String> {
         let mut out = String::new();
-        Utf8::new(&mut &*bytes, wide(bytes)?).read_to_string(&mut out).unwrap();
+        Utf16Reader::new(&mut &*bytes, detect_utf16(bytes)?).read_to_string(&mut out).unwrap();
         Some(out)
     }
 
@@ -248,7 +248,8 @@ mod tests {
     fn lines_that_powershell_added_to_a_file_are_read() {
         let added: Vec<u8> = "second\r\n磁盘已满\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
         let file = [b"first\r\n", &*added].concat();
-        let lines: Vec<String> = file.split(|byte| *byte == b'\n').map(|line| Words::default().of(line).into_owned()).collect();
+        let lines: Vec<String> =
+            file.split(|byte| *byte == b'\n').map(|line| LineDecoder::default().decode(line).into_owned()).collect();
         assert_eq!(lines, ["first\r", "second", "磁盘已满", ""]);
     }
 
@@ -262,10 +263,10 @@ mod tests {
         }
         let chinese = "etcd 一直起不来, 请看日志\r\n";
         assert!(as_utf8(&[b"\xff\xfe", &*wide, chinese.as_bytes()].concat()).unwrap().ends_with(chinese));
-        let long = "a line\r\n".repeat(BLOCK);
+        let long = "a line\r\n".repeat(BLOCK_BYTES);
         let wide: Vec<u8> = long.encode_utf16().flat_map(u16::to_le_bytes).collect();
         assert_eq!(as_utf8(&[&*wide, long.as_bytes()].concat()).unwrap(), long.repeat(2));
-        assert!(super::wide(&[b"today\r\n", &*wide].concat()).is_none(), "UTF-16 of the other order, by its shape");
+        assert!(super::detect_utf16(&[b"today\r\n", &*wide].concat()).is_none(), "UTF-16 of the other order, by its shape");
     }
 
     #[test]
@@ -283,23 +284,23 @@ mod tests {
         for text in ["报错信息: Aug 28 09:36:01 host etcd: t", "11月 22 15:46:32 node-1 etcd[9]: t", "磁盘已满，请检查"]
         {
             let (bytes, ..) = encoding_rs::GBK.encode(text);
-            assert_eq!(Words::default().of(&bytes), text);
+            assert_eq!(LineDecoder::default().decode(&bytes), text);
         }
-        let mut words = Words::default();
-        words.of(b"\xb4\xc5\xc5\xcc\xd2\xd1\xc2\xfa");
-        assert_eq!(words.of(b"x \x81\x40"), "x 丂", "a text that is known as GBK may have rare characters");
+        let mut words = LineDecoder::default();
+        words.decode(b"\xb4\xc5\xc5\xcc\xd2\xd1\xc2\xfa");
+        assert_eq!(words.decode(b"x \x81\x40"), "x 丂", "a text that is known as GBK may have rare characters");
     }
 
     #[test]
-    fn signs_of_a_code_page_are_read() {
+    fn windows_code_page_punctuation_is_decoded() {
         let (bytes, ..) =
             WINDOWS_1252.encode("2018-12-08\u{a0}06:57:11.7\u{a0}W | a: “key” took 125.5µs – the pipeline’s buffer is full…");
         assert_eq!(
-            Words::default().of(&bytes),
+            LineDecoder::default().decode(&bytes),
             "2018-12-08 06:57:11.7 W | a: “key” took 125.5µs – the pipeline’s buffer is full…"
         );
-        assert_eq!(Words::default().of(b"Z\xfcrich:\xa0ok"), "Z\u{fffd}rich: ok");
-        assert_eq!(Words::default().of(b"\xc3\xa4 a\xa0b"), "ä a\u{fffd}b", "a text in UTF-8 that was damaged");
+        assert_eq!(LineDecoder::default().decode(b"Z\xfcrich:\xa0ok"), "Z\u{fffd}rich: ok");
+        assert_eq!(LineDecoder::default().decode(b"\xc3\xa4 a\xa0b"), "ä a\u{fffd}b", "a text in UTF-8 that was damaged");
     }
 
     #[test]
@@ -309,7 +310,7 @@ mod tests {
         for bytes in
             [&damaged[..], b"caf\xe9 d\xe9j\xe0 vu", b"a\xffb", b"\xee\xf8\xe8\xe1\xea\xe0", "报错".as_bytes().get(..5).unwrap()]
         {
-            assert_eq!(Words::default().of(bytes), String::from_utf8_lossy(bytes), "{bytes:?}");
+            assert_eq!(LineDecoder::default().decode(bytes), String::from_utf8_lossy(bytes), "{bytes:?}");
         }
     }
 }

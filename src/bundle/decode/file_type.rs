@@ -1,13 +1,13 @@
 //! Detects an entry's file type from its first bytes. For an unreadable type, describes it and suggests what to ask for instead.
 
-use super::{encoding::wide, mail::is_mail};
-use crate::bundle::archive::compression::Packing;
+use super::{encoding::detect_utf16, mail::is_mail};
+use crate::bundle::archive::compression::Compression;
 
 /// The file type detected from an entry's first bytes.
 pub(in crate::bundle) enum Content {
     Text,
     Mail,
-    Packed(Packing),
+    Compressed(Compression),
     Archive(Archive),
     Other(&'static str),
 }
@@ -37,16 +37,16 @@ const DB: &str =
 const SQLITE: &str = "a database of SQLite: binary data";
 const PROGRAM: &str = "a program";
 const SPLIT: &str = "the first part of a split zip archive: unpack all parts together, and give the folder";
-const NOTHING: &str = "an empty zip archive";
+const EMPTY_ZIP: &str = "an empty zip archive";
 const ZEROS: &str = "only NUL bytes";
 const OFFICE: &str = "a document of an office program: ask for the text, copied out of it into a plain file";
 
 /// Minimum length of a first line that counts as proof of text, in bytes.
-const SHORTEST: usize = 16;
+const MIN_FIRST_LINE_BYTES: usize = 16;
 
 /// Magic numbers of unreadable file types, with their descriptions.
 const MAGIC: &[(&[u8], &str)] = &[
-    (b"PK\x05\x06", NOTHING),
+    (b"PK\x05\x06", EMPTY_ZIP),
     (b"PK\x07\x08PK\x03\x04", SPLIT),
     (b"7z\xbc\xaf\x27\x1c", "a 7z archive: unpack it"),
     (b"Rar!", "a rar archive: unpack it"),
@@ -65,11 +65,15 @@ const MAGIC: &[(&[u8], &str)] = &[
     (b"SQLite format 3\0", SQLITE),
 ];
 
-pub(in crate::bundle) fn kind_of(head: &[u8]) -> Content {
-    if let Some(packing) = Packing::of(head) {
-        return Content::Packed(packing);
+pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {
+    if let Some(packing) = Compression::detect(head) {
+        return Content::Compressed(packing);
     }
-    if let Some(what) = document(head).or_else(|| of_etcd(head)).or_else(|| program(head)).or_else(|| picture(head)) {
+    if let Some(what) = detect_office_document(head)
+        .or_else(|| detect_etcd_data(head))
+        .or_else(|| detect_elf(head))
+        .or_else(|| detect_image(head))
+    {
         return Content::Other(what);
     }
     if head.starts_with(b"PK\x03\x04") {
@@ -81,7 +85,7 @@ pub(in crate::bundle) fn kind_of(head: &[u8]) -> Content {
     if head.get(257..262) == Some(b"ustar") {
         return Content::Archive(Archive::Tar);
     }
-    if wide(head).is_some() {
+    if detect_utf16(head).is_some() {
         return Content::Text;
     }
     if is_mail(head) {
@@ -92,12 +96,12 @@ pub(in crate::bundle) fn kind_of(head: &[u8]) -> Content {
         return Content::Text;
     }
     let control = head.iter().filter(|b| **b < 9 || (14..32).contains(*b) && **b != 27).count();
-    if control * 4 > head.len() || is_noise(head, control) { Content::Other("binary data") } else { Content::Text }
+    if control * 4 > head.len() || looks_random(head, control) { Content::Other("binary data") } else { Content::Text }
 }
 
 /// Detects the type of the data after a hole of NULs. Only text is accepted there.
-pub(in crate::bundle) fn kind_behind_hole(head: &[u8]) -> Content {
-    match kind_of(head) {
+pub(in crate::bundle) fn detect_content_after_hole(head: &[u8]) -> Content {
+    match detect_content(head) {
         _ if head.is_empty() => Content::Other(ZEROS),
         Content::Text => Content::Text,
         _ => Content::Other("binary data"),
@@ -105,27 +109,27 @@ pub(in crate::bundle) fn kind_behind_hole(head: &[u8]) -> Content {
 }
 
 /// Whether the reason for skipping an entry names a file type that contains no readable evidence.
-pub(in crate::bundle) fn is_mute(why: &str) -> bool {
-    [WAL, SNAP, DB, SQLITE, PROGRAM, NOTHING].iter().any(|what| why.starts_with(what))
+pub(in crate::bundle) fn is_type_without_evidence(why: &str) -> bool {
+    [WAL, SNAP, DB, SQLITE, PROGRAM, EMPTY_ZIP].iter().any(|what| why.starts_with(what))
 }
 
 /// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth are control characters and half are not ASCII. No text in any encoding has so many of both.
-fn is_noise(head: &[u8], control: usize) -> bool {
-    const FEWEST: usize = 256;
+fn looks_random(head: &[u8], control: usize) -> bool {
+    const MIN_SAMPLE_BYTES: usize = 256;
     let high = head.iter().filter(|byte| **byte >= 0x80).count();
     // The last character may be cut.
     let is_utf8 = || str::from_utf8(head).map_or_else(|error| error.error_len().is_none(), |_| true);
-    head.len() >= FEWEST && control * 20 > head.len() && high * 3 > head.len() && !is_utf8()
+    head.len() >= MIN_SAMPLE_BYTES && control * 20 > head.len() && high * 3 > head.len() && !is_utf8()
 }
 
 /// Whether the first line is complete, long enough and printable ASCII.
 fn begins_with_a_line(head: &[u8]) -> bool {
     let line = head.split(|b| *b == b'\n').next().filter(|line| line.len() < head.len());
-    line.is_some_and(|line| line.len() >= SHORTEST && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~')))
+    line.is_some_and(|line| line.len() >= MIN_FIRST_LINE_BYTES && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~')))
 }
 
 /// Whether the data is an HTML document. Sites send a login page instead of a file if the user is not logged in.
-pub(in crate::bundle) fn is_page(head: &[u8]) -> bool {
+pub(in crate::bundle) fn is_html_document(head: &[u8]) -> bool {
     let begin = head.trim_ascii_start();
     [b"<!doctype html".as_slice(), b"<html"].iter().any(|tag| begin.get(..tag.len()).is_some_and(|b| b.eq_ignore_ascii_case(tag)))
 }
@@ -142,7 +146,7 @@ pub(in crate::bundle) fn is_empty_tar(name: &str, head: &[u8]) -> bool {
 }
 
 /// Detects Word, Excel, PowerPoint and OpenDocument files: zip archives recognizable by their first entry.
-pub(in crate::bundle) fn document(head: &[u8]) -> Option<&'static str> {
+pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<&'static str> {
     let first = head.strip_prefix(b"PK\x03\x04")?.get(26..)?;
     let names: [&[u8]; 7] =
         [b"[Content_Types].xml", b"_rels/", b"docProps/", b"word/", b"xl/", b"ppt/", b"mimetypeapplication/vnd."];
@@ -151,7 +155,7 @@ pub(in crate::bundle) fn document(head: &[u8]) -> Option<&'static str> {
 }
 
 /// Detects etcd's data files. A WAL starts with an eight-byte length and a checksum record (type 4). A v2 store snapshot is a checksum and one JSON field. A bbolt database has its magic number in the first page.
-fn of_etcd(head: &[u8]) -> Option<&'static str> {
+fn detect_etcd_data(head: &[u8]) -> Option<&'static str> {
     let is_wal = head.get(8..11) == Some(b"\x08\x04\x10") && head.get(2..7) == Some(&[0; 5]);
     let is_snap = || {
         let field = head.strip_prefix(b"\x08")?.iter().skip(1).take(5).position(|b| *b == 0x12)? + 2;
@@ -164,7 +168,7 @@ fn of_etcd(head: &[u8]) -> Option<&'static str> {
     if head.get(16..20) == Some(b"\xed\xda\x0c\xed") { Some(DB) } else { is_snap() }
 }
 
-fn program(head: &[u8]) -> Option<&'static str> {
+fn detect_elf(head: &[u8]) -> Option<&'static str> {
     let kind = head.strip_prefix(b"\x7fELF")?.get(12).copied();
     Some(match kind {
         Some(4) => "a core dump: ask for the log of the minutes before it, which has the panic and its stack",
@@ -172,7 +176,7 @@ fn program(head: &[u8]) -> Option<&'static str> {
     })
 }
 
-fn picture(head: &[u8]) -> Option<&'static str> {
+fn detect_image(head: &[u8]) -> Option<&'static str> {
     let is_webp = head.starts_with(b"RIFF") && head.get(8..12) == Some(b"WEBP");
     let is_heic = head.get(4..8) == Some(b"ftyp");
     let is_bmp = head.starts_with(b"BM") && head.get(6..10) == Some(&[0; 4]);
@@ -183,18 +187,18 @@ fn picture(head: &[u8]) -> Option<&'static str> {
 mod tests {
     use super::*;
 
-    fn what(head: &[u8]) -> &'static str {
-        match kind_of(head) {
+    fn describe(head: &[u8]) -> &'static str {
+        match detect_content(head) {
             Content::Text => "text",
             Content::Mail => "a mail",
-            Content::Packed(packing) => packing.name(),
+            Content::Compressed(packing) => packing.name(),
             Content::Archive(archive) => archive.name(),
             Content::Other(what) => what,
         }
     }
 
     #[test]
-    fn what_is_no_text_is_named_and_something_is_asked_for_in_its_place() {
+    fn binary_files_are_identified_with_advice() {
         let zip = |name: &[u8]| [b"PK\x03\x04", [0; 26].as_slice(), name].concat();
         for (head, expected) in [
             (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), IMAGE),
@@ -209,24 +213,24 @@ mod tests {
             (b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\",".to_vec(), SNAP),
             ([[0; 16].as_slice(), b"\xed\xda\x0c\xed\x02\0\0\0"].concat(), DB),
         ] {
-            assert_eq!(what(&head), expected);
+            assert_eq!(describe(&head), expected);
         }
         let mut core = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0\x04\0".to_vec();
-        assert!(what(&core).starts_with("a core dump"));
+        assert!(describe(&core).starts_with("a core dump"));
         core[16] = 2;
-        assert_eq!(what(&core), "a program");
+        assert_eq!(describe(&core), "a program");
     }
 
     #[test]
     fn a_log_in_which_a_power_cut_left_zeros_is_text_and_zeros_alone_are_not() {
         let log = b"Aug 28 09:36:01 db-1 etcd: open wal error\n".as_slice();
-        assert_eq!(what(&[log, &[0; 900]].concat()), "text");
-        assert_eq!(what(&[0; 1024]), "binary data");
-        assert_eq!(what(&[b"\x7fa line of words\n".as_slice(), &[0; 900]].concat()), "binary data");
+        assert_eq!(describe(&[log, &[0; 900]].concat()), "text");
+        assert_eq!(describe(&[0; 1024]), "binary data");
+        assert_eq!(describe(&[b"\x7fa line of words\n".as_slice(), &[0; 900]].concat()), "binary data");
         // A later part of a split archive.
         let packed: Vec<u8> = (0..1024u32).map(|at| (at.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
-        assert_eq!(what(&packed), "binary data");
-        assert_eq!(what(&"\u{1b}[1m磁盘\u{8} 慢\n".repeat(60).into_bytes()), "text");
+        assert_eq!(describe(&packed), "binary data");
+        assert_eq!(describe(&"\u{1b}[1m磁盘\u{8} 慢\n".repeat(60).into_bytes()), "text");
     }
 
     #[test]
@@ -239,7 +243,7 @@ mod tests {
             "+---+\n| a |",
             "\u{1b}[31mred",
         ] {
-            assert_eq!(what(head.as_bytes()), "text", "{head}");
+            assert_eq!(describe(head.as_bytes()), "text", "{head}");
         }
     }
 }

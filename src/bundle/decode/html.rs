@@ -3,23 +3,23 @@
 use std::io::{self, Read};
 
 /// Bytes of a page that are read at once.
-const BLOCK: usize = 32 * 1024;
+const BLOCK_BYTES: usize = 32 * 1024;
 
 /// Maximum number of bytes kept of a tag or entity name.
-const LONGEST_NAME: usize = 16;
+const MAX_NAME_LEN: usize = 16;
 
 /// Maximum number of consecutive spaces that are kept.
-const MOST_BLANKS: usize = 1024;
+const MAX_BLANKS: usize = 1024;
 
 /// The first tags of an HTML document and of a copied fragment. A fragment's first tag must have a class, style or charset, because Markdown may also begin with a tag, and its line breaks matter.
-const PAGES: &[&[u8]] = &[b"<!doctype html", b"<html", b"<!--startfragment"];
-const COPIES: &[&[u8]] = &[b"<table", b"<div", b"<span", b"<p ", b"<pre", b"<meta"];
+const DOCUMENT_STARTS: &[&[u8]] = &[b"<!doctype html", b"<html", b"<!--startfragment"];
+const FRAGMENT_STARTS: &[&[u8]] = &[b"<table", b"<div", b"<span", b"<p ", b"<pre", b"<meta"];
 
 /// A marker in the title of etcd-triage's own HTML reports, which are not evidence.
-const OWN: &[u8] = b" \xc2\xb7 etcd-triage ";
+const OWN_REPORT_MARKER: &[u8] = b" \xc2\xb7 etcd-triage ";
 
 /// Tags that begin or end a line.
-const BLOCKS: &[&[u8]] = &[
+const BLOCK_TAGS: &[&[u8]] = &[
     b"address",
     b"article",
     b"aside",
@@ -63,7 +63,7 @@ const BLOCKS: &[&[u8]] = &[
 ];
 
 /// Elements with invisible content.
-const UNSEEN: &[&[u8]] = &[b"script", b"style", b"title", b"template"];
+const HIDDEN_TAGS: &[&[u8]] = &[b"script", b"style", b"title", b"template"];
 
 /// The named entities that occur in logs and in text about logs.
 const ENTITIES: &[(&[u8], &str)] = &[
@@ -87,19 +87,19 @@ const ENTITIES: &[(&[u8], &str)] = &[
 ];
 
 /// Whether the first bytes indicate an HTML document or fragment.
-pub(in crate::bundle) fn is_page(head: &[u8]) -> bool {
+pub(in crate::bundle) fn is_html(head: &[u8]) -> bool {
     let begin = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head).trim_ascii_start();
     let begins =
         |tags: &[&[u8]]| tags.iter().any(|tag| begin.get(..tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag)));
     let tag = begin.split(|byte| *byte == b'>').next().unwrap_or_default();
     let has = |sign: &str| memchr::memmem::find(tag, sign.as_bytes()).is_some();
-    let is_copy = || begins(COPIES) && (has(" class=") || has(" style=") || has(" charset="));
-    (begins(PAGES) || is_copy()) && memchr::memmem::find(begin, OWN).is_none()
+    let is_copy = || begins(FRAGMENT_STARTS) && (has(" class=") || has(" style=") || has(" charset="));
+    (begins(DOCUMENT_STARTS) || is_copy()) && memchr::memmem::find(begin, OWN_REPORT_MARKER).is_none()
 }
 
 /// The state of the HTML tokenizer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Place {
+enum State {
     Text,
     /// After `<`.
     Open,
@@ -114,72 +114,72 @@ enum Place {
 
 /// Converts HTML to text, byte by byte.
 #[derive(Debug)]
-struct Reader {
-    place: Place,
+struct Tokenizer {
+    state: State,
     /// The tag or entity name read so far.
     name: Vec<u8>,
     /// The number of open `pre` elements, in which line breaks are kept.
-    plain: usize,
+    pre_depth: usize,
     /// The hidden element that is currently open.
-    unseen: Option<&'static [u8]>,
+    hidden: Option<&'static [u8]>,
     /// Whether the current line has any text.
-    is_begun: bool,
+    line_has_text: bool,
     /// The number of pending spaces. `is_folded` is set if they include a line break, which collapses them into one.
     blanks: usize,
     is_folded: bool,
 }
 
-impl Reader {
+impl Tokenizer {
     fn read(&mut self, byte: u8, out: &mut Vec<u8>) {
-        match self.place {
-            Place::Text => self.text(byte, out),
-            Place::Open => self.open(byte, out),
-            Place::Name => self.name(byte, out),
-            Place::Attributes(is_value) => {
-                self.place = match byte {
-                    b'"' | b'\'' if is_value => Place::Quoted(byte),
+        match self.state {
+            State::Text => self.text(byte, out),
+            State::Open => self.open(byte, out),
+            State::Name => self.name(byte, out),
+            State::Attributes(is_value) => {
+                self.state = match byte {
+                    b'"' | b'\'' if is_value => State::Quoted(byte),
                     b'>' => return self.tag(out),
-                    _ => Place::Attributes(byte == b'='),
+                    _ => State::Attributes(byte == b'='),
                 }
             }
-            Place::Quoted(mark) if byte == mark => self.place = Place::Attributes(false),
-            Place::Quoted(_) => {}
-            Place::Comment(dashes) => {
-                self.place = match (byte, dashes) {
-                    (b'-', _) => Place::Comment(2.min(dashes + 1)),
-                    (b'>', 2) => Place::Text,
-                    _ => Place::Comment(0),
+            State::Quoted(mark) if byte == mark => self.state = State::Attributes(false),
+            State::Quoted(_) => {}
+            State::Comment(dashes) => {
+                self.state = match (byte, dashes) {
+                    (b'-', _) => State::Comment(2.min(dashes + 1)),
+                    (b'>', 2) => State::Text,
+                    _ => State::Comment(0),
                 }
             }
-            Place::Entity => self.entity(byte, out),
+            State::Entity => self.entity(byte, out),
         }
     }
 
     fn text(&mut self, byte: u8, out: &mut Vec<u8>) {
         match byte {
-            b'<' => self.place = Place::Open,
-            _ if self.unseen.is_some() => {}
+            b'<' => self.state = State::Open,
+            _ if self.hidden.is_some() => {}
             b'&' => {
                 self.name.clear();
-                self.place = Place::Entity;
+                self.state = State::Entity;
             }
-            b'\n' if self.plain > 0 => self.end_line(out),
+            b'\n' if self.pre_depth > 0 => self.end_line(out),
             b'\n' | b'\r' => self.is_folded = true,
-            b' ' | b'\t' if self.plain == 0 => self.blanks = MOST_BLANKS.min(self.blanks + 1),
+            b' ' | b'\t' if self.pre_depth == 0 => self.blanks = MAX_BLANKS.min(self.blanks + 1),
             _ => self.write(&[byte], out),
         }
     }
 
     fn open(&mut self, byte: u8, out: &mut Vec<u8>) {
-        let is_tag = byte == b'/' || (self.unseen.is_none() && (byte.is_ascii_alphabetic() || matches!(byte, b'!' | b'?')));
+        let is_tag = byte == b'/' || (self.hidden.is_none() && (byte.is_ascii_alphabetic() || matches!(byte, b'!' | b'?')));
         if is_tag {
             self.name.clear();
             self.name.push(byte.to_ascii_lowercase());
-            self.place = Place::Name;
+            self.state = State::Name;
             return;
         }
-        self.place = Place::Text;
-        if self.unseen.is_none() {
+        self.state = State::Text;
+        if self.hidden.is_none() {
             self.write(b"<", out);
         }
         self.text(byte, out);
@@ -188,45 +188,45 @@ impl Reader {
     fn name(&mut self, byte: u8, out: &mut Vec<u8>) {
         match byte {
             b'>' => self.tag(out),
-            b'/' | b' ' | b'\t' | b'\r' | b'\n' => self.place = Place::Attributes(false),
-            _ if self.name.len() < LONGEST_NAME => self.name.push(byte.to_ascii_lowercase()),
+            b'/' | b' ' | b'\t' | b'\r' | b'\n' => self.state = State::Attributes(false),
+            _ if self.name.len() < MAX_NAME_LEN => self.name.push(byte.to_ascii_lowercase()),
             _ => {}
         }
         if self.name == b"!--" {
-            self.place = Place::Comment(0);
+            self.state = State::Comment(0);
         }
     }
 
     /// Handles the end of a tag.
     fn tag(&mut self, out: &mut Vec<u8>) {
-        self.place = Place::Text;
+        self.state = State::Text;
         let name = std::mem::take(&mut self.name);
         let (is_end, element) = name.strip_prefix(b"/").map_or((false, &*name), |element| (true, element));
-        if let Some(unseen) = self.unseen {
-            self.unseen = (!is_end || element != unseen).then_some(unseen);
+        if let Some(unseen) = self.hidden {
+            self.hidden = (!is_end || element != unseen).then_some(unseen);
             return;
         }
         match element {
             b"br" => self.end_line(out),
-            b"td" | b"th" if !is_end && self.is_begun => self.write(b"\t", out),
-            _ if BLOCKS.contains(&element) && self.is_begun => self.end_line(out),
+            b"td" | b"th" if !is_end && self.line_has_text => self.write(b"\t", out),
+            _ if BLOCK_TAGS.contains(&element) && self.line_has_text => self.end_line(out),
             _ if is_end => {}
-            _ => self.unseen = UNSEEN.iter().find(|unseen| **unseen == element).copied(),
+            _ => self.hidden = HIDDEN_TAGS.iter().find(|unseen| **unseen == element).copied(),
         }
         if element == b"pre" {
-            self.plain = if is_end { self.plain.saturating_sub(1) } else { self.plain + 1 };
+            self.pre_depth = if is_end { self.pre_depth.saturating_sub(1) } else { self.pre_depth + 1 };
         }
     }
 
     fn entity(&mut self, byte: u8, out: &mut Vec<u8>) {
-        if (byte.is_ascii_alphanumeric() || byte == b'#') && self.name.len() < LONGEST_NAME {
+        if (byte.is_ascii_alphanumeric() || byte == b'#') && self.name.len() < MAX_NAME_LEN {
             return self.name.push(byte);
         }
-        self.place = Place::Text;
+        self.state = State::Text;
         let name = std::mem::take(&mut self.name);
         let mut bytes = [0; 4];
         let sign = ENTITIES.iter().find(|(entity, _)| **entity == *name).map(|(_, sign)| *sign);
-        let sign = sign.or_else(|| numbered(&name).map(|sign| &*sign.encode_utf8(&mut bytes)));
+        let sign = sign.or_else(|| numeric_entity(&name).map(|sign| &*sign.encode_utf8(&mut bytes)));
         match sign.filter(|_| byte == b';') {
             Some(sign) => self.write(sign.as_bytes(), out),
             None => {
@@ -239,32 +239,32 @@ impl Reader {
 
     /// Flushes any incomplete tag or entity at the end of the input.
     fn finish(&mut self, out: &mut Vec<u8>) {
-        match self.place {
-            Place::Open => self.write(b"<", out),
-            Place::Entity => {
+        match self.state {
+            State::Open => self.write(b"<", out),
+            State::Entity => {
                 let name = std::mem::take(&mut self.name);
                 self.write(&[b"&", &*name].concat(), out);
             }
             _ => {}
         }
-        self.place = Place::Text;
+        self.state = State::Text;
     }
 
     fn write(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
-        let blanks = if self.is_folded { usize::from(self.is_begun) } else { self.blanks };
+        let blanks = if self.is_folded { usize::from(self.line_has_text) } else { self.blanks };
         out.extend(std::iter::repeat_n(b' ', blanks));
         out.extend_from_slice(bytes);
-        (self.is_begun, self.blanks, self.is_folded) = (true, 0, false);
+        (self.line_has_text, self.blanks, self.is_folded) = (true, 0, false);
     }
 
     fn end_line(&mut self, out: &mut Vec<u8>) {
         out.push(b'\n');
-        (self.is_begun, self.blanks, self.is_folded) = (false, 0, false);
+        (self.line_has_text, self.blanks, self.is_folded) = (false, 0, false);
     }
 }
 
 /// Decodes a numeric entity such as `#39` or `#x27`.
-fn numbered(name: &[u8]) -> Option<char> {
+fn numeric_entity(name: &[u8]) -> Option<char> {
     let digits = str::from_utf8(name.strip_prefix(b"#")?).ok()?;
     let number = match digits.strip_prefix(['x', 'X']) {
         Some(digits) => u32::from_str_radix(digits, 16).ok()?,
@@ -274,34 +274,41 @@ fn numbered(name: &[u8]) -> Option<char> {
 }
 
 /// A reader that converts HTML to text in bounded memory, with the line breaks that a browser would show.
-pub(in crate::bundle) struct Page<R> {
+pub(in crate::bundle) struct HtmlReader<R> {
     from: R,
-    reader: Reader,
+    reader: Tokenizer,
     raw: Vec<u8>,
     text: Vec<u8>,
     at: usize,
-    is_over: bool,
+    at_eof: bool,
 }
 
-impl<R: Read> Page<R> {
+impl<R: Read> HtmlReader<R> {
     pub(in crate::bundle) fn new(from: R) -> Self {
-        let reader =
-            Reader { place: Place::Text, name: Vec::new(), plain: 0, unseen: None, is_begun: false, blanks: 0, is_folded: false };
-        Self { from, reader, raw: vec![0; BLOCK], text: Vec::new(), at: 0, is_over: false }
+        let reader = Tokenizer {
+            state: State::Text,
+            name: Vec::new(),
+            pre_depth: 0,
+            hidden: None,
+            line_has_text: false,
+            blanks: 0,
+            is_folded: false,
+        };
+        Self { from, reader, raw: vec![0; BLOCK_BYTES], text: Vec::new(), at: 0, at_eof: false }
     }
 }
 
-impl<R: Read> Read for Page<R> {
+impl<R: Read> Read for HtmlReader<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        while self.at == self.text.len() && !self.is_over {
+        while self.at == self.text.len() && !self.at_eof {
             let n = self.from.read(&mut self.raw)?;
-            self.is_over = n == 0;
+            self.at_eof = n == 0;
             (self.at, self.text) = (0, std::mem::take(&mut self.text));
             self.text.clear();
             for byte in self.raw.iter().take(n) {
                 self.reader.read(*byte, &mut self.text);
             }
-            if self.is_over {
+            if self.at_eof {
                 self.reader.finish(&mut self.text);
             }
         }
@@ -316,9 +323,9 @@ impl<R: Read> Read for Page<R> {
 mod tests {
     use super::*;
 
-    fn shown(page: &str) -> String {
+    fn visible_text(page: &str) -> String {
         let mut text = String::new();
-        Page::new(page.as_bytes()).read_to_string(&mut text).unwrap();
+        HtmlReader::new(page.as_bytes()).read_to_string(&mut text).unwrap();
         text
     }
 
@@ -344,14 +351,14 @@ mod tests {
             ("<script>if (a<b && c) '</b>'</script>a &amp; b &#x27;c&#39; &unknown; d&e <", "a & b 'c' &unknown; d&e <"),
             ("<!-- a > b --->a<!--[if x]><p>b<![endif]-->", "a"),
         ] {
-            assert_eq!(shown(page), text, "{page}");
+            assert_eq!(visible_text(page), text, "{page}");
         }
     }
 
     #[test]
     fn pages_are_known_by_their_first_tag_and_markdown_and_our_reports_are_none() {
         for page in ["\u{feff}<!DOCTYPE html>", " <HTML lang=de>", "<table class=\"highlight\">", "<!--StartFragment--><p>"] {
-            assert!(is_page(page.as_bytes()), "{page}");
+            assert!(is_html(page.as_bytes()), "{page}");
         }
         for text in [
             "<details>\n<summary>a</summary>",
@@ -360,7 +367,7 @@ mod tests {
             "<30>Aug 28",
             "<!DOCTYPE html>\n<title>a · etcd-triage b</title>",
         ] {
-            assert!(!is_page(text.as_bytes()), "{text}");
+            assert!(!is_html(text.as_bytes()), "{text}");
         }
     }
 }

@@ -9,15 +9,15 @@ use std::{
 use encoding_rs::{Encoding, UTF_8};
 use memchr::{memchr, memrchr};
 
-use super::encoding::Words;
+use super::encoding::LineDecoder;
 use crate::bundle::source::{Line, Source};
 
 /// Maximum size of the buffer, in bytes.
-const BLOCK: usize = 256 * 1024;
+const MAX_BUFFER_BYTES: usize = 256 * 1024;
 /// If a partial line shorter than this remains, the buffer is refilled after it, so that the line need not be read separately.
-const SHORT: usize = 4 * 1024;
+const REFILL_THRESHOLD_BYTES: usize = 4 * 1024;
 /// The initial size of the buffer, in bytes.
-const SMALL_BLOCK: usize = 8 * 1024;
+const INITIAL_BUFFER_BYTES: usize = 8 * 1024;
 
 /// The upcoming text of an entry, for parsers that process many lines at once. It contains no carriage returns.
 #[derive(Clone, Copy, Debug)]
@@ -31,7 +31,7 @@ pub struct Block<'a> {
     /// The number of lines of the entry consumed so far.
     pub number: u64,
     /// Maximum line length in bytes; longer lines are truncated.
-    pub longest: usize,
+    pub max_line_bytes: usize,
 }
 
 impl<'a> Block<'a> {
@@ -41,19 +41,19 @@ impl<'a> Block<'a> {
         std::iter::from_fn(move || {
             let (line, behind) = rest.split_at_checked(memchr(b'\n', rest.as_bytes())?)?;
             rest = behind.get(1..)?;
-            (line.len() <= self.longest).then_some(line)
+            (line.len() <= self.max_line_bytes).then_some(line)
         })
     }
 
     /// Reads the next complete line, like [`Lines::next_line`]. A lone NUL is the remainder of a UTF-16 newline and is dropped.
     pub fn next_line(&mut self) -> Option<Line<'a>> {
         let text = self.whole_lines().next()?;
-        self.pass(text.len() + 1, 1);
+        self.advance(text.len() + 1, 1);
         Some(self.source.line(self.number, if text == "\0" { "" } else { text }))
     }
 
     /// Skips `bytes` bytes, which must be exactly `lines` complete lines.
-    pub fn pass(&mut self, bytes: usize, lines: u64) {
+    pub fn advance(&mut self, bytes: usize, lines: u64) {
         (self.at, self.number) = (self.at + bytes, self.number + lines);
     }
 }
@@ -62,7 +62,7 @@ impl<'a> Block<'a> {
 pub struct Lines<'r> {
     source: Source,
     from: &'r mut dyn Read,
-    longest: usize,
+    max_line_bytes: usize,
     /// The read buffer.
     block: Vec<u8>,
     at: usize,
@@ -70,13 +70,13 @@ pub struct Lines<'r> {
     /// The end of the part of the buffer known to be UTF-8 without carriage returns; 0 if not checked yet.
     plain: usize,
     /// Whether lines end with a bare carriage return, as on classic Macs and in some spreadsheets; `None` before the first read.
-    has_returns_alone: Option<bool>,
+    has_cr_line_endings: Option<bool>,
     ended: bool,
     number: u64,
     raw: Vec<u8>,
-    words: Words,
+    decoder: LineDecoder,
     text: String,
-    cut_lines: u64,
+    truncated_lines: u64,
     error: Option<io::Error>,
 }
 
@@ -94,22 +94,22 @@ impl Drop for Lines<'_> {
 }
 
 impl<'r> Lines<'r> {
-    pub(in crate::bundle) fn new(source: Source, from: &'r mut dyn Read, longest: usize) -> Self {
+    pub(in crate::bundle) fn new(source: Source, from: &'r mut dyn Read, max_line_bytes: usize) -> Self {
         Self {
             source,
             from,
-            longest,
+            max_line_bytes,
             block: SPARE.try_with(Cell::take).unwrap_or_default(),
             at: 0,
             filled: 0,
             plain: 0,
-            has_returns_alone: None,
+            has_cr_line_endings: None,
             ended: false,
             number: 0,
             raw: Vec::new(),
-            words: Words::default(),
+            decoder: LineDecoder::default(),
             text: String::new(),
-            cut_lines: 0,
+            truncated_lines: 0,
             error: None,
         }
     }
@@ -120,8 +120,8 @@ impl<'r> Lines<'r> {
     }
 
     /// The number of lines that were truncated at the length limit.
-    pub fn cut_lines(&self) -> u64 {
-        self.cut_lines
+    pub fn truncated_lines(&self) -> u64 {
+        self.truncated_lines
     }
 
     /// The number of lines read so far.
@@ -130,7 +130,7 @@ impl<'r> Lines<'r> {
     }
 
     /// Returns up to 256 KiB of upcoming bytes without consuming them.
-    pub fn ahead(&mut self) -> &[u8] {
+    pub fn peek(&mut self) -> &[u8] {
         if self.at == self.filled {
             self.fill();
         }
@@ -147,24 +147,30 @@ impl<'r> Lines<'r> {
         if self.number == 0 {
             return None;
         }
-        if self.rest().len() < SHORT && memchr(b'\n', self.rest()).is_none() {
-            self.fill_behind();
+        if self.rest().len() < REFILL_THRESHOLD_BYTES && memchr(b'\n', self.rest()).is_none() {
+            self.refill();
         }
         if self.at == self.filled {
             return None;
         }
         if self.plain < self.at || self.plain == 0 {
-            self.take_off_carriage_returns();
+            self.strip_carriage_returns();
             self.plain = self.at + memchr(b'\r', self.rest()).unwrap_or(self.rest().len());
         }
         let bytes = self.block.get(self.at..self.plain)?;
-        let text = text_of(bytes).or_else(|| text_of(bytes.get(..Encoding::utf8_valid_up_to(bytes))?))?;
+        let text = as_utf8(bytes).or_else(|| as_utf8(bytes.get(..Encoding::utf8_valid_up_to(bytes))?))?;
         self.plain = self.at + text.len();
-        (!text.is_empty()).then_some(Block { source: &self.source, text, at: 0, number: self.number, longest: self.longest })
+        (!text.is_empty()).then_some(Block {
+            source: &self.source,
+            text,
+            at: 0,
+            number: self.number,
+            max_line_bytes: self.max_line_bytes,
+        })
     }
 
     /// Converts CRLF to LF in the buffer if the next line ends with CRLF. A log that passed through Windows has it on every line.
-    fn take_off_carriage_returns(&mut self) {
+    fn strip_carriage_returns(&mut self) {
         let rest = self.rest();
         let Some(end) = memchr(b'\n', rest).filter(|end| end.checked_sub(1).and_then(|at| rest.get(at)) == Some(&b'\r')) else {
             return;
@@ -190,43 +196,49 @@ impl<'r> Lines<'r> {
     }
 
     /// Skips `bytes` bytes of the upcoming block, which must be exactly `lines` complete lines.
-    pub fn pass(&mut self, bytes: usize, lines: u64) {
+    pub fn advance(&mut self, bytes: usize, lines: u64) {
         self.at = (self.at + bytes).min(self.filled);
         self.number += lines;
     }
 
     /// Returns the entry's first lines, up to `bytes` bytes, as one block. Returns `None` if they are not plain UTF-8 without carriage returns, or the last line is incomplete.
-    pub fn opening(&mut self, bytes: usize) -> Option<Block<'_>> {
-        let end = self.first_part(bytes);
+    pub fn first_block(&mut self, bytes: usize) -> Option<Block<'_>> {
+        let end = self.preview_end(bytes);
         let first = self.block.get(self.at..end)?;
         if self.number > 0 || !first.ends_with(b"\n") || memchr(b'\r', first).is_some() {
             return None;
         }
-        Some(Block { source: &self.source, text: text_of(first)?, at: 0, number: self.number, longest: self.longest })
+        Some(Block {
+            source: &self.source,
+            text: as_utf8(first)?,
+            at: 0,
+            number: self.number,
+            max_line_bytes: self.max_line_bytes,
+        })
     }
 
     /// Returns the buffer offset at which a preview of up to `bytes` bytes ends. A short partial last line is excluded: half a timestamp would not parse, and a log would be mistaken for a paste.
-    fn first_part(&mut self, bytes: usize) -> usize {
-        const SHORT: usize = 1024;
-        let ahead = self.ahead();
+    fn preview_end(&mut self, bytes: usize) -> usize {
+        const MIN_PARTIAL_LINE_BYTES: usize = 1024;
+        let ahead = self.peek();
         let first = ahead.get(..bytes).unwrap_or(ahead);
         let whole = memrchr(b'\n', first).map_or(0, |end| end + 1);
-        let is_cut = first.len() < ahead.len() && whole > 0 && first.len() - whole < SHORT;
+        let is_cut = first.len() < ahead.len() && whole > 0 && first.len() - whole < MIN_PARTIAL_LINE_BYTES;
         let length = if is_cut { whole } else { first.len() };
         self.at + length
     }
 
     /// Returns up to `bytes` upcoming bytes, decoded as their lines will be, without consuming them.
-    pub fn words_ahead(&mut self, bytes: usize) -> Cow<'_, str> {
-        let end = self.first_part(bytes);
+    pub fn peek_text(&mut self, bytes: usize) -> Cow<'_, str> {
+        let end = self.preview_end(bytes);
         let ahead = self.block.get(self.at..end).unwrap_or_default();
-        if let Some(text) = text_of(ahead) {
+        if let Some(text) = as_utf8(ahead) {
             return text.into();
         }
-        let mut words = Words::default();
+        let mut words = LineDecoder::default();
         let mut text = String::with_capacity(ahead.len());
         for line in ahead.split(|b| *b == b'\n') {
-            text.push_str(&words.of(line));
+            text.push_str(&words.decode(line));
             text.push('\n');
         }
         text.into()
@@ -252,7 +264,7 @@ impl<'r> Lines<'r> {
             bytes = rest;
         }
         self.text.clear();
-        self.text.push_str(&self.words.of(bytes));
+        self.text.push_str(&self.decoder.decode(bytes));
         Some(self.source.line(self.number, &self.text))
     }
 
@@ -269,7 +281,7 @@ impl<'r> Lines<'r> {
             let rest = self.block.get(self.at..self.filled).unwrap_or_default();
             let end = memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
-            let room = self.longest.saturating_sub(self.raw.len());
+            let room = self.max_line_bytes.saturating_sub(self.raw.len());
             // A carriage return before the newline is not part of the line.
             cut |= piece.len() > room && piece.get(room..) != Some(b"\r");
             self.raw.extend_from_slice(piece.get(..room).unwrap_or(piece));
@@ -278,18 +290,18 @@ impl<'r> Lines<'r> {
                 break;
             }
         }
-        self.cut_lines += u64::from(cut);
+        self.truncated_lines += u64::from(cut);
         found
     }
 
     /// Refills the buffer completely, so that previews do not depend on how many bytes each read returns.
     fn fill(&mut self) -> bool {
         self.at = self.filled;
-        self.fill_behind()
+        self.refill()
     }
 
     /// Refills the buffer, keeping its unread bytes.
-    fn fill_behind(&mut self) -> bool {
+    fn refill(&mut self) -> bool {
         if self.ended {
             return false;
         }
@@ -297,10 +309,10 @@ impl<'r> Lines<'r> {
         (self.at, self.filled, self.plain) = (0, self.filled - self.at, 0);
         let old = self.filled;
         let block = &mut self.block;
-        while !self.ended && self.filled < BLOCK {
+        while !self.ended && self.filled < MAX_BUFFER_BYTES {
             // Most entries are small.
             if self.filled == block.len() {
-                block.resize((2 * self.filled).clamp(SMALL_BLOCK, BLOCK), 0);
+                block.resize((2 * self.filled).clamp(INITIAL_BUFFER_BYTES, MAX_BUFFER_BYTES), 0);
             }
             let Some(room) = block.get_mut(self.filled..) else { break };
             match self.from.read(room) {
@@ -313,22 +325,22 @@ impl<'r> Lines<'r> {
                 }
             }
         }
-        self.end_lines_behind(old);
+        self.convert_cr_line_endings(old);
         self.filled > 0
     }
 
     /// Converts carriage returns to newlines from offset `old` on, if the first block had carriage returns but no newline.
-    fn end_lines_behind(&mut self, old: usize) {
+    fn convert_cr_line_endings(&mut self, old: usize) {
         let Some(new) = self.block.get_mut(old..self.filled) else { return };
-        let stand_for_them = || memchr(b'\n', new).is_none() && memchr(b'\r', new).is_some_and(|at| at + 1 < new.len());
-        if *self.has_returns_alone.get_or_insert_with(stand_for_them) {
+        let has_only_cr = || memchr(b'\n', new).is_none() && memchr(b'\r', new).is_some_and(|at| at + 1 < new.len());
+        if *self.has_cr_line_endings.get_or_insert_with(has_only_cr) {
             new.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
         }
     }
 }
 
 /// Validates bytes as UTF-8, four times as fast as the standard library.
-fn text_of(bytes: &[u8]) -> Option<&str> {
+fn as_utf8(bytes: &[u8]) -> Option<&str> {
     match UTF_8.decode_without_bom_handling_and_without_replacement(bytes)? {
         Cow::Borrowed(text) => Some(text),
         Cow::Owned(_) => None,
@@ -346,7 +358,7 @@ mod tests {
         while let Some(line) = lines.next_line() {
             out.push(format!("{}:{}", line.number(), line.text()));
         }
-        (out, lines.cut_lines())
+        (out, lines.truncated_lines())
     }
 
     #[test]
@@ -360,8 +372,8 @@ mod tests {
         assert_eq!(read(b"a\rb\r\rc\r", 100).0, ["1:a", "2:b", "3:", "4:c"]);
         assert_eq!(read(b"a\r", 100).0, ["1:a"]);
         assert_eq!(read(b"a\rb\nc", 100).0, ["1:a\rb", "2:c"], "a program wrote over its own line");
-        let text = "a line\r".repeat(3 * BLOCK / 7);
-        assert_eq!(read(text.as_bytes(), 100).0.len(), 3 * BLOCK / 7);
+        let text = "a line\r".repeat(3 * MAX_BUFFER_BYTES / 7);
+        assert_eq!(read(text.as_bytes(), 100).0.len(), 3 * MAX_BUFFER_BYTES / 7);
     }
 
     #[test]
@@ -374,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn looking_ahead_reads_nothing_and_sees_the_same_however_the_bytes_come() {
+    fn peeking_consumes_nothing_and_is_independent_of_read_sizes() {
         struct Drip<'a>(&'a [u8]);
         impl Read for Drip<'_> {
             fn read(&mut self, to: &mut [u8]) -> io::Result<usize> {
@@ -383,14 +395,14 @@ mod tests {
         }
         let mut drip = Drip(b"one\ntwo\n");
         let mut lines = Lines::new(Source::new("x"), &mut drip, 100);
-        assert_eq!(lines.ahead(), b"one\ntwo\n");
+        assert_eq!(lines.peek(), b"one\ntwo\n");
         assert_eq!(lines.next_line().unwrap().text(), "one");
-        assert_eq!(lines.ahead(), b"two\n");
+        assert_eq!(lines.peek(), b"two\n");
         assert_eq!(lines.number(), 1);
     }
 
     #[test]
-    fn words_ahead_are_whole_lines_where_the_cut_one_is_short_and_not_the_only_one() {
+    fn peek_text_drops_a_short_partial_last_line() {
         let long = ["one\n", &"x".repeat(3000)].concat();
         for (text, bytes, words) in [
             ("one\ntwo\n", 6, "one\n"),
@@ -400,12 +412,12 @@ mod tests {
             (&long, 2000, &long[..2000]),
         ] {
             let mut from = text.as_bytes();
-            assert_eq!(Lines::new(Source::new("x"), &mut from, 100).words_ahead(bytes), words, "{bytes}");
+            assert_eq!(Lines::new(Source::new("x"), &mut from, 100).peek_text(bytes), words, "{bytes}");
         }
     }
 
     #[test]
-    fn carriage_returns_before_line_ends_are_no_part_of_what_is_taken_at_once() {
+    fn blocks_contain_no_crlf() {
         let texts = [
             "first\r\na\r\nb\r\nc\r\n",
             "first\na\r\n\r\n\r\r\nb\rc\r\nd\ne\r\n",
@@ -427,7 +439,7 @@ mod tests {
                     if count == 0 {
                         break;
                     }
-                    lines.pass(length, u64::try_from(count).unwrap());
+                    lines.advance(length, u64::try_from(count).unwrap());
                 }
             }
             assert_eq!(seen, read(&bytes, 100).0, "{text:?}");
@@ -442,9 +454,9 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_goes_over_the_end_of_what_is_held_lies_ahead_with_the_next_ones() {
+    fn a_line_that_spans_two_buffers_is_in_the_next_block() {
         let line = "a line of a long text\n";
-        let text = line.repeat(3 * BLOCK / line.len());
+        let text = line.repeat(3 * MAX_BUFFER_BYTES / line.len());
         let mut from = text.as_bytes();
         let mut lines = Lines::new(Source::new("x"), &mut from, 100);
         assert!(lines.next_line().is_some());
@@ -452,7 +464,7 @@ mod tests {
             let taken: Vec<&str> = block.whole_lines().collect();
             assert!(taken.iter().all(|taken| *taken == line.trim_end()));
             let count = taken.len();
-            lines.pass(count * line.len(), u64::try_from(count).unwrap());
+            lines.advance(count * line.len(), u64::try_from(count).unwrap());
         }
         assert_eq!(lines.number(), u64::try_from(text.lines().count()).unwrap());
         assert!(lines.next_line().is_none());

@@ -5,20 +5,20 @@ use std::collections::BTreeSet;
 use mail_parser::{Encoding, Message, MessageParser, MessagePart, MimeHeaders, PartType, mailbox::mbox::MessageIterator};
 
 /// Maximum size of a mail that is decoded in memory. The large providers accept up to 35 MB, encoded.
-pub(in crate::bundle) const MOST_BYTES: u64 = 40 << 20;
+pub(in crate::bundle) const MAX_MAIL_BYTES: u64 = 40 << 20;
 
 /// Header fields that occur together only in mails. A settings file may have a single one, such as `date` or `subject`.
 const FIELDS: &[&str] =
     &["from", "to", "subject", "date", "message-id", "received", "return-path", "delivered-to", "mime-version", "content-type"];
 
 /// Maximum depth of forwarded mails that are unpacked together. A deeper mail counts as a nested archive, under the depth limit for archives.
-const MOST_FORWARDS: usize = 8;
+const MAX_FORWARD_DEPTH: usize = 8;
 
 /// Maximum number of header fields in a mail and its parts. A parsed field takes many times the memory of its line, so a text with more is read as plain text.
-const MOST_FIELDS: usize = 10_000;
+const MAX_HEADER_FIELDS: usize = 10_000;
 
 /// Returns the name of a header field: the text before the first colon.
-fn field(line: &[u8]) -> Option<&[u8]> {
+fn field_name(line: &[u8]) -> Option<&[u8]> {
     let name = line.split(|b| *b == b':').next().filter(|name| name.len() < line.len())?;
     name.iter().all(|b| b.is_ascii_alphanumeric() || *b == b'-').then_some(name)
 }
@@ -29,7 +29,7 @@ fn line_end(text: &[u8]) -> u8 {
 }
 
 /// Converts classic Mac line endings to newlines.
-pub(in crate::bundle) fn end_lines(text: &mut [u8]) {
+pub(in crate::bundle) fn normalize_line_endings(text: &mut [u8]) {
     if line_end(text) == b'\r' {
         text.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
     }
@@ -50,7 +50,7 @@ pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
         if line.starts_with(b" ") || line.starts_with(b"\t") {
             continue;
         }
-        let Some(name) = field(line) else { return false };
+        let Some(name) = field_name(line) else { return false };
         found.extend(FIELDS.iter().copied().filter(|field| name.eq_ignore_ascii_case(field.as_bytes())));
     }
     found.len() >= 3
@@ -62,7 +62,7 @@ pub(in crate::bundle) struct Mails<'m>(Vec<Message<'m>>);
 impl<'m> Mails<'m> {
     /// Parses a mail or mailbox. Returns `None` if it is all unencoded plain text, or has too many header fields.
     pub(in crate::bundle) fn read(text: &'m [u8]) -> Option<Self> {
-        if text.split(|b| *b == b'\n').filter_map(field).nth(MOST_FIELDS).is_some() {
+        if text.split(|b| *b == b'\n').filter_map(field_name).nth(MAX_HEADER_FIELDS).is_some() {
             return None;
         }
         let parser = MessageParser::default();
@@ -77,7 +77,7 @@ impl<'m> Mails<'m> {
     }
 
     /// Calls `take` with the name and content of each body and attachment.
-    pub(in crate::bundle) fn each(&self, take: &mut dyn FnMut(&str, &[u8])) {
+    pub(in crate::bundle) fn for_each_part(&self, take: &mut dyn FnMut(&str, &[u8])) {
         for (number, mail) in (1..).zip(&self.0) {
             let folder = if self.0.len() > 1 { format!("{number}/") } else { String::new() };
             unpack(mail, &folder, 0, take);
@@ -98,7 +98,7 @@ fn unpack(message: &Message<'_>, folder: &str, depth: usize, take: &mut dyn FnMu
             PartType::Text(text) => take(&place(name.unwrap_or("message.txt")), text.as_bytes()),
             PartType::Html(text) => take(&place(name.unwrap_or("message.html")), text.as_bytes()),
             PartType::Binary(bytes) | PartType::InlineBinary(bytes) => take(&place(name.unwrap_or("attachment")), bytes),
-            PartType::Message(inner) if depth < MOST_FORWARDS => {
+            PartType::Message(inner) if depth < MAX_FORWARD_DEPTH => {
                 unpack(inner, &format!("{}/", place("forwarded")), depth + 1, take)
             }
             PartType::Message(inner) => take(&place("forwarded.eml"), inner.raw_message()),
@@ -117,7 +117,7 @@ mod tests {
     fn texts(mail: &str) -> Option<Vec<(String, String)>> {
         let mut texts = Vec::new();
         Mails::read(mail.as_bytes())?
-            .each(&mut |name, bytes| texts.push((name.to_owned(), String::from_utf8(bytes.to_vec()).unwrap())));
+            .for_each_part(&mut |name, bytes| texts.push((name.to_owned(), String::from_utf8(bytes.to_vec()).unwrap())));
         Some(texts)
     }
 
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn mails_within_mails_without_end_are_read_as_far_as_that_is_of_use() {
+    fn deeply_nested_mails_are_unpacked_up_to_the_limits() {
         let nested = |kind: &str, depth: u32| {
             (0..depth).fold("the end".to_owned(), |inner, _| format!("{HEAD}Content-Type: {kind}\r\n\r\n{inner}"))
         };

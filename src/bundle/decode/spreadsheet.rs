@@ -8,15 +8,15 @@ use std::{
 use memchr::{memchr, memchr2, memrchr};
 
 /// The number of bytes used to detect the columns, and the maximum length of a row.
-const BLOCK: usize = 64 * 1024;
+const BLOCK_BYTES: usize = 64 * 1024;
 
 const DELIMITERS: [u8; 3] = [b'\t', b';', b','];
 
 /// Maximum length of a column name or a timestamp, in bytes.
-const LONGEST_NAME: usize = 40;
+const MAX_NAME_LEN: usize = 40;
 
 /// Common names of the column that contains the log records.
-const RECORDS: &[&str] = &[
+const RECORD_COLUMN_NAMES: &[&str] = &[
     "message",
     "@message",
     "msg",
@@ -37,21 +37,21 @@ const RECORDS: &[&str] = &[
 
 /// The column layout of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Form {
+struct TableLayout {
     delimiter: u8,
     columns: usize,
     /// The index of the column that contains the log records.
-    records: usize,
+    record_column: usize,
 }
 
 /// Whether a text may be a table, because it begins with a header row.
 pub(in crate::bundle) fn may_be_sheet(head: &[u8]) -> bool {
-    let head = head.get(title(head)..).unwrap_or_default();
-    DELIMITERS.iter().any(|delimiter| names(head, *delimiter).is_some())
+    let head = head.get(title_len(head)..).unwrap_or_default();
+    DELIMITERS.iter().any(|delimiter| column_names(head, *delimiter).is_some())
 }
 
 /// Returns the length of the line above the header row, or 0: Excel's `sep=,`, or a title followed only by delimiters.
-fn title(head: &[u8]) -> usize {
+fn title_len(head: &[u8]) -> usize {
     let Some(end) = memchr2(b'\n', b'\r', head) else { return 0 };
     let line = head.get(..end).unwrap_or_default();
     let line = line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line);
@@ -65,37 +65,37 @@ fn title(head: &[u8]) -> usize {
 }
 
 /// Returns the column names if the first line is a header row. Trailing columns may be unnamed.
-fn names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
+fn column_names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
     let head = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head);
     let line = head.get(..memchr2(b'\n', b'\r', head)?)?.trim_ascii_end();
     memchr(delimiter, line)?;
     let is_name = |name: &String| {
         let is_part = |c: char| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-' | ' ' | '(' | ')');
-        (1..=LONGEST_NAME).contains(&name.len())
+        (1..=MAX_NAME_LEN).contains(&name.len())
             && name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
             && name.chars().all(is_part)
     };
     let fields = fields(line, delimiter);
     let named = fields.iter().rposition(|field| !field.is_empty())? + 1;
-    let names = fields.iter().take(named).map(|field| String::from_utf8(bare(field).into_owned()).ok());
+    let names = fields.iter().take(named).map(|field| String::from_utf8(unquote(field).into_owned()).ok());
     let mut names: Vec<String> = names.map(|name| name.filter(is_name)).collect::<Option<_>>()?;
     names.resize(fields.len(), String::new());
     (named > 1 || fields.len() == 1).then_some(names)
 }
 
 /// The first columns of the command list in etcd-triage's own bundles, which is read unchanged.
-const OWN: [&str; 2] = ["file", "command"];
+const COMMAND_LIST_COLUMNS: [&str; 2] = ["file", "command"];
 
 /// Tracks the quotes around fields. A delimiter or newline inside quotes is part of the field.
 #[derive(Clone, Copy, Debug)]
-struct Marks {
+struct QuoteState {
     is_quoted: bool,
     /// Whether a quote here opens a quoted field. Also true after a closing quote, because a doubled quote is a literal one.
     may_quote: bool,
 }
 
-impl Marks {
-    const AT_A_FIELD: Self = Self { is_quoted: false, may_quote: true };
+impl QuoteState {
+    const FIELD_START: Self = Self { is_quoted: false, may_quote: true };
 
     /// Consumes a byte and returns whether it is outside quotes, where it can end a field or a row.
     fn read(&mut self, byte: u8, delimiter: u8) -> bool {
@@ -111,12 +111,12 @@ impl Marks {
 
 /// Splits a row into fields, keeping their quotes.
 fn fields(row: &[u8], delimiter: u8) -> Vec<&[u8]> {
-    let mut marks = Marks::AT_A_FIELD;
+    let mut marks = QuoteState::FIELD_START;
     row.split(|byte| marks.read(*byte, delimiter) && *byte == delimiter).collect()
 }
 
 /// Removes the quotes around a field and unescapes doubled quotes.
-fn bare(field: &[u8]) -> Cow<'_, [u8]> {
+fn unquote(field: &[u8]) -> Cow<'_, [u8]> {
     let Some(inner) = field.strip_prefix(b"\"").and_then(|field| field.strip_suffix(b"\"")) else { return field.into() };
     let mut is_second = false;
     let mut is_kept = |byte: &u8| {
@@ -128,25 +128,26 @@ fn bare(field: &[u8]) -> Cow<'_, [u8]> {
 
 /// Returns the length of the first row including its newline, or `None` if the row is incomplete.
 fn end_of_row(text: &[u8], delimiter: u8) -> Option<usize> {
-    let mut marks = Marks::AT_A_FIELD;
+    let mut marks = QuoteState::FIELD_START;
     text.iter().position(|byte| marks.read(*byte, delimiter) && *byte == b'\n').map(|at| at + 1)
 }
 
 /// Whether a field looks like a timestamp: short, with at least four digits and a separator.
 fn is_time(field: &[u8]) -> bool {
-    field.len() <= LONGEST_NAME
+    field.len() <= MAX_NAME_LEN
         && field.iter().filter(|byte| byte.is_ascii_digit()).count() >= 4
         && field.iter().any(|byte| matches!(byte, b':' | b'-' | b'/' | b'.'))
 }
 
-impl Form {
+impl TableLayout {
     /// Detects the layout from the first rows. The record column is found by its name or, if there is a time column, by containing sentences.
-    fn of(text: &[u8]) -> Option<Self> {
-        DELIMITERS.iter().find_map(|delimiter| Self::with(text, *delimiter))
+    fn detect(text: &[u8]) -> Option<Self> {
+        DELIMITERS.iter().find_map(|delimiter| Self::detect_with_delimiter(text, *delimiter))
     }
 
-    fn with(text: &[u8], delimiter: u8) -> Option<Self> {
-        let names = names(text, delimiter).filter(|names| !names.iter().take(OWN.len()).eq(&OWN))?;
+    fn detect_with_delimiter(text: &[u8], delimiter: u8) -> Option<Self> {
+        let names = column_names(text, delimiter)
+            .filter(|names| !names.iter().take(COMMAND_LIST_COLUMNS.len()).eq(&COMMAND_LIST_COLUMNS))?;
         let mut rest = text.get(memchr(b'\n', text)? + 1..)?;
         let mut rows = Vec::new();
         while let Some((row, behind)) = end_of_row(rest, delimiter).and_then(|end| rest.split_at_checked(end)) {
@@ -160,7 +161,7 @@ impl Form {
         let columns = names.len();
         let is_sentence = |field: &[u8]| field.split(|byte| *byte == b' ').filter(|word| !word.is_empty()).count() > 2;
         let sentences = |at: usize| rows.iter().filter(|row| row.get(at).is_some_and(|field| is_sentence(field))).count();
-        let named = names.iter().position(|name| RECORDS.contains(&name.to_lowercase().as_str()));
+        let named = names.iter().position(|name| RECORD_COLUMN_NAMES.contains(&name.to_lowercase().as_str()));
         // An export of a Grafana panel has a value in each row and no log records.
         let has_values = names.iter().any(|name| name == "Value");
         let by_content = || {
@@ -168,34 +169,34 @@ impl Form {
             (0..columns).max_by_key(|at| sentences(*at)).filter(|_| has_time && !has_values)
         };
         let records = named.or_else(by_content)?;
-        let form = Self { delimiter, columns, records };
+        let form = Self { delimiter, columns, record_column: records };
         let fitting = rows.iter().filter(|row| form.fits(row.len())).count();
         (sentences(records) * 3 >= rows.len() && fitting + 1 + rows.len() / 10 >= rows.len() && fitting > 0).then_some(form)
     }
 
     /// Whether a row may have this many fields. Without quoting, the last field may contain delimiters.
     fn fits(self, fields: usize) -> bool {
-        fields == self.columns || (fields > self.columns && self.records + 1 == self.columns)
+        fields == self.columns || (fields > self.columns && self.record_column + 1 == self.columns)
     }
 
     /// Writes the log record of a row, or the unchanged row if it does not fit the layout.
     fn write(self, row: &[u8], out: &mut Vec<u8>) {
         let whole = row.trim_ascii_end();
         let fields = fields(whole, self.delimiter);
-        let Some(record) = fields.get(self.records).filter(|_| self.fits(fields.len())) else {
+        let Some(record) = fields.get(self.record_column).filter(|_| self.fits(fields.len())) else {
             return out.extend_from_slice(row);
         };
         // Reassemble a journal line from its columns: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
-        let before = fields.get(..self.records).unwrap_or_default();
+        let before = fields.get(..self.record_column).unwrap_or_default();
         if let Some((unit, before)) = before.split_last().filter(|(unit, _)| is_unit(unit)) {
-            before.iter().for_each(|field| out.extend(bare(field).iter().chain(b" ")));
+            before.iter().for_each(|field| out.extend(unquote(field).iter().chain(b" ")));
             out.extend(unit.iter().chain(b": "));
         }
         if fields.len() > self.columns {
-            let length: usize = fields.iter().skip(self.records).map(|field| field.len() + 1).sum();
+            let length: usize = fields.iter().skip(self.record_column).map(|field| field.len() + 1).sum();
             out.extend_from_slice(whole.get(whole.len() + 1 - length..).unwrap_or_default());
         } else {
-            out.extend_from_slice(&bare(record));
+            out.extend_from_slice(&unquote(record));
         }
         out.extend(row.ends_with(b"\n").then_some(b'\n'));
     }
@@ -208,9 +209,9 @@ fn is_unit(field: &[u8]) -> bool {
 }
 
 /// A reader that extracts the log records from a table in bounded memory. Line numbers are preserved.
-pub(in crate::bundle) struct Sheet<R> {
+pub(in crate::bundle) struct SheetReader<R> {
     from: R,
-    form: Option<Form>,
+    layout: Option<TableLayout>,
     is_begun: bool,
     /// Whether lines end with a bare carriage return, as in Excel for Mac.
     has_returns: bool,
@@ -220,29 +221,29 @@ pub(in crate::bundle) struct Sheet<R> {
     raw: Vec<u8>,
     text: Vec<u8>,
     at: usize,
-    is_over: bool,
+    at_eof: bool,
 }
 
-impl<R: Read> Sheet<R> {
+impl<R: Read> SheetReader<R> {
     pub(in crate::bundle) fn new(from: R) -> Self {
         Self {
             from,
-            form: None,
+            layout: None,
             is_begun: false,
             has_returns: false,
             is_cut: false,
             raw: Vec::new(),
             text: Vec::new(),
             at: 0,
-            is_over: false,
+            at_eof: false,
         }
     }
 
     /// Reads more rows and converts the complete ones.
     fn fill(&mut self) -> io::Result<()> {
-        let more = BLOCK.saturating_sub(self.raw.len()).max(1);
+        let more = BLOCK_BYTES.saturating_sub(self.raw.len()).max(1);
         let old = self.raw.len();
-        self.is_over = self.from.by_ref().take(more as u64).read_to_end(&mut self.raw)? == 0;
+        self.at_eof = self.from.by_ref().take(more as u64).read_to_end(&mut self.raw)? == 0;
         self.has_returns |= !self.is_begun && memchr(b'\n', &self.raw).is_none();
         if self.has_returns {
             self.raw.iter_mut().skip(old).filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
@@ -251,26 +252,26 @@ impl<R: Read> Sheet<R> {
         self.text.clear();
         let mut written = 0;
         if !std::mem::replace(&mut self.is_begun, true) {
-            let title = title(&self.raw);
+            let title = title_len(&self.raw);
             let table = self.raw.get(title..).unwrap_or_default();
-            self.form = Form::of(table);
+            self.layout = TableLayout::detect(table);
             // The header row and the title each become an empty line.
-            if let Some(end) = self.form.and_then(|_| memchr(b'\n', table)) {
+            if let Some(end) = self.layout.and_then(|_| memchr(b'\n', table)) {
                 written = title + end;
                 self.text.extend((title > 0).then_some(b'\n'));
             }
         }
-        let Some(form) = self.form else {
+        let Some(form) = self.layout else {
             std::mem::swap(&mut self.raw, &mut self.text);
             return Ok(());
         };
         while let Some(rest) = self.raw.get(written..).filter(|rest| !rest.is_empty()) {
             let end = if self.is_cut { memchr(b'\n', rest).map(|end| end + 1) } else { end_of_row(rest, form.delimiter) };
-            if end.is_none() && rest.len() < BLOCK && !self.is_over {
+            if end.is_none() && rest.len() < BLOCK_BYTES && !self.at_eof {
                 break;
             }
             // After an unclosed quote, each line counts as a row. The rest of an overlong line is copied unchanged.
-            let lines = || memrchr(b'\n', rest).filter(|_| !self.is_over).map_or(rest.len(), |end| end + 1);
+            let lines = || memrchr(b'\n', rest).filter(|_| !self.at_eof).map_or(rest.len(), |end| end + 1);
             let rows = rest.get(..end.unwrap_or_else(lines)).unwrap_or_default();
             if self.is_cut {
                 self.text.extend_from_slice(rows);
@@ -287,9 +288,9 @@ impl<R: Read> Sheet<R> {
     }
 }
 
-impl<R: Read> Read for Sheet<R> {
+impl<R: Read> Read for SheetReader<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        while self.at == self.text.len() && !self.is_over {
+        while self.at == self.text.len() && !self.at_eof {
             self.fill()?;
         }
         let mut rest = self.text.get(self.at..).unwrap_or_default();
@@ -306,7 +307,7 @@ mod tests {
     fn records(table: &str) -> String {
         let mut text = String::new();
         assert!(may_be_sheet(table.as_bytes()), "{table}");
-        Sheet::new(table.as_bytes()).read_to_string(&mut text).unwrap();
+        SheetReader::new(table.as_bytes()).read_to_string(&mut text).unwrap();
         text
     }
 
@@ -348,12 +349,12 @@ mod tests {
     }
 
     #[test]
-    fn a_mark_that_does_not_close_hides_nothing() {
+    fn an_unclosed_quote_loses_no_rows() {
         let begin = "time,msg,host\n10:26:00.123,a b c,d\n";
-        let rows = "10:26:00.123,e f g,d\n".repeat(3 * BLOCK / 20);
+        let rows = "10:26:00.123,e f g,d\n".repeat(3 * BLOCK_BYTES / 20);
         let read = records(&format!("{begin}10:26:00.123,\"a b c,d\n{rows}"));
         assert_eq!(read.lines().filter(|line| *line == "e f g").count(), rows.lines().count());
-        let long = "x".repeat(3 * BLOCK);
+        let long = "x".repeat(3 * BLOCK_BYTES);
         assert_eq!(records(&format!("{begin}10:26:00.123,\"a {long}\",d\n{begin}")).lines().last(), Some("a b c"));
     }
 }

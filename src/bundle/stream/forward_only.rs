@@ -3,14 +3,14 @@
 use std::io::{self, Read, Seek, SeekFrom};
 
 /// The maximum distance of a backward seek, in bytes. Covers the read-ahead of the decompressors.
-const BACK: usize = 64 << 10;
+const REWIND_BYTES: usize = 64 << 10;
 /// The number of bytes read at a time.
-const STEP: usize = 16 << 10;
+const CHUNK_BYTES: usize = 16 << 10;
 
 /// A stream with a buffer of its most recent bytes.
 pub(in crate::bundle) struct Forward<R> {
     from: R,
-    last: Vec<u8>,
+    recent: Vec<u8>,
     /// The stream offset at which `recent` begins.
     begin: u64,
     at: u64,
@@ -19,24 +19,24 @@ pub(in crate::bundle) struct Forward<R> {
 impl<R: Read> Forward<R> {
     /// Wraps a stream that is positioned at its start.
     pub(in crate::bundle) fn new(from: R) -> Self {
-        Self { from, last: Vec::new(), begin: 0, at: 0 }
+        Self { from, recent: Vec::new(), begin: 0, at: 0 }
     }
 
     fn end(&self) -> u64 {
-        self.begin + self.last.len() as u64
+        self.begin + self.recent.len() as u64
     }
 
     /// Reads more of the stream into the buffer. Returns false at EOF.
-    fn more(&mut self, most: usize) -> io::Result<bool> {
-        if self.last.len() > 2 * BACK {
-            let spent = self.last.len() - BACK;
-            self.last.drain(..spent);
+    fn fill(&mut self, max_bytes: usize) -> io::Result<bool> {
+        if self.recent.len() > 2 * REWIND_BYTES {
+            let spent = self.recent.len() - REWIND_BYTES;
+            self.recent.drain(..spent);
             self.begin += spent as u64;
         }
-        let mut block = [0; STEP];
-        let block = block.get_mut(..most.min(STEP)).unwrap_or_default();
+        let mut block = [0; CHUNK_BYTES];
+        let block = block.get_mut(..max_bytes.min(CHUNK_BYTES)).unwrap_or_default();
         let n = self.from.read(block)?;
-        self.last.extend_from_slice(block.get(..n).unwrap_or_default());
+        self.recent.extend_from_slice(block.get(..n).unwrap_or_default());
         Ok(n > 0)
     }
 }
@@ -44,12 +44,12 @@ impl<R: Read> Forward<R> {
 impl<R: Read> Read for Forward<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         while self.at >= self.end() {
-            if into.is_empty() || !self.more(STEP)? {
+            if into.is_empty() || !self.fill(CHUNK_BYTES)? {
                 return Ok(0);
             }
         }
         let known = self.at.checked_sub(self.begin).and_then(|at| usize::try_from(at).ok());
-        let mut known = known.and_then(|at| self.last.get(at..)).unwrap_or_default();
+        let mut known = known.and_then(|at| self.recent.get(at..)).unwrap_or_default();
         let n = known.read(into)?;
         self.at += n as u64;
         Ok(n)

@@ -24,7 +24,7 @@ impl Meter {
     }
 
     /// Wraps a reader so that its bytes are counted.
-    pub(in crate::bundle) fn over<R>(&self, inner: R) -> Metered<R> {
+    pub(in crate::bundle) fn wrap<R>(&self, inner: R) -> Metered<R> {
         Metered { inner, meter: self.clone() }
     }
 }

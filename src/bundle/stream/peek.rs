@@ -3,10 +3,10 @@
 use std::io::{self, Cursor, Read};
 
 /// The number of bytes inspected to detect the file type. A tar header is 512 bytes.
-const PEEK: usize = 1024;
+const PEEK_BYTES: usize = 1024;
 
 /// Minimum number of leading NULs that count as a hole. A bbolt database begins with eight.
-pub(in crate::bundle) const HOLE: usize = 64;
+pub(in crate::bundle) const MIN_HOLE_BYTES: usize = 64;
 
 /// A stream that replays its peeked bytes, followed by any error that occurred while peeking.
 pub(in crate::bundle) type Peeked<R> = io::Chain<Cursor<Vec<u8>>, Interrupted<R>>;
@@ -34,21 +34,21 @@ pub(in crate::bundle) struct Head {
 
 impl Head {
     /// Reads the first bytes. If the stream fails early, the bytes before the error are kept.
-    pub(in crate::bundle) fn of(from: &mut impl Read) -> Self {
-        let mut bytes = Vec::with_capacity(PEEK);
-        let error = from.take(PEEK as u64).read_to_end(&mut bytes).err();
+    pub(in crate::bundle) fn read_from(from: &mut impl Read) -> Self {
+        let mut bytes = Vec::with_capacity(PEEK_BYTES);
+        let error = from.take(PEEK_BYTES as u64).read_to_end(&mut bytes).err();
         Self { bytes, error }
     }
 
     /// Reads the first bytes after a leading hole of NULs, and returns whether there was a hole. logrotate's `copytruncate` leaves one if the writer is not in append mode and continues at its old offset.
-    pub(in crate::bundle) fn behind_hole(from: &mut impl Read) -> (Self, bool) {
+    pub(in crate::bundle) fn read_after_hole(from: &mut impl Read) -> (Self, bool) {
         let hole = |head: &Self| head.bytes.iter().take_while(|byte| **byte == 0).count();
-        let mut head = Self::of(from);
-        if hole(&head) < HOLE {
+        let mut head = Self::read_from(from);
+        if hole(&head) < MIN_HOLE_BYTES {
             return (head, false);
         }
-        while hole(&head) == PEEK && head.error.is_none() {
-            head = Self::of(from);
+        while hole(&head) == PEEK_BYTES && head.error.is_none() {
+            head = Self::read_from(from);
         }
         let length = hole(&head);
         head.bytes.drain(..length);
@@ -57,13 +57,13 @@ impl Head {
     }
 
     /// Reassembles the stream from these bytes and the rest.
-    pub(in crate::bundle) fn before<R: Read>(self, rest: R) -> Peeked<R> {
+    pub(in crate::bundle) fn chain<R: Read>(self, rest: R) -> Peeked<R> {
         Cursor::new(self.bytes).chain(Interrupted { error: self.error, rest })
     }
 }
 
 /// Returns the first bytes, and a stream that still yields them.
 pub(in crate::bundle) fn peek<R: Read>(mut from: R) -> (Vec<u8>, Peeked<R>) {
-    let head = Head::of(&mut from);
-    (head.bytes.clone(), head.before(from))
+    let head = Head::read_from(&mut from);
+    (head.bytes.clone(), head.chain(from))
 }

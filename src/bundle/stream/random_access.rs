@@ -10,14 +10,14 @@ use std::{
 /// A range of bytes in a file or in memory. Clones share the underlying storage.
 #[derive(Clone, Debug)]
 pub(in crate::bundle) struct Bytes {
-    from: From,
+    from: Storage,
     /// The offset of the range in the storage.
     at: u64,
     length: u64,
 }
 
 #[derive(Clone, Debug)]
-enum From {
+enum Storage {
     File(Arc<File>),
     Memory(Arc<Vec<u8>>),
 }
@@ -29,17 +29,17 @@ impl Bytes {
     /// Fails if the file's length cannot be determined.
     pub(in crate::bundle) fn of_file(file: File) -> io::Result<Self> {
         let length = file.metadata()?.len();
-        Ok(Self { from: From::File(Arc::new(file)), at: 0, length })
+        Ok(Self { from: Storage::File(Arc::new(file)), at: 0, length })
     }
 
     /// Covers a memory buffer.
     pub(in crate::bundle) fn of_memory(bytes: Vec<u8>) -> Self {
         let length = bytes.len() as u64;
-        Self { from: From::Memory(Arc::new(bytes)), at: 0, length }
+        Self { from: Storage::Memory(Arc::new(bytes)), at: 0, length }
     }
 
     /// Returns `length` bytes starting at offset `at`, clamped to this range.
-    pub(in crate::bundle) fn stretch(&self, at: u64, length: u64) -> Self {
+    pub(in crate::bundle) fn slice(&self, at: u64, length: u64) -> Self {
         let at = at.min(self.length);
         Self { from: self.from.clone(), at: self.at + at, length: length.min(self.length - at) }
     }
@@ -73,8 +73,8 @@ impl Read for Reader {
         let into = into.get_mut(..most).unwrap_or_default();
         let from = self.bytes.at + self.at.min(self.bytes.length);
         let n = match &self.bytes.from {
-            From::File(file) => file.read_at(into, from)?,
-            From::Memory(bytes) => {
+            Storage::File(file) => file.read_at(into, from)?,
+            Storage::Memory(bytes) => {
                 let from = usize::try_from(from).unwrap_or(usize::MAX);
                 bytes.get(from..).unwrap_or_default().read(into)?
             }
@@ -103,11 +103,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stretch_holds_its_own_bytes_alone_in_a_file_and_in_memory() {
+    fn a_slice_reads_only_its_own_range_in_a_file_and_in_memory() {
         let mut file = tempfile::tempfile().unwrap();
         file.write_all(b"0123456789").unwrap();
         for bytes in [Bytes::of_file(file).unwrap(), Bytes::of_memory(b"0123456789".to_vec())] {
-            let stretch = bytes.stretch(2, 6).stretch(1, 100);
+            let stretch = bytes.slice(2, 6).slice(1, 100);
             assert_eq!(stretch.length(), 5);
             let (mut reader, mut text) = (stretch.reader(), String::new());
             reader.read_to_string(&mut text).unwrap();
@@ -119,7 +119,7 @@ mod tests {
             assert!(reader.seek(SeekFrom::Current(-9)).is_err());
             reader.seek(SeekFrom::Start(77)).unwrap();
             assert_eq!(reader.read(&mut [0; 4]).unwrap(), 0);
-            assert_eq!(bytes.stretch(50, 5).length(), 0);
+            assert_eq!(bytes.slice(50, 5).length(), 0);
         }
     }
 }

@@ -9,63 +9,64 @@ use std::{
 
 /// The buffers that neither thread currently owns.
 #[derive(Debug)]
-struct Between<F, E> {
+struct Queues<F, E> {
     full: VecDeque<F>,
     empty: Vec<E>,
     /// The number of buffers not yet allocated. One is allocated each time the consumer has to wait, because touching new memory costs more than filling it.
-    unmade: usize,
+    unallocated: usize,
     /// Whether the producer or the consumer was dropped.
-    is_over: bool,
+    is_closed: bool,
 }
 
 #[derive(Debug)]
 struct Relay<F, E> {
-    between: Mutex<Between<F, E>>,
+    queues: Mutex<Queues<F, E>>,
     /// Wakes the other thread. Both never sleep at once, because one of them has at least half of the buffers.
-    is_time: Condvar,
+    wakeup: Condvar,
     /// The number of ready buffers at which a sleeping thread is woken.
     half: usize,
 }
 
 impl<F, E> Relay<F, E> {
     fn end(&self) {
-        if let Ok(mut between) = self.between.lock() {
-            between.is_over = true;
+        if let Ok(mut between) = self.queues.lock() {
+            between.is_closed = true;
         }
-        self.is_time.notify_one();
+        self.wakeup.notify_one();
     }
 }
 
 /// The end that fills buffers.
 #[derive(Debug)]
-pub(in crate::bundle) struct Filler<F, E>(Arc<Relay<F, E>>);
+pub(in crate::bundle) struct Producer<F, E>(Arc<Relay<F, E>>);
 
 /// The end that empties buffers.
 #[derive(Debug)]
-pub(in crate::bundle) struct Emptier<F, E>(Arc<Relay<F, E>>);
+pub(in crate::bundle) struct Consumer<F, E>(Arc<Relay<F, E>>);
 
 /// Creates both ends of a relay with up to `capacity` buffers, which must be an even number.
-pub(in crate::bundle) fn relay<F, E: Default>(things: usize) -> (Filler<F, E>, Emptier<F, E>) {
-    let empty = std::iter::repeat_with(E::default).take(things / 2).collect();
-    let between = Mutex::new(Between { full: VecDeque::with_capacity(things), empty, unmade: things / 2, is_over: false });
-    let relay = Arc::new(Relay { between, is_time: Condvar::new(), half: things / 2 });
-    (Filler(Arc::clone(&relay)), Emptier(relay))
+pub(in crate::bundle) fn relay<F, E: Default>(capacity: usize) -> (Producer<F, E>, Consumer<F, E>) {
+    let empty = std::iter::repeat_with(E::default).take(capacity / 2).collect();
+    let between =
+        Mutex::new(Queues { full: VecDeque::with_capacity(capacity), empty, unallocated: capacity / 2, is_closed: false });
+    let relay = Arc::new(Relay { queues: between, wakeup: Condvar::new(), half: capacity / 2 });
+    (Producer(Arc::clone(&relay)), Consumer(relay))
 }
 
-impl<F, E> Filler<F, E> {
+impl<F, E> Producer<F, E> {
     /// Waits for an empty buffer. Returns `None` once the consumer is dropped.
-    pub(in crate::bundle) fn empty(&self) -> Option<E> {
-        let Relay { between, is_time, half } = &*self.0;
+    pub(in crate::bundle) fn take_empty(&self) -> Option<E> {
+        let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
         if between.empty.is_empty() {
-            between = is_time.wait_while(between, |between| !between.is_over && between.empty.len() < *half).ok()?;
+            between = is_time.wait_while(between, |between| !between.is_closed && between.empty.len() < *half).ok()?;
         }
-        if between.is_over { None } else { between.empty.pop() }
+        if between.is_closed { None } else { between.empty.pop() }
     }
 
     /// Sends a full buffer to the consumer.
-    pub(in crate::bundle) fn hand_on(&self, full: F) {
-        let Relay { between, is_time, half } = &*self.0;
+    pub(in crate::bundle) fn send(&self, full: F) {
+        let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let Ok(mut between) = between.lock() else { return };
         between.full.push_back(full);
         if between.full.len() == *half {
@@ -74,25 +75,25 @@ impl<F, E> Filler<F, E> {
     }
 }
 
-impl<F, E: Default> Emptier<F, E> {
+impl<F, E: Default> Consumer<F, E> {
     /// Waits for the next full buffer, in order. Returns `None` once the producer is dropped and none is left.
-    pub(in crate::bundle) fn full(&self) -> Option<F> {
-        let Relay { between, is_time, half } = &*self.0;
+    pub(in crate::bundle) fn receive(&self) -> Option<F> {
+        let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
         if between.full.is_empty() {
-            if between.unmade > 0 {
-                between.unmade -= 1;
+            if between.unallocated > 0 {
+                between.unallocated -= 1;
                 between.empty.push(E::default());
                 is_time.notify_one();
             }
-            between = is_time.wait_while(between, |between| !between.is_over && between.full.len() < *half).ok()?;
+            between = is_time.wait_while(between, |between| !between.is_closed && between.full.len() < *half).ok()?;
         }
         between.full.pop_front()
     }
 
     /// Returns an emptied buffer to the producer.
-    pub(in crate::bundle) fn hand_back(&self, empty: E) {
-        let Relay { between, is_time, half } = &*self.0;
+    pub(in crate::bundle) fn recycle(&self, empty: E) {
+        let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let Ok(mut between) = between.lock() else { return };
         between.empty.push(empty);
         if between.empty.len() == *half {
@@ -101,13 +102,13 @@ impl<F, E: Default> Emptier<F, E> {
     }
 }
 
-impl<F, E> Drop for Filler<F, E> {
+impl<F, E> Drop for Producer<F, E> {
     fn drop(&mut self) {
         self.0.end();
     }
 }
 
-impl<F, E> Drop for Emptier<F, E> {
+impl<F, E> Drop for Consumer<F, E> {
     fn drop(&mut self) {
         self.0.end();
     }
@@ -120,13 +121,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_come_in_their_order_and_then_the_end() {
+    fn all_buffers_arrive_in_order() {
         for things in [2, 8] {
             for count in [0, 1, things, 5000] {
                 let (filler, emptier) = relay::<usize, ()>(things);
                 let filling =
-                    thread::spawn(move || (0..count).all(|number| filler.empty().map(|()| filler.hand_on(number)).is_some()));
-                let seen: Vec<usize> = std::iter::from_fn(|| emptier.full().inspect(|_| emptier.hand_back(()))).collect();
+                    thread::spawn(move || (0..count).all(|number| filler.take_empty().map(|()| filler.send(number)).is_some()));
+                let seen: Vec<usize> = std::iter::from_fn(|| emptier.receive().inspect(|_| emptier.recycle(()))).collect();
                 assert!(filling.join().unwrap());
                 assert_eq!(seen, (0..count).collect::<Vec<_>>());
             }
@@ -134,14 +135,14 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_for_a_side_that_is_gone() {
+    fn dropping_the_consumer_unblocks_the_producer() {
         let (filler, emptier) = relay::<usize, ()>(2);
         let filling = thread::spawn(move || {
-            while filler.empty().is_some() {
-                filler.hand_on(1);
+            while filler.take_empty().is_some() {
+                filler.send(1);
             }
         });
-        assert_eq!(emptier.full(), Some(1));
+        assert_eq!(emptier.receive(), Some(1));
         drop(emptier);
         filling.join().unwrap();
     }

@@ -2,48 +2,48 @@
 
 use super::{
     Fit,
-    beginnings::{KEY, but_for_digits},
+    beginnings::{MAX_KEY_LEN, normalize_digit},
     catalogue::CATALOGUE,
-    find::{MOST_PREFIXES, behind_prefix, word_end},
+    find::{MAX_PREFIXES, after_prefix, word_end},
     template::Template,
 };
 
 /// The number of leading bytes that determine a text's candidate wordings: a prefix, a first word, and the catalog's longest key.
-const ALIKE: usize = 48;
+const PREFIX_LEN: usize = 48;
 
 /// The number of cache slots. Colliding prefixes evict each other.
-const PLACES: usize = 256;
+const CACHE_SLOTS: usize = 256;
 
 /// A cache of candidate wordings, keyed by the first bytes of a text.
 #[derive(Debug, Default)]
-pub struct Alike {
-    places: Vec<Place>,
+pub struct PrefixCache {
+    slots: Vec<Slot>,
 }
 
 /// A cached prefix.
 #[derive(Debug, Default)]
-struct Place {
-    begin: Begin,
+struct Slot {
+    begin: Prefix,
     /// The candidate wordings, each with its byte offset in the text, longest literal text first.
     wordings: Vec<(usize, &'static Template)>,
     /// The hash of the last prefix that missed this slot. It takes the slot on its second miss, so one-off prefixes are not cached.
-    other: u64,
+    last_miss: u64,
 }
 
 /// The first bytes of a text with every digit replaced by `0`, so that trace numbers, revisions and ids compare equal.
 #[derive(Clone, Copy, Debug, Default)]
-struct Begin {
-    words: [u128; ALIKE / 16],
+struct Prefix {
+    words: [u128; PREFIX_LEN / 16],
     /// The number of bytes in use. The rest are zero.
     length: usize,
 }
 
-impl Begin {
-    fn of(text: &[u8]) -> Self {
-        let (mut bytes, length) = match text.first_chunk::<ALIKE>() {
-            Some(bytes) => (*bytes, ALIKE),
+impl Prefix {
+    fn new(text: &[u8]) -> Self {
+        let (mut bytes, length) = match text.first_chunk::<PREFIX_LEN>() {
+            Some(bytes) => (*bytes, PREFIX_LEN),
             None => {
-                let mut bytes = [0; ALIKE];
+                let mut bytes = [0; PREFIX_LEN];
                 for (byte, there) in bytes.iter_mut().zip(text) {
                     *byte = *there;
                 }
@@ -51,9 +51,9 @@ impl Begin {
             }
         };
         for byte in &mut bytes {
-            *byte = but_for_digits(*byte);
+            *byte = normalize_digit(*byte);
         }
-        let mut words = [0; ALIKE / 16];
+        let mut words = [0; PREFIX_LEN / 16];
         for (word, bytes) in words.iter_mut().zip(bytes.as_chunks().0) {
             *word = u128::from_le_bytes(*bytes);
         }
@@ -61,7 +61,7 @@ impl Begin {
     }
 
     /// Whether two prefixes are equal. Written as a loop because the derived comparison calls libc.
-    fn is(&self, other: &Self) -> bool {
+    fn equals(&self, other: &Self) -> bool {
         let differs = self.words.iter().zip(other.words).fold(0, |differs, (word, other)| differs | (word ^ other));
         differs == 0 && self.length == other.length
     }
@@ -76,7 +76,7 @@ impl Begin {
     }
 }
 
-impl Alike {
+impl PrefixCache {
     /// Matches a text using the cache. `None` means that the caller must use [`super::find_fit`]; any other result equals that function's.
     pub fn find<'t>(&mut self, text: &'t str) -> Option<Fit<'t>> {
         let (first, last) = (text.bytes().next()?, text.bytes().next_back()?);
@@ -84,19 +84,20 @@ impl Alike {
         if !first.is_ascii_graphic() || !last.is_ascii_graphic() {
             return None;
         }
-        let begin = Begin::of(text.as_bytes());
+        let begin = Prefix::new(text.as_bytes());
         let hash = begin.hash();
-        if self.places.is_empty() {
-            self.places.resize_with(PLACES, Place::default);
+        if self.slots.is_empty() {
+            self.slots.resize_with(CACHE_SLOTS, Slot::default);
         }
-        let place = self.places.get_mut(usize::try_from(hash >> 32).ok()? % PLACES)?;
-        if !place.begin.is(&begin) {
-            if std::mem::replace(&mut place.other, hash) != hash {
+        let place = self.slots.get_mut(usize::try_from(hash >> 32).ok()? % CACHE_SLOTS)?;
+        if !place.begin.equals(&begin) {
+            if std::mem::replace(&mut place.last_miss, hash) != hash {
                 return None;
             }
             // If the prefix does not determine all candidates, cache an empty list so that the lookup is not repeated.
-            let (wordings, told) = wordings(text);
-            *place = Place { begin, wordings: if is_told(text, told) { wordings } else { Vec::new() }, other: 0 };
+            let (wordings, examined) = wordings(text);
+            *place =
+                Slot { begin, wordings: if is_prefix_decisive(text, examined) { wordings } else { Vec::new() }, last_miss: 0 };
         }
         let fit = place.wordings.iter().find_map(|(from, wording)| Fit::of(wording, text.get(*from..)?))?;
         CATALOGUE.text.is_best(&fit, text).then_some(fit)
@@ -117,28 +118,29 @@ pub enum Scope {
 impl Scope {
     /// Returns the scope of a text, given its match if it has one. Returns `None` if similar texts may match another wording.
     pub fn of(text: &str, fit: Option<&Fit<'_>>) -> Option<Self> {
-        let (wordings, told) = wordings(text);
-        let is_it =
-            |(from, template): &(usize, &Template)| fit.is_some_and(|fit| fit.is_of(template) && fit.begin_in(text) == *from);
-        let place = wordings.iter().position(is_it);
+        let (wordings, examined) = wordings(text);
+        let is_match = |(from, template): &(usize, &Template)| {
+            fit.is_some_and(|fit| fit.has_template(template) && fit.offset_in(text) == *from)
+        };
+        let place = wordings.iter().position(is_match);
         // The wordings that would take precedence but do not match this text.
         let better = wordings.get(..place.or(fit.is_none().then_some(wordings.len()))?)?;
         let lack = |lacks: fn(&Template, &str) -> bool| {
             better.iter().all(|(from, template)| text.get(*from..).is_some_and(|text| lacks(template, text)))
         };
-        if !lack(Template::lacks) || !is_told(text, told) {
-            return lack(Template::lacks_but_for_digits).then_some(Self::Numbers);
+        if !lack(Template::lacks) || !is_prefix_decisive(text, examined) {
+            return lack(Template::lacks_ignoring_digits).then_some(Self::Numbers);
         }
         Some(match fit {
-            Some(fit) if better.is_empty() && CATALOGUE.text.is_beyond_others(fit) => Scope::Texts(told),
-            Some(fit) if CATALOGUE.text.lacks_others(fit, text) => Scope::Words(told),
+            Some(fit) if better.is_empty() && CATALOGUE.text.outweighs_others(fit) => Scope::Texts(examined),
+            Some(fit) if CATALOGUE.text.lacks_others(fit, text) => Scope::Words(examined),
             _ => Scope::Numbers,
         })
     }
 }
 
 /// Matches zap's `msg` against the wordings with placeholders, but only if the result is the same for all digits and all record fields.
-pub fn steady_fit_of_zap(msg: &str) -> Option<Fit<'_>> {
+pub fn stable_zap_fit(msg: &str) -> Option<Fit<'_>> {
     fn words(text: &str) -> impl Iterator<Item = u8> {
         text.bytes().filter(|byte| !byte.is_ascii_digit())
     }
@@ -147,33 +149,33 @@ pub fn steady_fit_of_zap(msg: &str) -> Option<Fit<'_>> {
         return None;
     }
     let fit = CATALOGUE.zap.best_at(msg)?;
-    let likely = CATALOGUE.zap.likely_but_for_digits(msg);
-    let better = likely.get(..likely.iter().position(|template| fit.is_of(template))?)?;
+    let likely = CATALOGUE.zap.likely_ignoring_digits(msg);
+    let better = likely.get(..likely.iter().position(|template| fit.has_template(template))?)?;
     (better.iter().all(|template| template.lacks(msg)) && CATALOGUE.zap.lacks_others(&fit, msg)).then_some(fit)
 }
 
 /// Whether the cached prefix is long enough to determine the candidates, given that `examined` bytes were needed to find them.
-fn is_told(text: &str, told: usize) -> bool {
-    text.len() <= ALIKE || told <= ALIKE
+fn is_prefix_decisive(text: &str, examined: usize) -> bool {
+    text.len() <= PREFIX_LEN || examined <= PREFIX_LEN
 }
 
 /// Returns the candidate wordings for a text with their byte offsets, best first, and the number of leading bytes that determine them.
 fn wordings(text: &str) -> (Vec<(usize, &'static Template)>, usize) {
-    let mut told = 0;
+    let mut examined = 0;
     let mut found = Vec::new();
     let mut rest = Some(text);
-    for _ in 0..=MOST_PREFIXES {
+    for _ in 0..=MAX_PREFIXES {
         let Some(start) = rest else { break };
         let from = text.len() - start.len();
         let blank = memchr::memchr(b' ', start.as_bytes()).unwrap_or(start.len());
         let word = word_end(start).unwrap_or(start.len());
-        told = told.max(from + KEY.max(blank + KEY).max(word + ": ".len()));
-        found.extend(CATALOGUE.text.likely_but_for_digits(start).into_iter().map(|wording| (from, wording)));
-        rest = behind_prefix(start);
+        examined = examined.max(from + MAX_KEY_LEN.max(blank + MAX_KEY_LEN).max(word + ": ".len()));
+        found.extend(CATALOGUE.text.likely_ignoring_digits(start).into_iter().map(|wording| (from, wording)));
+        rest = after_prefix(start);
     }
     // Among wordings of equal weight, the one after fewer prefixes wins, and then the first one.
     found.sort_by_key(|(from, wording)| (std::cmp::Reverse(wording.weight), *from));
-    (found, told)
+    (found, examined)
 }
 
 #[cfg(test)]
@@ -181,15 +183,15 @@ mod tests {
     use std::borrow::Cow;
 
     use super::*;
-    use crate::catalog::messages::{Says, all, find_text};
+    use crate::catalog::messages::{MessageMatch, all, find_text};
 
-    fn all_said(says: &impl Says) -> (&'static str, Vec<(&'static str, String)>) {
+    fn id_and_captures(says: &impl MessageMatch) -> (&'static str, Vec<(&'static str, String)>) {
         (says.message().id.as_str(), says.captures().map(|(name, text)| (name, text.to_owned())).collect())
     }
 
     #[test]
-    fn a_text_that_begins_like_earlier_ones_says_what_it_says_by_itself() {
-        let mut alike = Alike::default();
+    fn a_cached_match_equals_the_uncached_match() {
+        let mut alike = PrefixCache::default();
         let (mut found, mut other) = (0, 0);
         let samples: Vec<&str> = all().flat_map(|message| message.wordings).map(|wording| wording.sample).collect();
         for round in 0..5 {
@@ -208,7 +210,7 @@ mod tests {
                     let _ = alike.find(&text);
                     match alike.find(&text) {
                         Some(fit) => {
-                            assert_eq!(Some(all_said(&fit)), find_text(&text).as_ref().map(all_said), "{text}");
+                            assert_eq!(Some(id_and_captures(&fit)), find_text(&text).as_ref().map(id_and_captures), "{text}");
                             found += 1;
                         }
                         None => other += 1,
@@ -220,20 +222,20 @@ mod tests {
     }
 
     #[test]
-    fn numbers_in_front_count_where_a_wording_has_them_there() {
-        let mut alike = Alike::default();
+    fn leading_digits_matter_if_the_wording_contains_them() {
+        let mut alike = PrefixCache::default();
         let text = |share: u32| format!("{share}% of the file descriptor limit is used [used = 900, limit = 1024]");
         // Cache a prefix that differs from the wording's only in digits.
         for _ in 0..3 {
             assert!(alike.find(&text(70)).is_none());
         }
         let used = text(80);
-        assert_eq!(alike.find(&used).map(|fit| all_said(&fit)), find_text(&used).as_ref().map(all_said));
+        assert_eq!(alike.find(&used).map(|fit| id_and_captures(&fit)), find_text(&used).as_ref().map(id_and_captures));
         assert!(alike.find(&used).is_some());
     }
 
     #[test]
-    fn how_far_others_may_differ_hangs_on_the_wordings_that_they_may_have() {
+    fn the_scope_depends_on_the_competing_wordings() {
         let scope = |text: &str| Scope::of(text, crate::catalog::messages::find_fit(text).as_ref());
         let slow = r#"read-only range request "key:\"/a\"" with result "range_response_count:1 size:9" took too long (152.3ms) to execute"#;
         assert!(matches!(scope(slow), Some(Scope::Texts(told)) if told <= slow.find("key").unwrap()));

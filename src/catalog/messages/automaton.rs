@@ -30,7 +30,7 @@ impl Automaton {
     }
 
     /// Returns every match as the word's index and its range in `text`, ordered by end position, longer match first.
-    pub(crate) fn all<'s>(&'s self, text: &'s str) -> impl Iterator<Item = (usize, Range<usize>)> {
+    pub(crate) fn find_all<'s>(&'s self, text: &'s str) -> impl Iterator<Item = (usize, Range<usize>)> {
         let mut end = 0;
         let ends = text.bytes().enumerate().filter_map(move |(at, byte)| {
             end = end << 8 | u32::from(byte);
@@ -45,8 +45,8 @@ impl Automaton {
     }
 
     /// Whether `text` contains any of the words.
-    pub(crate) fn is_in(&self, text: &str) -> bool {
-        self.all(text).next().is_some()
+    pub(crate) fn is_match(&self, text: &str) -> bool {
+        self.find_all(text).next().is_some()
     }
 }
 
@@ -58,6 +58,6 @@ fn slot_of(end: u32) -> usize {
 #[test]
 fn words_are_found_in_the_order_of_their_ends_and_within_each_other() {
     let words = Automaton::new(["ror", "error", "err", "µs!"]);
-    assert_eq!(words.all("an error, 7µs!").collect::<Vec<_>>(), [(2, 3..6), (1, 3..8), (0, 5..8), (3, 11..15)]);
-    assert!(!words.is_in("er ro") && !words.is_in(""));
+    assert_eq!(words.find_all("an error, 7µs!").collect::<Vec<_>>(), [(2, 3..6), (1, 3..8), (0, 5..8), (3, 11..15)]);
+    assert!(!words.is_match("er ro") && !words.is_match(""));
 }

@@ -6,7 +6,7 @@ pub(super) struct Beginnings {
     /// Wordings that start with literal text, keyed by its first bytes.
     first: Table,
     /// Wordings that start with a one-word placeholder, keyed by the bytes from the first space on.
-    behind_word: Table,
+    after_word: Table,
     /// The wordings of both tables with a digit in their key: the literal text, whether it follows a placeholder, and the index.
     with_digits: Vec<(&'static str, bool, usize)>,
     /// Wordings that have too few literal bytes to be keyed.
@@ -25,7 +25,7 @@ enum Begin {
 
 impl Beginnings {
     /// Adds a wording that starts with `words`.
-    pub(super) fn begins(&mut self, words: &'static str, place: usize) {
+    pub(super) fn add_literal(&mut self, words: &'static str, place: usize) {
         if self.first.push(words, place) {
             self.note_digits(words, false, place);
         } else {
@@ -34,9 +34,9 @@ impl Beginnings {
     }
 
     /// Adds a wording that starts with a one-word placeholder followed by `words`.
-    pub(super) fn begins_with_word(&mut self, words: &'static str, place: usize) {
+    pub(super) fn add_after_word(&mut self, words: &'static str, place: usize) {
         match words.find(' ').and_then(|blank| words.split_at_checked(blank)) {
-            Some((_, rest)) if self.behind_word.push(rest, place) => self.note_digits(rest, true, place),
+            Some((_, rest)) if self.after_word.push(rest, place) => self.note_digits(rest, true, place),
             Some((end, rest)) => self.others.push((Begin::Word(end, rest), place)),
             // Without a space in the literal, the first word may continue past it.
             None => self.others.push((Begin::Any, place)),
@@ -44,32 +44,32 @@ impl Beginnings {
     }
 
     fn note_digits(&mut self, words: &'static str, is_behind_word: bool, place: usize) {
-        if words.bytes().take(KEY).any(|byte| byte.is_ascii_digit()) {
+        if words.bytes().take(MAX_KEY_LEN).any(|byte| byte.is_ascii_digit()) {
             self.with_digits.push((words, is_behind_word, place));
         }
     }
 
     /// Calls `each` for the wordings that the first bytes of `text` could match, treating all digits as equal.
-    pub(super) fn likely_but_for_digits(&self, text: &str, mut each: impl FnMut(usize)) {
+    pub(super) fn likely_ignoring_digits(&self, text: &str, mut each: impl FnMut(usize)) {
         self.likely(text, &mut each);
         for (words, is_behind_word, place) in &self.with_digits {
-            let text = if *is_behind_word { behind_word(text) } else { text };
-            let mut pairs = text.bytes().zip(words.bytes()).take(KEY);
-            if pairs.all(|(there, here)| but_for_digits(there) == but_for_digits(here)) {
+            let text = if *is_behind_word { after_first_word(text) } else { text };
+            let mut pairs = text.bytes().zip(words.bytes()).take(MAX_KEY_LEN);
+            if pairs.all(|(there, here)| normalize_digit(there) == normalize_digit(here)) {
                 each(*place);
             }
         }
     }
 
     /// Adds a wording that can start with anything.
-    pub(super) fn begins_anyhow(&mut self, place: usize) {
+    pub(super) fn add_unkeyed(&mut self, place: usize) {
         self.others.push((Begin::Any, place));
     }
 
     /// Calls `each` for the wordings that the first bytes of `text` could match.
     pub(super) fn likely(&self, text: &str, mut each: impl FnMut(usize)) {
-        self.first.of(text, &mut each);
-        self.behind_word.of(behind_word(text), &mut each);
+        self.first.for_each_match(text, &mut each);
+        self.after_word.for_each_match(after_first_word(text), &mut each);
     }
 
     /// Returns all wordings that are not keyed by their first bytes.
@@ -79,7 +79,7 @@ impl Beginnings {
 
     /// Returns the unkeyed wordings that `text` could match. Together with `likely`, this covers every possible match.
     pub(super) fn others<'s>(&'s self, text: &'s str) -> impl Iterator<Item = usize> + 's {
-        let rest = behind_word(text);
+        let rest = after_first_word(text);
         let word = text.strip_suffix(rest).unwrap_or(text);
         let others = self.others.iter().filter(move |(begin, _)| match begin {
             Begin::Words(words) => text.starts_with(words),
@@ -91,17 +91,17 @@ impl Beginnings {
 }
 
 /// Maps every digit to `0`.
-pub(super) fn but_for_digits(byte: u8) -> u8 {
+pub(super) fn normalize_digit(byte: u8) -> u8 {
     if byte.is_ascii_digit() { b'0' } else { byte }
 }
 
 /// Returns `text` from its first space on, or an empty string if it has none.
-fn behind_word(text: &str) -> &str {
+fn after_first_word(text: &str) -> &str {
     memchr::memchr(b' ', text.as_bytes()).and_then(|blank| text.get(blank..)).unwrap_or_default()
 }
 
 /// The maximum number of leading bytes in a key.
-pub(super) const KEY: usize = 16;
+pub(super) const MAX_KEY_LEN: usize = 16;
 
 /// Wordings in four tiers by key length: 16, 8, 4 or 2 bytes.
 #[derive(Default)]
@@ -138,7 +138,7 @@ impl Table {
         true
     }
 
-    fn of(&self, text: &str, each: &mut impl FnMut(usize)) {
+    fn for_each_match(&self, text: &str, each: &mut impl FnMut(usize)) {
         let Some(pair) = pair_of(text) else { return };
         for (at, tier) in self.0.iter().enumerate() {
             if tier.pairs.get(pair / 64).is_none_or(|bits| bits >> (pair % 64) & 1 == 0) {
@@ -188,15 +188,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_has_the_wordings_that_begin_like_it_and_those_that_may_begin_in_any_way() {
+    fn candidates_are_the_wordings_with_the_same_start_and_those_with_any_start() {
         let mut beginnings = Beginnings::default();
         for (place, words) in ["name = ", "name", "finished scheduled compaction at ", "sd "].into_iter().enumerate() {
-            beginnings.begins(words, place);
+            beginnings.add_literal(words, place);
         }
         for (place, words) in [(10, " is starting a new election"), (11, ": "), (12, " ["), (13, "/mvcc("), (14, "'s hash ")] {
-            beginnings.begins_with_word(words, place);
+            beginnings.add_after_word(words, place);
         }
-        beginnings.begins_anyhow(20);
+        beginnings.add_unkeyed(20);
         for (text, places) in [
             ("name = a", &[0, 1, 13, 20][..]),
             ("names", &[0, 1, 13, 20]),

@@ -12,7 +12,7 @@ use super::{
     beginnings::Beginnings,
     find::starts,
     fit::Fit,
-    template::{Part, SHOWS_CUT, Template},
+    template::{MIN_CUT_BYTES, Part, Template},
 };
 
 /// The wordings of one form, with indexes for finding the candidates for a text.
@@ -28,8 +28,8 @@ pub(super) struct Templates {
 }
 
 impl Templates {
-    fn new(is_one: fn(&Wording) -> bool) -> Self {
-        let own = wordings().filter(|(_, wording)| is_one(wording));
+    fn new(include: fn(&Wording) -> bool) -> Self {
+        let own = wordings().filter(|(_, wording)| include(wording));
         let templates: Vec<_> = own.map(|(message, wording)| Template::new(message, wording)).collect();
         let mut beginnings = Beginnings::default();
         // The heaviest first: if it fits, the others need not be tried.
@@ -37,25 +37,25 @@ impl Templates {
         order.sort_by_key(|(_, template)| std::cmp::Reverse(template.weight));
         for (place, template) in order {
             match template.parts.as_slice() {
-                [Part::Literal(literal), ..] => beginnings.begins(literal.text, place),
-                [Part::Hole(_), Part::Literal(literal), ..] => beginnings.begins_with_word(literal.text, place),
-                _ => beginnings.begins_anyhow(place),
+                [Part::Literal(literal), ..] => beginnings.add_literal(literal.text, place),
+                [Part::Placeholder(_), Part::Literal(literal), ..] => beginnings.add_after_word(literal.text, place),
+                _ => beginnings.add_unkeyed(place),
             }
         }
         let others = || beginnings.all_others().filter_map(|at| templates.get(at));
         let heaviest_other = others().map(|template| template.weight).max().unwrap_or_default();
-        let others = packed::Searcher::new(others().map(Template::telling));
+        let others = packed::Searcher::new(others().map(Template::key_literal));
         Self { templates, beginnings, ends: OnceLock::new(), others, heaviest_other }
     }
 
     /// Returns the match of the whole text with the most literal text.
     pub(super) fn best_at<'t>(&'static self, text: &'t str) -> Option<Fit<'t>> {
         let mut best: Option<(Fit<'t>, usize)> = None;
-        self.beginnings.likely(text, |at| self.better(text, at, &mut best));
+        self.beginnings.likely(text, |at| self.update_best(text, at, &mut best));
         let may_be_other = best.as_ref().is_none_or(|(fit, _)| fit.weight() <= self.heaviest_other);
         if may_be_other && self.others.as_ref().is_none_or(|others| others.find(text).is_some()) {
             for at in self.beginnings.others(text) {
-                self.better(text, at, &mut best);
+                self.update_best(text, at, &mut best);
             }
         }
         best.map(|(fit, _)| fit)
@@ -67,9 +67,9 @@ impl Templates {
     }
 
     /// Returns the wordings that the first bytes of `text` could match if all digits were equal. The heaviest comes first, so the first match is the best.
-    pub(super) fn likely_but_for_digits(&'static self, text: &str) -> Vec<&'static Template> {
+    pub(super) fn likely_ignoring_digits(&'static self, text: &str) -> Vec<&'static Template> {
         let mut places = BTreeSet::new();
-        self.beginnings.likely_but_for_digits(text, |at| {
+        self.beginnings.likely_ignoring_digits(text, |at| {
             places.insert(at);
         });
         let mut likely: Vec<_> = places.into_iter().filter_map(|at| self.templates.get(at)).collect();
@@ -79,7 +79,7 @@ impl Templates {
 
     /// Whether `fit`, the best match among the keyed wordings, is also the best overall.
     pub(super) fn is_best(&self, fit: &Fit<'_>, text: &str) -> bool {
-        self.is_beyond_others(fit) || self.others.as_ref().is_some_and(|others| others.find(text).is_none())
+        self.outweighs_others(fit) || self.others.as_ref().is_some_and(|others| others.find(text).is_none())
     }
 
     /// Whether `text` lacks a word of every unkeyed wording that weighs at least as much as `fit`.
@@ -89,12 +89,12 @@ impl Templates {
     }
 
     /// Whether `fit` has more literal text than every unkeyed wording.
-    pub(super) fn is_beyond_others(&self, fit: &Fit<'_>) -> bool {
+    pub(super) fn outweighs_others(&self, fit: &Fit<'_>) -> bool {
         fit.weight() > self.heaviest_other
     }
 
     /// Replaces `best` with the wording at index `at` if that wording matches and is better.
-    fn better<'t>(&'static self, text: &'t str, at: usize, best: &mut Option<(Fit<'t>, usize)>) {
+    fn update_best<'t>(&'static self, text: &'t str, at: usize, best: &mut Option<(Fit<'t>, usize)>) {
         let Some(template) = self.templates.get(at) else { return };
         // On equal weight, the wording that comes first in the catalog wins.
         let is_less = |(fit, place): &(Fit<'_>, usize)| {
@@ -125,8 +125,8 @@ impl Templates {
         let ends = self.ends.get_or_init(|| {
             let mut ends = Box::new([0_u64; ENDS / 64]);
             for words in self.templates.iter().flat_map(Template::literals) {
-                for end in words.as_bytes().windows(SHOWS_CUT) {
-                    if let Some(place) = end.try_into().ok().map(place_of)
+                for end in words.as_bytes().windows(MIN_CUT_BYTES) {
+                    if let Some(place) = end.try_into().ok().map(hash_end)
                         && let Some(bits) = ends.get_mut(place / 64)
                     {
                         *bits |= 1 << (place % 64);
@@ -135,15 +135,15 @@ impl Templates {
             }
             ends
         });
-        let place = text.as_bytes().last_chunk().map(|end| place_of(*end));
+        let place = text.as_bytes().last_chunk().map(|end| hash_end(*end));
         place.is_some_and(|place| ends.get(place / 64).is_some_and(|bits| bits >> (place % 64) & 1 == 1))
     }
 
     /// Returns the wordings that could match the start of `text` and whose longest literal it contains.
-    pub(super) fn told_in<'s>(&'s self, text: &'s str) -> impl Iterator<Item = &'s Template> {
+    pub(super) fn partial_matches<'s>(&'s self, text: &'s str) -> impl Iterator<Item = &'s Template> {
         let mut places: BTreeSet<usize> = self.beginnings.others(text).collect();
         self.beginnings.likely(text, |at| _ = places.insert(at));
-        places.into_iter().filter_map(|at| self.templates.get(at)).filter(|template| text.contains(template.telling()))
+        places.into_iter().filter_map(|at| self.templates.get(at)).filter(|template| text.contains(template.key_literal()))
     }
 }
 
@@ -151,7 +151,7 @@ impl Templates {
 const ENDS: usize = 1 << 16;
 
 /// Hashes bytes to a number below [`ENDS`]. The high bits of the product depend on all bytes.
-fn place_of(bytes: [u8; SHOWS_CUT]) -> usize {
+fn hash_end(bytes: [u8; MIN_CUT_BYTES]) -> usize {
     usize::try_from(u32::from_le_bytes(bytes).wrapping_mul(0x9e37_79b9) >> 16).unwrap_or_default()
 }
 

@@ -7,7 +7,7 @@ use super::automaton::Automaton;
 /// Whether a line is the heading of a guide or changelog. Errors quoted there do not describe a real incident.
 pub fn is_guide(text: &str) -> bool {
     let is_heading = text.starts_with('#') || text.len() < 60;
-    is_heading && says(text, &GUIDES)
+    is_heading && contains_phrase(text, &GUIDES)
 }
 
 /// Returns the sentence that contains the range `at`, and that range relative to the sentence.
@@ -21,13 +21,13 @@ pub(super) fn sentence(text: &str, at: Range<usize>) -> (&str, Range<usize>) {
 }
 
 /// Whether a sentence is a hypothesis, question, advice or denial.
-pub(super) fn supposes(text: &str) -> bool {
-    says(text, &SUPPOSES) || SUPPOSES_IN_CHINESE.iter().any(|words| text.contains(words))
+pub(super) fn is_hypothetical(text: &str) -> bool {
+    contains_phrase(text, &SUPPOSES) || SUPPOSES_IN_CHINESE.iter().any(|words| text.contains(words))
 }
 
 /// Whether a sentence reports an observation.
 pub(super) fn reports(text: &str) -> bool {
-    says(text, &REPORTS) || REPORTS_IN_CHINESE.iter().any(|words| text.contains(words))
+    contains_phrase(text, &REPORTS) || REPORTS_IN_CHINESE.iter().any(|words| text.contains(words))
 }
 
 /// Chinese for error, alarm, found, shown, received, does not start and crashed. Chinese has no spaces, so these match anywhere.
@@ -81,7 +81,7 @@ const SUPPOSES_IN_CHINESE: &[&str] = &[
 ];
 
 /// Whether `text` contains one of the phrases as whole words, ignoring case and punctuation.
-fn says(text: &str, words: &Automaton) -> bool {
+fn contains_phrase(text: &str, words: &Automaton) -> bool {
     let plain: String =
         text.chars().map(|c| if c.is_alphanumeric() || c == '\'' { c.to_ascii_lowercase() } else { ' ' }).collect();
     let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -89,7 +89,7 @@ fn says(text: &str, words: &Automaton) -> bool {
         plain.get(..from).is_some_and(|before| before.is_empty() || before.ends_with(' '))
             && plain.get(to..).is_some_and(|behind| behind.is_empty() || behind.starts_with(' '))
     };
-    words.all(&plain).any(|(_, found)| is_apart(found.start, found.end))
+    words.find_all(&plain).any(|(_, found)| is_apart(found.start, found.end))
 }
 
 /// Phrases that report an observation, in the first person or in the past tense.

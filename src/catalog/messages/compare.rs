@@ -3,14 +3,14 @@
 /// Whether two texts are the same.
 #[inline]
 pub(crate) fn is_equal(one: &[u8], other: &[u8]) -> bool {
-    one.len() == other.len() && is_alike(one, other)
+    one.len() == other.len() && same_bytes(one, other)
 }
 
 /// Returns the rest of `text` if it starts with `begin`.
 #[inline]
-pub(crate) fn behind<'t>(text: &'t [u8], begin: &[u8]) -> Option<&'t [u8]> {
+pub(crate) fn strip_prefix<'t>(text: &'t [u8], begin: &[u8]) -> Option<&'t [u8]> {
     let (there, rest) = text.split_at_checked(begin.len())?;
-    if is_alike(there, begin) { Some(rest) } else { None }
+    if same_bytes(there, begin) { Some(rest) } else { None }
 }
 
 /// Returns the first position of `words` in `text`. Scans for one of their bytes, which should be rare (see [`rarest_byte`]).
@@ -19,7 +19,7 @@ pub(super) fn find(words: &[u8], (byte, place): (u8, usize), text: &[u8]) -> Opt
     let mut from = 0;
     loop {
         from += find_byte(byte, text.get(from + place..)?)?;
-        if is_alike(text.get(from..from + words.len())?, words) {
+        if same_bytes(text.get(from..from + words.len())?, words) {
             return Some(from);
         }
         from += 1;
@@ -44,7 +44,7 @@ pub(super) fn find_byte(byte: u8, text: &[u8]) -> Option<usize> {
 }
 
 /// Returns the byte of `words` that is rarest in etcd's keys, ids, numbers and addresses, and its index.
-pub(super) fn telling_byte(words: &[u8]) -> (u8, usize) {
+pub(super) fn rarest_byte(words: &[u8]) -> (u8, usize) {
     let commonness = |byte: u8| match byte {
         b'0'..=b'9' | b'a'..=b'z' => 4,
         b'/' | b'-' | b'.' | b':' => 3,
@@ -59,7 +59,7 @@ pub(super) fn telling_byte(words: &[u8]) -> (u8, usize) {
 
 /// Compares two slices of equal length eight bytes at a time. The last chunk may overlap the one before.
 #[inline]
-fn is_alike(one: &[u8], other: &[u8]) -> bool {
+fn same_bytes(one: &[u8], other: &[u8]) -> bool {
     let (ones, others) = (one.as_chunks::<8>().0, other.as_chunks::<8>().0);
     if !ones.iter().zip(others).all(|(one, other)| one == other) {
         return false;
@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_found_where_they_first_stand() {
+    fn the_first_occurrence_is_found() {
         for words in ["\" with result \"", ") to", " ", "aab", "for", "=>"] {
             for text in [
                 "",
@@ -88,24 +88,24 @@ mod tests {
                 "=>",
                 "ffor fo",
             ] {
-                let by = telling_byte(words.as_bytes());
+                let by = rarest_byte(words.as_bytes());
                 assert_eq!(find(words.as_bytes(), by, text.as_bytes()), text.find(words), "{words:?} in {text:?}");
             }
         }
     }
 
     #[test]
-    fn one_other_byte_is_seen_wherever_it_stands() {
+    fn one_differing_byte_is_detected_at_any_position() {
         for length in 0..40 {
             let text: Vec<u8> = (0..length).collect();
             assert!(is_equal(&text, &text.clone()));
             assert!(!is_equal(&text, &[text.as_slice(), b"!"].concat()));
-            assert_eq!(behind(&[text.as_slice(), b"!"].concat(), &text), Some(&b"!"[..]));
-            assert_eq!(behind(&text, &[text.as_slice(), b"!"].concat()), None);
+            assert_eq!(strip_prefix(&[text.as_slice(), b"!"].concat(), &text), Some(&b"!"[..]));
+            assert_eq!(strip_prefix(&text, &[text.as_slice(), b"!"].concat()), None);
             for at in 0..text.len() {
                 let mut other = text.clone();
                 other[at] ^= 1;
-                assert!(!is_equal(&text, &other) && behind(&text, &other).is_none(), "{length} {at}");
+                assert!(!is_equal(&text, &other) && strip_prefix(&text, &other).is_none(), "{length} {at}");
             }
         }
     }

@@ -2,17 +2,17 @@
 
 use std::borrow::Cow;
 
-use super::{Fit, Hit, Message, Says, Wording, catalogue::CATALOGUE, template::Template};
+use super::{Fit, Hit, Message, MessageMatch, Wording, catalogue::CATALOGUE, template::Template};
 
 /// The maximum number of prefixes like `panic: ` or `etcdserver: ` that are skipped to find a message.
-pub(super) const MOST_PREFIXES: usize = 3;
+pub(super) const MAX_PREFIXES: usize = 3;
 
 /// Looks a zap field up by its name.
 pub type Lookup<'f, 'a> = &'f dyn Fn(&str) -> Option<Cow<'a, str>>;
 
 /// Finds the message in a text. It must start the text or follow prefixes like `etcdserver: `; for messages quoted in prose, see `quoted`. Of several matches, the one with the most literal text wins.
 pub fn find_text(text: &str) -> Option<Hit<'_>> {
-    find_fit(text).map(Fit::into_hit).or_else(|| find_unfit(text))
+    find_fit(text).map(Fit::into_hit).or_else(|| find_fallback(text))
 }
 
 /// The first step of [`find_text`]: matches a complete wording. This finds nearly all messages.
@@ -21,7 +21,7 @@ pub fn find_fit(text: &str) -> Option<Fit<'_>> {
 }
 
 /// The fallback of [`find_text`] when [`find_fit`] finds nothing: matches zap messages in a Go panic, and truncated lines.
-pub fn find_unfit(text: &str) -> Option<Hit<'_>> {
+pub fn find_fallback(text: &str) -> Option<Hit<'_>> {
     let text = text.trim();
     // The Go runtime prints the message of a zap panic a second time.
     if let Some(wordings) = text.strip_prefix("panic: ").and_then(|said| CATALOGUE.exact.get(said)) {
@@ -37,21 +37,21 @@ const CUT_MARKS: &[&str] = &["…", "...", ">"];
 /// Finds the message of a line that was cut off at the terminal width. The line must contain the wording's longest literal, show that it is truncated, and match no other message equally well.
 fn find_cut(text: &str) -> Option<Hit<'_>> {
     // gRPC messages end with `>`, which is also a pager's truncation mark. In gRPC messages each `>` has a matching `<`.
-    let (said, is_marked) = match CUT_MARKS.iter().find_map(|mark| text.strip_suffix(mark)) {
+    let (visible, is_marked) = match CUT_MARKS.iter().find_map(|mark| text.strip_suffix(mark)) {
         Some(_) if text.ends_with('>') && count(text, b'<') == count(text, b'>') => (text, false),
         Some(said) => (said, true),
         None => (text, false),
     };
-    let is_open = is_marked || is_left_open(said);
+    let is_open = is_marked || is_left_open(visible);
     // Fast path: most texts are complete and do not look truncated.
-    if !is_open && !CATALOGUE.text.may_end_within(said) {
+    if !is_open && !CATALOGUE.text.may_end_within(visible) {
         return None;
     }
     let mut best: Option<(usize, &Template, &str)> = None;
     let mut is_alone = true;
-    for start in starts(said) {
-        for template in CATALOGUE.text.told_in(start) {
-            let Some(met) = template.met_until_cut(start, is_open, &mut |_, _| {}) else { continue };
+    for start in starts(visible) {
+        for template in CATALOGUE.text.partial_matches(start) {
+            let Some(met) = template.match_truncated(start, is_open, &mut |_, _| {}) else { continue };
             let is_other = |(most, other, _): &(usize, &Template, &str)| *most == met && other.message.id != template.message.id;
             if best.as_ref().is_some_and(is_other) {
                 is_alone = false;
@@ -62,7 +62,7 @@ fn find_cut(text: &str) -> Option<Hit<'_>> {
     }
     let (_, template, start) = best.filter(|_| is_alone)?;
     let mut captures = Vec::new();
-    template.met_until_cut(start, is_open, &mut |name, text| captures.push((name, Cow::Borrowed(text))));
+    template.match_truncated(start, is_open, &mut |name, text| captures.push((name, Cow::Borrowed(text))));
     Some(Hit { message: template.message, wording: template.wording, captures })
 }
 
@@ -81,7 +81,7 @@ pub fn find_zap<'a>(msg: &Cow<'a, str>, field: Lookup<'_, 'a>) -> Option<Hit<'a>
         return exact(wordings, field);
     }
     let owned = |(name, text): (&'static str, Cow<'_, str>)| (name, Cow::Owned(text.into_owned()));
-    let Hit { message, wording, captures: told } = match msg {
+    let Hit { message, wording, captures: from_msg } = match msg {
         Cow::Borrowed(msg) => CATALOGUE.zap.best_at(msg)?.into_hit(),
         Cow::Owned(msg) => {
             let Hit { message, wording, captures } = CATALOGUE.zap.best_at(msg)?.into_hit();
@@ -89,7 +89,7 @@ pub fn find_zap<'a>(msg: &Cow<'a, str>, field: Lookup<'_, 'a>) -> Option<Hit<'a>
         }
     };
     let fields = wording.fields.iter().filter_map(|(capture, name)| Some((*capture, field(name)?)));
-    Some(Hit { message, wording, captures: fields.chain(told).collect() })
+    Some(Hit { message, wording, captures: fields.chain(from_msg).collect() })
 }
 
 /// Among the wordings with the same `msg`, picks the first whose field conditions hold.
@@ -99,7 +99,7 @@ fn exact<'a>(wordings: &[(&'static Message, &'static Wording)], field: Lookup<'_
     let (message, wording) = wordings.iter().find(|(_, wording)| meets(wording))?;
     if wording.needs.is_empty()
         && EXITS.contains(&wording.text)
-        && let Some(hit) = field("error").and_then(|error| last_words(&error))
+        && let Some(hit) = field("error").and_then(|error| find_fatal(&error))
     {
         return Some(hit);
     }
@@ -113,11 +113,11 @@ pub enum Wordings {
     /// Wordings without placeholders. Empty if the `msg` is unknown.
     Exact(&'static [(&'static Message, &'static Wording)]),
     /// A wording with placeholders, and the values captured from this `msg`.
-    Told(&'static Message, &'static Wording, Vec<ToldByMsg>),
+    Captured(&'static Message, &'static Wording, Vec<MsgCapture>),
 }
 
 /// The name of a placeholder and its value in a `msg`.
-pub type ToldByMsg = (&'static str, String);
+pub type MsgCapture = (&'static str, String);
 
 /// Returns the wordings that match a zap `msg`.
 pub fn wordings_of_zap(msg: &str) -> Wordings {
@@ -125,8 +125,8 @@ pub fn wordings_of_zap(msg: &str) -> Wordings {
         return Wordings::Exact(wordings);
     }
     let Some(fit) = CATALOGUE.zap.best_at(msg) else { return Wordings::Exact(&[]) };
-    let told = fit.told().map(|(name, text)| (name, text.to_owned())).collect();
-    Wordings::Told(fit.message(), fit.wording(), told)
+    let captured = fit.named_captures().map(|(name, text)| (name, text.to_owned())).collect();
+    Wordings::Captured(fit.message(), fit.wording(), captured)
 }
 
 impl Wordings {
@@ -145,13 +145,13 @@ impl Wordings {
     }
 
     /// Returns the wording that applies regardless of the fields, if there is one, with the captures from the `msg`.
-    pub fn only(&self) -> Option<(&'static Message, &'static Wording, &[ToldByMsg])> {
+    pub fn only(&self) -> Option<(&'static Message, &'static Wording, &[MsgCapture])> {
         match self {
             Wordings::Exact([(message, wording), ..]) if wording.needs.is_empty() && !EXITS.contains(&wording.text) => {
                 Some((message, wording, &[]))
             }
             Wordings::Exact(_) => None,
-            Wordings::Told(message, wording, captured) => Some((message, wording, captured)),
+            Wordings::Captured(message, wording, captured) => Some((message, wording, captured)),
         }
     }
 
@@ -159,7 +159,7 @@ impl Wordings {
     pub fn hit<'a>(&self, field: Lookup<'_, 'a>) -> Option<Hit<'a>> {
         match self {
             Wordings::Exact(wordings) => exact(wordings, field),
-            Wordings::Told(message, wording, captured) => {
+            Wordings::Captured(message, wording, captured) => {
                 let fields = wording.fields.iter().filter_map(|(capture, name)| Some((*capture, field(name)?)));
                 let captured = captured.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
                 Some(Hit { message, wording, captures: fields.chain(captured).collect() })
@@ -172,7 +172,7 @@ impl Wordings {
 const EXITS: &[&str] = &["discovery failed", "bootstrap failed", "failed to start etcd"];
 
 /// Matches the error of a failed start against the fatal messages.
-fn last_words<'a>(error: &str) -> Option<Hit<'a>> {
+fn find_fatal<'a>(error: &str) -> Option<Hit<'a>> {
     let hit = find_text(error).filter(|hit| hit.message.fatal)?;
     let mut captures: Vec<(&'static str, Cow<'a, str>)> =
         hit.captures.into_iter().map(|(name, text)| (name, Cow::Owned(text.into_owned()))).collect();
@@ -190,7 +190,7 @@ pub fn find_exit(error: &str) -> Option<Hit<'_>> {
 
 /// Returns the text, and then the text after each prefix like `etcdserver: `.
 pub(super) fn starts(text: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(text), |text| behind_prefix(text)).take(1 + MOST_PREFIXES)
+    std::iter::successors(Some(text), |text| after_prefix(text)).take(1 + MAX_PREFIXES)
 }
 
 /// Splits `etcdserver: text` into the word that may name a package and the text after the colon.
@@ -219,7 +219,7 @@ static WORD: [bool; 256] = {
     word
 };
 
-pub(super) fn behind_prefix(text: &str) -> Option<&str> {
+pub(super) fn after_prefix(text: &str) -> Option<&str> {
     let (prefix, rest) = word_before_colon(text)?;
     let is_prefix = prefix == "Error" || prefix.starts_with(|c: char| c.is_ascii_lowercase());
     is_prefix.then_some(rest)

@@ -2,22 +2,22 @@
 
 use std::borrow::Cow;
 
-use super::{Hit, Measures, Message, Role, Says, Wording, template::Template};
+use super::{Hit, Measures, Message, MessageMatch, Role, Wording, template::Template};
 
 /// The maximum number of named placeholders in a wording.
-const MOST_HOLES: usize = 8;
+const MAX_PLACEHOLDERS: usize = 8;
 
 /// A wording that a text matches, and the positions of its named placeholders. It does not allocate, because most texts are first tried against a wording or two that fail.
 #[derive(Clone, Copy, Debug)]
 pub struct Fit<'t> {
     template: &'static Template,
     text: &'t str,
-    holes: [(u32, u32); MOST_HOLES],
+    placeholders: [(u32, u32); MAX_PLACEHOLDERS],
 }
 
 /// The part of a text that a placeholder matched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct InHole {
+pub struct PlaceholderSpan {
     /// The name of the placeholder, if it has one.
     pub name: Option<&'static str>,
     /// The start offset in the matched text.
@@ -25,7 +25,7 @@ pub struct InHole {
     /// The end offset in the matched text.
     pub to: usize,
     /// The length in bytes of the literal text between this placeholder and the next.
-    pub behind: usize,
+    pub next_literal_len: usize,
 }
 
 /// A handle to a wording, for matching other texts that are known to have the same wording.
@@ -52,12 +52,12 @@ impl<'t> Fit<'t> {
 
     /// Applies this match to a text that differs only in digits.
     pub fn in_text<'o>(&self, text: &'o str) -> Fit<'o> {
-        Fit { template: self.template, text, holes: self.holes }
+        Fit { template: self.template, text, placeholders: self.placeholders }
     }
 
     pub(super) fn of(template: &'static Template, text: &'t str) -> Option<Self> {
-        let mut holes = [(0, 0); MOST_HOLES];
-        template.fits(text.as_bytes(), &mut holes).then_some(Fit { template, text, holes })
+        let mut holes = [(0, 0); MAX_PLACEHOLDERS];
+        template.fits(text.as_bytes(), &mut holes).then_some(Fit { template, text, placeholders: holes })
     }
 
     /// Returns the length of the wording's literal text.
@@ -70,13 +70,20 @@ impl<'t> Fit<'t> {
     }
 
     /// Returns the spans of all placeholders, named or not.
-    pub fn holes(&self) -> Vec<InHole> {
+    pub fn placeholder_spans(&self) -> Vec<PlaceholderSpan> {
         let mut holes = Vec::new();
         let mut keep = |name: &'static str, from, to| holes.push((name, from, to));
         self.template.fits_with(self.text.as_bytes(), &mut keep);
-        let words = self.template.words_behind_holes();
+        let words = self.template.next_literal_lens();
         let holes = holes.into_iter().zip(words);
-        holes.map(|((name, from, to), behind)| InHole { name: (!name.is_empty()).then_some(name), from, to, behind }).collect()
+        holes
+            .map(|((name, from, to), behind)| PlaceholderSpan {
+                name: (!name.is_empty()).then_some(name),
+                from,
+                to,
+                next_literal_len: behind,
+            })
+            .collect()
     }
 
     /// Returns the role of the named placeholder at index `place`.
@@ -84,52 +91,52 @@ impl<'t> Fit<'t> {
         self.template.measured.role(place)
     }
 
-    pub(super) fn is_of(&self, template: &Template) -> bool {
+    pub(super) fn has_template(&self, template: &Template) -> bool {
         std::ptr::eq(self.template, template)
     }
 
     /// Returns the offset of the matched text, which is a suffix of `around`.
-    pub fn begin_in(&self, around: &str) -> usize {
+    pub fn offset_in(&self, around: &str) -> usize {
         around.len() - self.text.len()
     }
 
     /// Returns the names and values of the named placeholders.
-    pub(super) fn told(&self) -> impl Iterator<Item = (&'static str, &'t str)> {
-        self.template.names.iter().zip(self.holes).filter_map(|(name, hole)| Some((*name, self.in_hole(hole)?)))
+    pub(super) fn named_captures(&self) -> impl Iterator<Item = (&'static str, &'t str)> {
+        self.template.names.iter().zip(self.placeholders).filter_map(|(name, hole)| Some((*name, self.slice(hole)?)))
     }
 
-    fn in_hole(&self, (from, to): (u32, u32)) -> Option<&'t str> {
+    fn slice(&self, (from, to): (u32, u32)) -> Option<&'t str> {
         self.text.get(usize::try_from(from).ok()?..usize::try_from(to).ok()?)
     }
 
     /// Converts the match to a `Hit`, which stores the captures by name.
     pub fn into_hit(self) -> Hit<'t> {
         let mut captures = Vec::with_capacity(self.template.names.len());
-        captures.extend(self.told().map(|(name, text)| (name, Cow::Borrowed(text))));
-        Hit::of(self.template.message, self.template.wording, captures)
+        captures.extend(self.named_captures().map(|(name, text)| (name, Cow::Borrowed(text))));
+        Hit::new(self.template.message, self.template.wording, captures)
     }
 }
 
-impl Says for Fit<'_> {
+impl MessageMatch for Fit<'_> {
     fn message(&self) -> &'static Message {
         self.template.message
     }
 
     fn captures(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        self.told()
+        self.named_captures()
     }
 
     #[inline]
     fn capture(&self, name: &str) -> Option<&str> {
-        self.in_hole(*self.holes.get(self.template.names.iter().position(|known| *known == name)?)?)
+        self.slice(*self.placeholders.get(self.template.names.iter().position(|known| *known == name)?)?)
     }
 
     fn measures(&self) -> Measures<'_> {
-        self.template.measured.of(|name| self.in_hole(*self.holes.get(name)?))
+        self.template.measured.extract(|name| self.slice(*self.placeholders.get(name)?))
     }
 
     fn peer(&self) -> Option<&str> {
-        self.in_hole(*self.holes.get(self.template.peer?)?)
+        self.slice(*self.placeholders.get(self.template.peer?)?)
     }
 
     fn hit(&self) -> Cow<'_, Hit<'_>> {
@@ -143,9 +150,9 @@ mod tests {
     use crate::catalog::messages::catalogue::CATALOGUE;
 
     #[test]
-    fn there_is_room_for_the_holes_of_every_wording() {
+    fn no_wording_exceeds_the_placeholder_limit() {
         for template in CATALOGUE.text.all().chain(CATALOGUE.zap.all()) {
-            assert!(template.names.len() <= MOST_HOLES, "{}", template.wording.text);
+            assert!(template.names.len() <= MAX_PLACEHOLDERS, "{}", template.wording.text);
         }
     }
 }

@@ -5,7 +5,7 @@ use aho_corasick::AhoCorasick;
 use super::{Class, all, template::longest_literal};
 
 /// Landmark texts that are not in the catalog: fatal log levels, Go panics, and systemd's messages about a unit.
-const BESIDE: &[&str] = &[
+const EXTRA_WORDS: &[&str] = &[
     "\"level\":\"fatal\"",
     "\"level\":\"panic\"",
     " C | ",
@@ -22,7 +22,7 @@ const BESIDE: &[&str] = &[
 ];
 
 /// Minimum literal length in bytes. Shorter literals would match ordinary lines too.
-const LEAST: usize = 8;
+const MIN_LITERAL_LEN: usize = 8;
 
 /// Finds landmarks.
 #[derive(Debug)]
@@ -46,14 +46,15 @@ impl Landmarks {
         let of_units = all().flat_map(|message| message.wordings).filter(|wording| wording.since == "systemd");
         let wordings = of_life.flat_map(|message| message.wordings).chain(of_units);
         let literals = wordings.map(|wording| longest_literal(wording.text).trim());
-        let mut words: Vec<&str> = literals.filter(|words| words.len() >= LEAST).chain(BESIDE.iter().copied()).collect();
+        let mut words: Vec<&str> =
+            literals.filter(|words| words.len() >= MIN_LITERAL_LEN).chain(EXTRA_WORDS.iter().copied()).collect();
         words.sort_unstable();
         words.dedup();
         words
     }
 
     /// Whether a line may be a landmark. Some ordinary lines match too, but no landmark is missed.
-    pub fn may_be(&self, line: &[u8]) -> bool {
+    pub fn may_be_landmark(&self, line: &[u8]) -> bool {
         self.words.is_match(line)
     }
 }
@@ -73,14 +74,14 @@ mod tests {
             "2026-11-22T15:46:32+0000 a systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL",
             "2026-11-22T15:46:32+0000 a etcd[9]: received terminated signal, shutting down...",
         ] {
-            assert!(landmarks.may_be(line.as_bytes()), "{line}");
+            assert!(landmarks.may_be_landmark(line.as_bytes()), "{line}");
         }
         for line in [
             "Nov 22 15:46:32 db03 etcd[6302]: store.index: compact 12345",
             "a etcd[9]: {\"level\":\"warn\",\"msg\":\"apply request took too long\",\"took\":\"152.3ms\"}",
             "Nov 22 15:46:32 db03 etcd[6302]: 8e9e05c52164694d became follower at term 3",
         ] {
-            assert!(!landmarks.may_be(line.as_bytes()), "{line}");
+            assert!(!landmarks.may_be_landmark(line.as_bytes()), "{line}");
         }
     }
 
@@ -91,7 +92,7 @@ mod tests {
         let mut seen = 0;
         for message in all().filter(|message| message.fatal || is_one(message.class)) {
             for wording in message.wordings.iter().filter(|wording| !wording.sample.is_empty()) {
-                assert!(landmarks.may_be(wording.sample.as_bytes()), "{}: {}", message.id, wording.sample);
+                assert!(landmarks.may_be_landmark(wording.sample.as_bytes()), "{}: {}", message.id, wording.sample);
                 seen += 1;
             }
         }

@@ -20,17 +20,17 @@ mod tests;
 
 use super::MessageId;
 
-pub use alike::{Alike, Scope, steady_fit_of_zap};
+pub use alike::{PrefixCache, Scope, stable_zap_fit};
 pub(crate) use automaton::Automaton;
 pub use claim::is_guide;
 pub use find::{
-    Lookup, ToldByMsg, Wordings, find_exit, find_fit, find_text, find_unfit, find_zap, word_before_colon, wordings_of_zap,
+    Lookup, MsgCapture, Wordings, find_exit, find_fallback, find_fit, find_text, find_zap, word_before_colon, wordings_of_zap,
 };
-pub use fit::{Fit, InHole, SameWording};
+pub use fit::{Fit, PlaceholderSpan, SameWording};
 pub use landmark::Landmarks;
 pub use quoted::{find_embedded, find_quoted, may_quote};
 pub use reason::{Reason, reason_of};
-pub use said::{Hit, Measured, Measures, NAMING, Role, Says, peer_among};
+pub use said::{Hit, MeasureIndexes, Measures, MessageMatch, NAMING, Role, peer_among};
 
 /// The general meaning of a message, independent of any rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -8,7 +8,7 @@ use super::{
     Hit,
     automaton::Automaton,
     by_id,
-    claim::{reports, sentence, supposes},
+    claim::{is_hypothetical, reports, sentence},
 };
 use crate::catalog::{MessageId, msg};
 
@@ -16,21 +16,21 @@ use crate::catalog::{MessageId, msg};
 struct Phrase {
     text: &'static str,
     /// For a generic phrase such as a kernel error, the line must also contain one of these words.
-    beside: &'static [&'static str],
+    context_words: &'static [&'static str],
     /// The id of the message.
     id: MessageId,
 }
 
 const fn phrase(text: &'static str, id: MessageId) -> Phrase {
-    Phrase { text, beside: &[], id }
+    Phrase { text, context_words: &[], id }
 }
 
 const fn errno(text: &'static str, id: MessageId) -> Phrase {
-    Phrase { text, beside: OF_ETCD, id }
+    Phrase { text, context_words: ETCD_CONTEXT, id }
 }
 
 /// Words that tie a system error to etcd.
-const OF_ETCD: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
+const ETCD_CONTEXT: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
 
 const PHRASES: &[Phrase] = &[
     phrase("database space exceeded", msg::QUOTA_SPACE_EXCEEDED),
@@ -113,12 +113,14 @@ fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     // Skip matches that overlap an earlier one.
     let mut end = 0;
     WORDS
-        .all(text)
+        .find_all(text)
         .filter_map(|(at, found)| {
             end = Some(found.end).filter(|_| found.start >= end)?;
             Some((PHRASES.get(at)?, found))
         })
-        .find(|(phrase, _)| phrase.beside.is_empty() || phrase.beside.iter().any(|word| text.to_ascii_lowercase().contains(word)))
+        .find(|(phrase, _)| {
+            phrase.context_words.is_empty() || phrase.context_words.iter().any(|word| text.to_ascii_lowercase().contains(word))
+        })
         .or_else(|| alarm(text))
         .or_else(|| panic(text))
 }
@@ -144,17 +146,17 @@ fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
 }
 
 /// The maximum number of characters kept of an error: the phrase and the details after it, such as a certificate's dates.
-const MOST_WORDS: usize = 200;
+const MAX_ERROR_CHARS: usize = 200;
 
 fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'static>> {
     let message = by_id(phrase.id)?;
-    let error: String = text.get(at.start..)?.chars().take(MOST_WORDS).collect();
-    Some(Hit::of(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
+    let error: String = text.get(at.start..)?.chars().take(MAX_ERROR_CHARS).collect();
+    Some(Hit::new(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
 }
 
 /// Whether `text` contains any phrase. Context words are not checked, because they can be numbers that differ between similar texts.
 pub fn may_quote(text: &str) -> bool {
-    text.contains(PANIC.text) || text.contains(ALARM.text) || WORDS.is_in(text)
+    text.contains(PANIC.text) || text.contains(ALARM.text) || WORDS.is_match(text)
 }
 
 /// Finds an etcd error at the end of another program's error, as in `Failed to update status for pod "a": etcdserver: …`. Use it for lines with a log header, and [`find_quoted`] for other lines.
@@ -171,7 +173,9 @@ pub fn find_quoted(text: &str, before: &str) -> Option<Hit<'static>> {
     let bare = sentence.trim_start_matches(MARKS);
     let is_report = is_bare(bare) && is_error(bare, &shifted(&at, sentence)) || reports(&around);
     let is_asked = sentence.trim_end().ends_with(['?', '？']);
-    (is_report && !is_asked && !supposes(&around) && !supposes(before)).then(|| hit(phrase, sentence, &at)).flatten()
+    (is_report && !is_asked && !is_hypothetical(&around) && !is_hypothetical(before))
+        .then(|| hit(phrase, sentence, &at))
+        .flatten()
 }
 
 /// Texts that occur only in source code and alerting rules.
@@ -267,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn every_phrase_tells_a_message_of_the_catalogue() {
+    fn every_phrase_refers_to_a_catalog_message() {
         for phrase in PHRASES {
             assert!(by_id(phrase.id).is_some(), "{}: {}", phrase.text, phrase.id);
             assert!(phrase.text.len() >= 12, "{} says too little", phrase.text);
@@ -305,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn guides_questions_and_code_are_none() {
+    fn guides_questions_and_code_are_not_sightings() {
         for text in [
             "If you see `etcdserver: mvcc: database space exceeded`, compact and defragment.",
             "What does `wal: file not found` mean?",

@@ -77,7 +77,7 @@ const PROXIED: &[&str] = &[
 ];
 
 /// HTTP status texts with which proxies, including squid, reject a connection. Go's `net/http` reports only these: `Get "https://…": Forbidden`.
-const TURNED_DOWN: &[&str] =
+const PROXY_REJECTIONS: &[&str] =
     &["Forbidden", "Proxy Authentication Required", "Bad Gateway", "Service Unavailable", "Gateway Timeout", "Gateway Time-out"];
 
 /// All phrases that [`reason_of`] tests, apart from [`ALTERED`] and [`PROXIED`]. Most errors contain only one or two, so one pass searches for all.
@@ -154,12 +154,12 @@ fn phrases() -> impl Iterator<Item = &'static str> {
 }
 
 /// Searches for all phrases at once.
-static TOLD: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(phrases()));
+static PHRASE_MATCHER: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(phrases()));
 
 /// Whether a proxy rejected the connection: the error is its status text, alone or after the failed request.
-fn is_turned_down(error: &str) -> bool {
+fn is_proxy_rejection(error: &str) -> bool {
     let error = error.trim_end_matches([')', '"', '\\']);
-    let Some(asked) = TURNED_DOWN.iter().find_map(|status| error.strip_suffix(status)) else { return false };
+    let Some(asked) = PROXY_REJECTIONS.iter().find_map(|status| error.strip_suffix(status)) else { return false };
     // squid uses its own title for this error.
     if asked.is_empty() || asked == "Tunnel or SSL " {
         return true;
@@ -169,7 +169,7 @@ fn is_turned_down(error: &str) -> bool {
 }
 
 /// Returns the text after `x509: ` if it could be a truncated form of the certificate validity error.
-fn cut_words(error: &str) -> Option<&str> {
+fn truncated_validity_error(error: &str) -> Option<&str> {
     const TIME: &str = "certificate has expired or is not yet valid";
     let (_, rest) = error.rsplit_once("x509: ")?;
     let rest = rest.trim_end_matches(['…', '.', '"', '\\', '>', ')', '}']);
@@ -177,7 +177,7 @@ fn cut_words(error: &str) -> Option<&str> {
 }
 
 /// Whether the name that was looked up belongs to a StatefulSet pod: `db-etcd-1.db-etcd-headless`, optionally followed by `.NAMESPACE.svc.cluster.local`. A service name has one label fewer before `svc`.
-fn is_of_pod(error: &str) -> bool {
+fn is_pod_lookup(error: &str) -> bool {
     let Some((_, name)) = error.split_once("lookup ") else { return false };
     let labels: Vec<&str> = name.split([' ', ':']).next().unwrap_or_default().split('.').collect();
     let has_number =
@@ -187,7 +187,7 @@ fn is_of_pod(error: &str) -> bool {
 }
 
 /// Whether a client library mistook a socket path such as `unix://etcd.socket` for a host name and looked it up.
-fn is_of_socket(error: &str) -> bool {
+fn is_socket_lookup(error: &str) -> bool {
     let name = error.split_once("lookup ").and_then(|(_, rest)| rest.split([' ', ':']).next()).unwrap_or_default();
     name.ends_with(".sock") || name.ends_with(".socket")
 }
@@ -196,102 +196,101 @@ fn is_of_socket(error: &str) -> bool {
 ///
 /// `remote error: tls: …` only relays the other side's rejection, without the cause, and `EOF` has no information. The equivalent errors of curl and OpenSSL are recognized too, because operators paste them.
 pub fn reason_of(error: &str) -> Option<Reason> {
-    let told: Vec<&str> = TOLD.all(error).filter_map(|(at, _)| phrases().nth(at)).collect();
-    let says = |text: &str| {
+    let matched: Vec<&str> = PHRASE_MATCHER.find_all(error).filter_map(|(at, _)| phrases().nth(at)).collect();
+    let has = |text: &str| {
         debug_assert!(phrases().any(|known| known == text), "{text} is not looked for");
-        told.contains(&text)
+        matched.contains(&text)
     };
-    let found = if is_turned_down(error) {
+    let found = if is_proxy_rejection(error) {
         Reason::Proxied
-    } else if told.is_empty() || says("too many open files") {
+    } else if matched.is_empty() || has("too many open files") {
         return None;
-    } else if PROXIED.iter().any(|words| says(words)) {
+    } else if PROXIED.iter().any(|words| has(words)) {
         Reason::Proxied
-    } else if says("client offered only unsupported versions")
+    } else if has("client offered only unsupported versions")
         // Go 1.11 and older.
-        || says("client offered an unsupported, maximum protocol version")
-        || says("server selected unsupported protocol version")
+        || has("client offered an unsupported, maximum protocol version")
+        || has("server selected unsupported protocol version")
         // The alert that the other side receives, as Go and OpenSSL print it.
-        || says("protocol version not supported")
-        || says("alert protocol version")
+        || has("protocol version not supported")
+        || has("alert protocol version")
     {
         Reason::TlsVersions
-    } else if says("remote error:") {
+    } else if has("remote error:") {
         // `bad certi`: a terminal cut the line.
-        let is_about_certificate = says("certificate") || says("unknown authority") || says("tls: bad cert");
-        let echo = if says("expired certificate") { Reason::CertEchoOutsideTime } else { Reason::CertEcho };
+        let is_about_certificate = has("certificate") || has("unknown authority") || has("tls: bad cert");
+        let echo = if has("expired certificate") { Reason::CertEchoOutsideTime } else { Reason::CertEcho };
         return is_about_certificate.then_some(echo);
-    } else if says("alert certificate expired") {
+    } else if has("alert certificate expired") {
         Reason::CertEchoOutsideTime
-    } else if says("alert bad certificate") || says("alert unknown ca") || says("alert certificate ") {
+    } else if has("alert bad certificate") || has("alert unknown ca") || has("alert certificate ") {
         // OpenSSL's form of the remote rejection.
         Reason::CertEcho
-    } else if says("certificate has expired or is not yet valid") {
-        if says(" is after ") {
+    } else if has("certificate has expired or is not yet valid") {
+        if has(" is after ") {
             Reason::CertExpired
-        } else if says(" is before ") {
+        } else if has(" is before ") {
             Reason::CertNotYetValid
         } else {
             Reason::CertOutsideTime
         }
-    } else if says("certificate has expired") {
+    } else if has("certificate has expired") {
         Reason::CertExpired
-    } else if says("certificate is not yet valid") || says("certificate is not valid yet") {
+    } else if has("certificate is not yet valid") || has("certificate is not valid yet") {
         Reason::CertNotYetValid
-    } else if says("does not match any of DNSNames") {
+    } else if has("does not match any of DNSNames") {
         // A failed reverse lookup is not a certificate problem: etcd resolves the peer's name only to compare it.
-        let is_reverse = says(".arpa") && (says("server misbehaving") || says("i/o timeout"));
+        let is_reverse = has(".arpa") && (has("server misbehaving") || has("i/o timeout"));
         if is_reverse { Reason::NameUnresolved } else { Reason::CertRefused }
-    } else if says("certificate signed by unknown")
-        || says("unable to get local issuer certificate")
-        || says("self signed certificate")
-        || says("self-signed certificate")
+    } else if has("certificate signed by unknown")
+        || has("unable to get local issuer certificate")
+        || has("self signed certificate")
+        || has("self-signed certificate")
     {
         Reason::CertAuthority
-    } else if says("private key does not match public key") || says("client certificate authentication failed") {
+    } else if has("private key does not match public key") || has("client certificate authentication failed") {
         // Go reloads the key pair for each connection (`X509KeyPair`), and etcd checks the allowed names (`transport/listener.go`, 3.4 to 3.7).
         Reason::CertUnfit
-    } else if let Some(words) = cut_words(error) {
+    } else if let Some(words) = truncated_validity_error(error) {
         // `x509: certi` could be the start of any certificate error.
         return (words.len() > "certificate ".len()).then_some(Reason::CertOutsideTime);
-    } else if says("x509: ") || says("provide a certificate") || says("no alternative certificate subject name") {
+    } else if has("x509: ") || has("provide a certificate") || has("no alternative certificate subject name") {
         Reason::CertRefused
-    } else if says("does not look like a TLS handshake")
-        || says("server gave HTTP response to HTTPS client")
-        || says("malformed HTTP response \"\\x15")
-        || says("malformed HTTP response \\\"\\x15")
-        || says("record received with length 20527")
+    } else if has("does not look like a TLS handshake")
+        || has("server gave HTTP response to HTTPS client")
+        || has("malformed HTTP response \"\\x15")
+        || has("malformed HTTP response \\\"\\x15")
+        || has("record received with length 20527")
         // A TLS hello where plain text was expected.
-        || says("\\x16\\x03")
-        || says("HTTP request to an HTTPS server")
-        || says("SSL routines") && says("wrong version number")
+        || has("\\x16\\x03")
+        || has("HTTP request to an HTTPS server")
+        || has("SSL routines") && has("wrong version number")
     {
         Reason::Plaintext
-    } else if ALTERED.iter().any(|words| says(words)) {
+    } else if ALTERED.iter().any(|words| has(words)) {
         Reason::Altered
-    } else if says("lookup ") && is_of_socket(error) {
+    } else if has("lookup ") && is_socket_lookup(error) {
         return None;
-    } else if says("lookup ") && says("no such host") && is_of_pod(error) {
+    } else if has("lookup ") && has("no such host") && is_pod_lookup(error) {
         Reason::PodAbsent
-    } else if says("lookup ") && (says("no such host") || says("server misbehaving") || says("Temporary failure") || says(":53"))
-        || says("could not be resolved")
+    } else if has("lookup ") && (has("no such host") || has("server misbehaving") || has("Temporary failure") || has(":53"))
+        || has("could not be resolved")
     {
         Reason::NameUnresolved
-    } else if says("no route to host") || says("network is unreachable") || says("host is down") {
+    } else if has("no route to host") || has("network is unreachable") || has("host is down") {
         Reason::NoRoute
-    } else if says("i/o timeout") || says("connection timed out") {
-        if says("dial tcp") { Reason::DialTimeout } else { Reason::SilentTimeout }
-    } else if says("connection ref") || says("Connection refused") {
+    } else if has("i/o timeout") || has("connection timed out") {
+        if has("dial tcp") { Reason::DialTimeout } else { Reason::SilentTimeout }
+    } else if has("connection ref") || has("Connection refused") {
         Reason::Refused
-    } else if says("message larger than max (") {
+    } else if has("message larger than max (") {
         // The limit identifies the direction: etcd's send limit is `math.MaxInt32`, and a client's default receive limit is 4 MiB.
-        if says(" vs. 2147483647)") || says(" vs. 4194304)") { Reason::AnswerTooLarge } else { Reason::RequestTooLarge }
-    } else if says("request is too large") || says("too many operations in txn request") {
+        if has(" vs. 2147483647)") || has(" vs. 4194304)") { Reason::AnswerTooLarge } else { Reason::RequestTooLarge }
+    } else if has("request is too large") || has("too many operations in txn request") {
         Reason::RequestTooLarge
-    } else if says("required revision has been compacted") {
+    } else if has("required revision has been compacted") {
         Reason::Compacted
-    } else if says("auth: ") || says("invalid auth token") || says("etcdserver: permission denied") || says("user name is empty")
-    {
+    } else if has("auth: ") || has("invalid auth token") || has("etcdserver: permission denied") || has("user name is empty") {
         Reason::AuthRefused
     } else {
         return None;
@@ -304,7 +303,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_reason_is_told_and_the_echo_is_none() {
+    fn errors_are_classified_by_reason() {
         for (error, reason) in [
             ("remote error: tls: bad certificate", Some(Reason::CertEcho)),
             ("remote error: tls: internal error", None),

@@ -16,7 +16,7 @@ pub struct Hit<'a> {
 
 impl<'a> Hit<'a> {
     /// Creates a hit from captures, which use the catalog's names.
-    pub fn of(message: &'static Message, wording: &'static Wording, captures: Vec<(&'static str, Cow<'a, str>)>) -> Self {
+    pub fn new(message: &'static Message, wording: &'static Wording, captures: Vec<(&'static str, Cow<'a, str>)>) -> Self {
         Hit { message, wording, captures }
     }
 
@@ -60,7 +60,7 @@ pub const NAMING: &[&str] = &["want", "got", "tocommit", "last", "type", "remote
 
 /// The indexes of a wording's measure captures, computed once to avoid lookups by name for each line.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Measured {
+pub struct MeasureIndexes {
     took: Option<usize>,
     term: Option<usize>,
     result: Option<usize>,
@@ -69,9 +69,9 @@ pub struct Measured {
     has_names: bool,
 }
 
-impl Measured {
+impl MeasureIndexes {
     /// Finds the measures among a wording's capture names. Of several durations, the first in `DURATIONS` is used.
-    pub fn among(names: &[&str]) -> Self {
+    pub fn from_names(names: &[&str]) -> Self {
         let place = |wanted: &str| names.iter().position(|name| *name == wanted);
         Self {
             took: DURATIONS.into_iter().find_map(place),
@@ -85,7 +85,7 @@ impl Measured {
 
     /// Collects the measures, using `in_place` to get the capture at an index.
     #[inline]
-    pub fn of<'a>(&self, in_place: impl Fn(usize) -> Option<&'a str>) -> Measures<'a> {
+    pub fn extract<'a>(&self, in_place: impl Fn(usize) -> Option<&'a str>) -> Measures<'a> {
         Measures {
             took: self.took.and_then(&in_place),
             term: self.term.and_then(&in_place),
@@ -114,7 +114,7 @@ pub enum Role {
     Name,
 }
 
-impl Measured {
+impl MeasureIndexes {
     /// Returns the role of the capture at index `place`.
     pub fn role(&self, place: usize) -> Role {
         let roles = [
@@ -129,7 +129,7 @@ impl Measured {
 }
 
 /// A line that matched a message, with access to its captures.
-pub trait Says {
+pub trait MessageMatch {
     /// The message.
     fn message(&self) -> &'static Message;
 
@@ -152,7 +152,7 @@ pub trait Says {
     fn hit(&self) -> Cow<'_, Hit<'_>>;
 }
 
-impl Says for Hit<'_> {
+impl MessageMatch for Hit<'_> {
     fn message(&self) -> &'static Message {
         self.message
     }

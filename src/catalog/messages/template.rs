@@ -1,19 +1,19 @@
 //! Splits a wording into literals and placeholders, and matches texts against it.
 
 use super::{
-    Measured, Message, Wording,
-    compare::{behind, find, find_byte, is_equal, telling_byte},
+    MeasureIndexes, Message, Wording,
+    compare::{find, find_byte, is_equal, rarest_byte, strip_prefix},
     peer_among,
 };
 
 /// The minimum number of bytes of a wording's next literal that must end a line to show that the line is truncated.
-pub(super) const SHOWS_CUT: usize = 4;
+pub(super) const MIN_CUT_BYTES: usize = 4;
 
 /// Literal text, or a placeholder with its name.
 #[derive(Debug)]
 pub(super) enum Part {
     Literal(Literal),
-    Hole(&'static str),
+    Placeholder(&'static str),
 }
 
 /// A piece of literal text in a wording.
@@ -21,18 +21,18 @@ pub(super) enum Part {
 pub(super) struct Literal {
     pub text: &'static str,
     /// The byte to search for, and its index in `text`.
-    telling: (u8, usize),
+    rarest_byte: (u8, usize),
 }
 
 impl Literal {
     fn new(text: &'static str) -> Self {
-        Self { text, telling: telling_byte(text.as_bytes()) }
+        Self { text, rarest_byte: rarest_byte(text.as_bytes()) }
     }
 
     /// Returns the first position of the literal in `text`.
     #[inline]
     fn find(&self, text: &[u8]) -> Option<usize> {
-        find(self.text.as_bytes(), self.telling, text)
+        find(self.text.as_bytes(), self.rarest_byte, text)
     }
 
     /// Returns the text before and after the first occurrence of the literal.
@@ -53,7 +53,7 @@ pub(super) struct Template {
     /// The index in `names` of the capture that identifies a peer.
     pub peer: Option<usize>,
     /// The indexes in `names` of the measures.
-    pub measured: Measured,
+    pub measured: MeasureIndexes,
     /// The total length of the literals in bytes.
     pub weight: usize,
 }
@@ -63,11 +63,11 @@ impl Template {
         let parts = parts(wording.text);
         let weight = parts.iter().filter_map(Part::literal).map(str::len).sum();
         let named = |part: &Part| match part {
-            Part::Hole(name) if !name.is_empty() => Some(*name),
+            Part::Placeholder(name) if !name.is_empty() => Some(*name),
             _ => None,
         };
         let names: Vec<_> = parts.iter().filter_map(named).collect();
-        let (peer, measured) = (peer_among(&names), Measured::among(&names));
+        let (peer, measured) = (peer_among(&names), MeasureIndexes::from_names(&names));
         Self { message, wording, parts, names, peer, measured, weight }
     }
 
@@ -77,9 +77,9 @@ impl Template {
     }
 
     /// Returns the length of the literal after each placeholder.
-    pub(super) fn words_behind_holes(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn next_literal_lens(&self) -> impl Iterator<Item = usize> {
         let nexts = self.parts.iter().skip(1).map(Some).chain([None]);
-        let holes = self.parts.iter().zip(nexts).filter(|(part, _)| matches!(part, Part::Hole(_)));
+        let holes = self.parts.iter().zip(nexts).filter(|(part, _)| matches!(part, Part::Placeholder(_)));
         holes.map(|(_, next)| next.and_then(Part::literal).map_or(0, str::len))
     }
 
@@ -95,18 +95,18 @@ impl Template {
     }
 
     /// Whether `text` lacks a digit-free literal of the wording. Changing digits cannot then make it match.
-    pub(super) fn lacks_but_for_digits(&self, text: &str) -> bool {
+    pub(super) fn lacks_ignoring_digits(&self, text: &str) -> bool {
         self.literals().any(|words| words.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(words))
     }
 
     /// Returns the longest literal, which is the most distinctive.
-    pub(super) fn telling(&self) -> &'static str {
+    pub(super) fn key_literal(&self) -> &'static str {
         self.parts.iter().filter_map(Part::literal).max_by_key(|literal| literal.len()).unwrap_or_default()
     }
 
     /// Whether the whole text matches. If so, `spans` receives the ranges of the named placeholders.
-    pub(super) fn fits(&self, text: &[u8], holes: &mut [(u32, u32)]) -> bool {
-        let mut holes = holes.iter_mut();
+    pub(super) fn fits(&self, text: &[u8], spans: &mut [(u32, u32)]) -> bool {
+        let mut holes = spans.iter_mut();
         self.fits_with(text, |name, from, to| {
             if !name.is_empty()
                 && let (Some(hole), Ok(from), Ok(to)) = (holes.next(), from.try_into(), to.try_into())
@@ -121,7 +121,7 @@ impl Template {
         let (mut at, mut hole) = (0, None);
         for (place, part) in self.parts.iter().enumerate() {
             let literal = match part {
-                Part::Hole(name) => {
+                Part::Placeholder(name) => {
                     hole = Some(*name);
                     continue;
                 }
@@ -129,7 +129,7 @@ impl Template {
             };
             let (rest, words) = (text.get(at..).unwrap_or_default(), literal.text.as_bytes());
             let Some(name) = hole.take() else {
-                if behind(rest, words).is_none() {
+                if strip_prefix(rest, words).is_none() {
                     return false;
                 }
                 at += words.len();
@@ -161,7 +161,7 @@ impl Template {
 
 impl Template {
     /// Matches a text that ends before the wording does, and returns the number of literal bytes matched. Returns `None` for other texts.
-    pub(super) fn met_until_cut<'a>(
+    pub(super) fn match_truncated<'a>(
         &self,
         text: &'a str,
         is_open: bool,
@@ -171,7 +171,7 @@ impl Template {
         let mut hole: Option<&'static str> = None;
         for part in &self.parts {
             let literal = match part {
-                Part::Hole(name) => {
+                Part::Placeholder(name) => {
                     hole = Some(name);
                     continue;
                 }
@@ -192,9 +192,9 @@ impl Template {
                 (rest, met) = (after, met + literal.text.len());
                 continue;
             }
-            let begun = begun(rest, literal.text);
-            let is_cut = is_open || begun >= SHOWS_CUT;
-            if met < self.telling().len() || !is_cut || hole.is_none() && begun < rest.len() {
+            let begun = overlap_len(rest, literal.text);
+            let is_cut = is_open || begun >= MIN_CUT_BYTES;
+            if met < self.key_literal().len() || !is_cut || hole.is_none() && begun < rest.len() {
                 return None;
             }
             if let Some(name) = hole.filter(|name| !name.is_empty()) {
@@ -212,7 +212,7 @@ impl Template {
 }
 
 /// Returns the length of the longest suffix of `text` that is a proper prefix of `literal`.
-fn begun(text: &str, literal: &str) -> usize {
+fn overlap_len(text: &str, literal: &str) -> usize {
     let ends = literal.char_indices().map(|(at, _)| at).rev();
     ends.into_iter().find(|end| literal.get(..*end).is_some_and(|begin| text.ends_with(begin))).unwrap_or(0)
 }
@@ -226,7 +226,7 @@ impl Part {
     fn literal(&self) -> Option<&'static str> {
         match self {
             Part::Literal(literal) => Some(literal.text),
-            Part::Hole(_) => None,
+            Part::Placeholder(_) => None,
         }
     }
 }
@@ -238,7 +238,7 @@ fn parts(mut text: &'static str) -> Vec<Part> {
         if !before.is_empty() {
             parts.push(Part::Literal(Literal::new(before)));
         }
-        parts.push(Part::Hole(name));
+        parts.push(Part::Placeholder(name));
         text = after;
     }
     if !text.is_empty() {

@@ -11,7 +11,7 @@ mod rows;
 const WITHOUT_SAMPLE: usize = 670;
 
 #[test]
-fn a_line_that_a_terminal_cut_says_what_it_says_so_far() {
+fn a_truncated_line_matches_with_the_captures_so_far() {
     let found = |text: &'static str| find_text(text).map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)));
     let whole = r#"rejected connection from "10.0.0.9:5" (error "remote error: tls: bad certificate", ServerName "")"#;
     let id = found(whole).unwrap().0;
@@ -44,7 +44,7 @@ fn a_line_that_a_terminal_cut_says_what_it_says_so_far() {
 }
 
 #[test]
-fn a_wording_is_found_whatever_stands_in_its_holes() {
+fn a_wording_matches_any_placeholder_values() {
     for (message, wording) in all().flat_map(|message| message.wordings.iter().map(move |wording| (message, wording))) {
         if wording.form == Form::Zap {
             continue;
@@ -62,7 +62,7 @@ fn a_wording_is_found_whatever_stands_in_its_holes() {
 }
 
 /// Returns the errors that the build reports for catalog files with these texts.
-fn mistakes(texts: &[&str]) -> Vec<String> {
+fn build_errors(texts: &[&str]) -> Vec<String> {
     let files: Vec<_> = texts.iter().enumerate().map(|(place, text)| (format!("{place}.txt"), (*text).to_owned())).collect();
     rows::constants(&files).1
 }
@@ -119,7 +119,7 @@ text  2.0      disk trouble
 }
 
 #[test]
-fn a_wrong_row_is_told_with_its_line() {
+fn an_invalid_row_is_reported_with_its_line_number() {
     const HEAD: &str = "[disk-gone] fault\nThe disk is gone.\n";
     for (text, told) in [
         ("text 3.4+ the disk is gone", "0.txt:1: a message begins with"),
@@ -128,7 +128,7 @@ fn a_wrong_row_is_told_with_its_line() {
         ("[disk] fault\ntext 3.4+ the disk is gone", "0.txt:1: the line below `[disk]` says what it means"),
         (HEAD, "0.txt:1: `disk-gone` has no wording"),
     ] {
-        let said = mistakes(&[text]);
+        let said = build_errors(&[text]);
         assert!(said.len() == 1 && said.iter().all(|said| said.starts_with(told)), "{text}: {said:?}");
     }
     for (row, told) in [
@@ -151,16 +151,16 @@ fn a_wrong_row_is_told_with_its_line() {
         ("text 3.4+ the disk is gone\ntext 2.1 the disk is gone", "0.txt:3 has the same words"),
     ] {
         let line = 2 + row.lines().count();
-        let said = mistakes(&[&format!("{HEAD}{row}")]);
+        let said = build_errors(&[&format!("{HEAD}{row}")]);
         let told = format!("0.txt:{line}: {told}");
         assert!(said.len() == 1 && said.iter().all(|said| said.starts_with(&told)), "{row}: {said:?}");
     }
-    let twice = mistakes(&[&format!("{HEAD}text 3.4+ the disk is gone"), &format!("\n{HEAD}text 3.4+ no disk is there")]);
+    let twice = build_errors(&[&format!("{HEAD}text 3.4+ the disk is gone"), &format!("\n{HEAD}text 3.4+ no disk is there")]);
     assert_eq!(twice, ["1.txt:2: `disk-gone` is the name of 0.txt:1 too"]);
 }
 
 #[test]
-fn peers_are_named_where_the_class_says_so() {
+fn peer_up_and_peer_down_messages_capture_the_peer() {
     for message in all().filter(|message| matches!(message.class, Class::PeerUp | Class::PeerDown)) {
         for wording in message.wordings {
             let named = wording.text.contains("{peer}") || wording.fields.iter().any(|(capture, _)| *capture == "peer");

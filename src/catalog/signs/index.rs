@@ -5,22 +5,22 @@ use std::sync::OnceLock;
 use super::pattern::Text;
 
 /// The index of a text in the table.
-pub type TextAt = u16;
+pub type TextId = u16;
 
 /// Marks the end of a slot's chain.
-const END: TextAt = TextAt::MAX;
+const END: TextId = TextId::MAX;
 const SLOTS: usize = 1 << 14;
 /// A text cut off by the end of the evidence is recognized only if more than this many bytes remain.
-const BEGINNING: usize = 12;
+const MIN_PREFIX_LEN: usize = 12;
 /// Minimum size in bytes of a text that can be recognized from a part of it.
-pub(crate) const TELLING: usize = 20;
+pub(crate) const MIN_DISTINCTIVE_LEN: usize = 20;
 
 /// All texts: the built-in ones, followed by those read at run time.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Texts<'t>(pub(crate) &'t [Text], pub(crate) &'t [Text]);
 
 impl<'t> Texts<'t> {
-    pub(crate) fn get(self, at: TextAt) -> Option<&'t Text> {
+    pub(crate) fn get(self, at: TextId) -> Option<&'t Text> {
         self.0.get(usize::from(at)).or_else(|| self.1.get(usize::from(at) - self.0.len()))
     }
 
@@ -33,20 +33,20 @@ impl<'t> Texts<'t> {
 #[derive(Clone, Debug)]
 pub(crate) struct Index {
     /// The first text of each slot.
-    slots: Vec<TextAt>,
+    slots: Vec<TextId>,
     /// For each text, the link to the next text in its slot.
     links: Vec<Link>,
     /// The ASCII texts that have no key word.
-    ascii: Vec<TextAt>,
-    wide: Vec<TextAt>,
+    ascii: Vec<TextId>,
+    wide: Vec<TextId>,
     /// The texts sorted by their longest piece. Built when a truncated line first needs it.
-    beginnings: OnceLock<Vec<TextAt>>,
+    beginnings: OnceLock<Vec<TextId>>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Link {
     /// The next text of the same slot.
-    next: TextAt,
+    next: TextId,
     /// The offset of the key word in the longest piece, if it is in that piece.
     within: Option<u16>,
 }
@@ -88,7 +88,7 @@ pub(crate) fn choose_words(texts: &mut [Text]) {
 }
 
 impl Index {
-    pub(crate) fn of(texts: Texts<'_>) -> Self {
+    pub(crate) fn new(texts: Texts<'_>) -> Self {
         let link = Link { next: END, within: None };
         let (slots, links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
         let mut index = Self { slots, links, ascii: Vec::new(), wide: Vec::new(), beginnings: OnceLock::new() };
@@ -110,7 +110,7 @@ impl Index {
     }
 
     /// Calls `each` at least once for every text that may occur in a normalized line.
-    pub(crate) fn near(&self, line: &str, mut each: impl FnMut(TextAt, Near)) {
+    pub(crate) fn for_each_candidate(&self, line: &str, mut each: impl FnMut(TextId, Near)) {
         for word in words(line) {
             let mut at = self.slots.get(word.slot).copied().unwrap_or(END);
             while let Some(link) = self.links.get(usize::from(at)) {
@@ -129,11 +129,11 @@ impl Index {
     }
 
     /// Returns the texts whose longest piece starts with the end of a truncated line.
-    pub(crate) fn broken_off<'t>(&self, line: &str, texts: Texts<'t>) -> Vec<(TextAt, &'t Text)> {
-        const LONGEST: usize = 100;
-        let text = |at: TextAt| texts.get(at);
-        let from = line.len().saturating_sub(LONGEST);
-        let ends = (from..line.len().saturating_sub(BEGINNING)).filter_map(|at| line.get(at..));
+    pub(crate) fn truncated_matches<'t>(&self, line: &str, texts: Texts<'t>) -> Vec<(TextId, &'t Text)> {
+        const MAX_SUFFIX_LEN: usize = 100;
+        let text = |at: TextId| texts.get(at);
+        let from = line.len().saturating_sub(MAX_SUFFIX_LEN);
+        let ends = (from..line.len().saturating_sub(MIN_PREFIX_LEN)).filter_map(|at| line.get(at..));
         let beginnings = self.beginnings.get_or_init(|| beginnings(texts));
         for end in ends {
             let first = beginnings.partition_point(|at| text(*at).is_some_and(|text| text.key() < end));
@@ -148,10 +148,10 @@ impl Index {
 }
 
 /// Returns the texts that can be recognized from a prefix, sorted by their longest piece.
-fn beginnings(texts: Texts<'_>) -> Vec<TextAt> {
-    let is_telling = |text: &Text| text.size >= TELLING && text.key().len() > BEGINNING && !text.has_limit();
-    let mut all: Vec<(&str, TextAt)> =
-        texts.iter().zip(0..).filter(|(text, _)| is_telling(text)).map(|(text, at)| (text.key(), at)).collect();
+fn beginnings(texts: Texts<'_>) -> Vec<TextId> {
+    let is_distinctive = |text: &Text| text.size >= MIN_DISTINCTIVE_LEN && text.key().len() > MIN_PREFIX_LEN && !text.has_limit();
+    let mut all: Vec<(&str, TextId)> =
+        texts.iter().zip(0..).filter(|(text, _)| is_distinctive(text)).map(|(text, at)| (text.key(), at)).collect();
     all.sort();
     all.into_iter().map(|(_, at)| at).collect()
 }

@@ -6,4 +6,4 @@ pub(crate) mod normalize;
 pub(crate) mod pattern;
 
 /// The index of a sign in the table of signs.
-pub type SignAt = u16;
+pub type SignId = u16;

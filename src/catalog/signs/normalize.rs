@@ -1,12 +1,12 @@
 //! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors, full-width punctuation and case.
 
 /// Returns the line in lower case, without escapes and colors, and with single spaces.
-pub fn plain(line: &str) -> String {
+pub fn normalize_line(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let bytes = line.as_bytes();
     let mut at = 0;
     while let Some(&byte) = bytes.get(at) {
-        let words = bytes.get(at..).map_or(0, ordinary);
+        let words = bytes.get(at..).map_or(0, unchanged_len);
         if words > 0 {
             out.push_str(line.get(at..at + words).unwrap_or_default());
             at += words;
@@ -29,7 +29,7 @@ pub fn plain(line: &str) -> String {
 }
 
 /// Returns the number of leading bytes that need no change except for case. This covers most of a typical line.
-fn ordinary(text: &[u8]) -> usize {
+fn unchanged_len(text: &[u8]) -> usize {
     let is_ordinary = |byte: &u8| matches!(byte, b'!'..=b'~') && !matches!(byte, b'\\' | b'&');
     let mut end = 0;
     loop {
@@ -116,15 +116,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_spelt_alike_in_all_wrappings() {
+    fn all_encodings_of_a_text_normalize_to_the_same_string() {
         for line in [
             "wal: \"File  not\tfound\"",
             r#"WAL: \\\"file not\nfound\""#,
             "\u{1b}[31;1mwal\u{1b}[0m: &quot;file not found&quot; ",
             "wal： “file not　found”",
         ] {
-            assert_eq!(plain(line), "wal: \"file not found\"", "{line}");
+            assert_eq!(normalize_line(line), "wal: \"file not found\"", "{line}");
         }
-        assert_eq!(plain("C:\\dir & more \\"), "c:\\dir & more \\");
+        assert_eq!(normalize_line("C:\\dir & more \\"), "c:\\dir & more \\");
     }
 }

@@ -4,32 +4,32 @@ use std::{borrow::Cow, collections::BTreeMap};
 
 use super::{
     index::{FoundBy, Near, choose_words},
-    normalize::plain,
+    normalize::normalize_line,
 };
 use crate::catalog::{
-    SignAt,
-    table::{self, Mistake, Place},
+    SignId,
+    table::{self, Place, TableError},
 };
 
 /// How strongly a text on its own indicates its sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Degree {
+pub enum Strength {
     /// The text proves the sign.
     Proves,
     /// The text fits the sign, but has other causes too.
     Suggests,
     /// The text is a symptom that accompanies almost any problem.
-    Points,
+    Weak,
     /// The text can be ignored.
     Harmless,
 }
 
-impl Degree {
-    pub(crate) fn read(word: &str, place: Place<'_>) -> Result<Self, Mistake> {
+impl Strength {
+    pub(crate) fn read(word: &str, place: Place<'_>) -> Result<Self, TableError> {
         Ok(match word {
             "proves" => Self::Proves,
             "suggests" => Self::Suggests,
-            "points" => Self::Points,
+            "points" => Self::Weak,
             "harmless" => Self::Harmless,
             _ => return Err(place.mistake(format!("the degree is `{word}`, not proves, suggests, points or harmless"))),
         })
@@ -53,9 +53,9 @@ pub(crate) struct Piece {
 #[derive(Clone, Debug)]
 pub struct Text {
     /// The sign that the text indicates.
-    pub sign: SignAt,
+    pub sign: SignId,
     /// How strongly the text indicates the sign.
-    pub degree: Degree,
+    pub degree: Strength,
     pub(crate) pieces: Cow<'static, [Piece]>,
     /// The index of the longest piece.
     pub(crate) longest: usize,
@@ -69,13 +69,13 @@ pub struct Text {
 }
 
 /// A longest piece of this many bytes can match without the others, because lines get split.
-const ENOUGH: usize = 24;
+const MIN_STANDALONE_PIECE_LEN: usize = 24;
 
 /// Minimum length in bytes of an ASCII text.
-const SHORTEST: usize = 5;
+const MIN_TEXT_LEN: usize = 5;
 
 /// Reads a table of texts.
-pub(crate) fn read(file: &str, table: &str, signs: &BTreeMap<&str, SignAt>) -> Result<Vec<Text>, Mistake> {
+pub(crate) fn read(file: &str, table: &str, signs: &BTreeMap<&str, SignId>) -> Result<Vec<Text>, TableError> {
     let columns = table::columns(table);
     let mut texts = Vec::new();
     for row in table::rows(file, table, &columns) {
@@ -91,16 +91,16 @@ pub(crate) fn read_row(
     sign: &str,
     degree: &str,
     text: &str,
-    signs: &BTreeMap<&str, SignAt>,
+    signs: &BTreeMap<&str, SignId>,
     place: Place<'_>,
-) -> Result<Text, Mistake> {
+) -> Result<Text, TableError> {
     let sign = *signs.get(sign).ok_or_else(|| place.mistake(format!("no sign is called `{sign}`")))?;
-    Text::read(sign, Degree::read(degree, place)?, text, place)
+    Text::read(sign, Strength::read(degree, place)?, text, place)
 }
 
 impl Text {
     /// Parses a pattern. Its key word is chosen later.
-    pub(crate) fn read(sign: SignAt, degree: Degree, template: &str, place: Place<'_>) -> Result<Self, Mistake> {
+    pub(crate) fn read(sign: SignId, degree: Strength, template: &str, place: Place<'_>) -> Result<Self, TableError> {
         let mut pieces = Vec::new();
         let mut rest = template;
         while let Some((fixed, gap, behind)) = gap(rest) {
@@ -108,22 +108,22 @@ impl Text {
                 None => None,
                 Some(sign) => {
                     let words = gap.get(1..).unwrap_or_default();
-                    let bound = if words.is_empty() { Some(-1.0) } else { figure(words) };
+                    let bound = if words.is_empty() { Some(-1.0) } else { leading_number(words) };
                     let bound = bound.ok_or_else(|| place.mistake(format!("`{{{gap}}}` has no figure that can be read")))?;
                     Some(Limit { is_above: *sign == b'>', bound })
                 }
             };
-            pieces.push(Piece { text: plain(fixed).into(), limit });
+            pieces.push(Piece { text: normalize_line(fixed).into(), limit });
             rest = behind;
         }
-        pieces.push(Piece { text: plain(rest).into(), limit: None });
+        pieces.push(Piece { text: normalize_line(rest).into(), limit: None });
         let longest = (0..pieces.len()).max_by_key(|at| (pieces.get(*at).map(|piece| piece.text.len()), usize::MAX - at));
         let size = pieces.iter().map(|piece| piece.text.len()).sum();
         let has_limit = pieces.iter().any(|piece| piece.limit.is_some());
-        let is_fixed = !has_limit && !pieces.iter().any(|piece| has_figure(&piece.text));
+        let is_fixed = !has_limit && !pieces.iter().any(|piece| has_number(&piece.text));
         let (pieces, longest) = (pieces.into(), longest.unwrap_or(0));
         let text = Self { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by: None };
-        if size < SHORTEST && text.key().is_ascii() {
+        if size < MIN_TEXT_LEN && text.key().is_ascii() {
             return Err(place.mistake("the text is too short to show anything"));
         }
         Ok(text)
@@ -145,7 +145,7 @@ impl Text {
     }
 
     /// Whether the pattern matches a normalized line, with its longest piece at `near`.
-    pub(crate) fn is_in(&self, line: &str, near: Near) -> bool {
+    pub(crate) fn is_match(&self, line: &str, near: Near) -> bool {
         let key = self.key();
         let has_key = match near {
             Near::At(begin) => line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes())),
@@ -154,15 +154,15 @@ impl Text {
         if !has_key {
             return false;
         }
-        if !self.has_limit && key.len() >= ENOUGH.max(self.size * 7 / 10) {
+        if !self.has_limit && key.len() >= MIN_STANDALONE_PIECE_LEN.max(self.size * 7 / 10) {
             return true;
         }
         let mut rest = line;
         self.pieces.iter().all(|piece| {
-            let Some(behind) = behind(rest, &piece.text) else { return false };
+            let Some(behind) = after_piece(rest, &piece.text) else { return false };
             rest = behind;
             let holds = |limit: Limit| {
-                figure(rest.trim_start())
+                leading_number(rest.trim_start())
                     .is_some_and(|value| if limit.is_above { value > limit.bound } else { value < limit.bound })
             };
             piece.limit.is_none_or(holds)
@@ -170,7 +170,7 @@ impl Text {
     }
 
     /// Whether the pattern could match a line that differs from `line` only in digits.
-    pub(crate) fn could_be_in(&self, line: &str) -> bool {
+    pub(crate) fn could_match(&self, line: &str) -> bool {
         self.key().split(|c: char| c.is_ascii_digit()).all(|part| line.contains(part))
     }
 }
@@ -189,12 +189,12 @@ fn gap(template: &str) -> Option<(&str, &str, &str)> {
 }
 
 /// Returns the rest of `line` after `piece`. Numbers must match whole: `404` does not match in the port 34042.
-fn behind<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
+fn after_piece<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
     /// Fewer trailing digits may be the start of a year.
-    const WHOLE: usize = 3;
+    const MIN_WHOLE_NUMBER_DIGITS: usize = 3;
     let is_digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
     let begins = is_digit(piece.as_bytes().first());
-    let ends = piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= WHOLE;
+    let ends = piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= MIN_WHOLE_NUMBER_DIGITS;
     let is_whole = |(at, _): &(usize, &str)| {
         let before = at.checked_sub(1).and_then(|at| line.as_bytes().get(at));
         !(begins && is_digit(before) || ends && is_digit(line.as_bytes().get(at + piece.len())))
@@ -203,7 +203,7 @@ fn behind<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
 }
 
 /// Whether a piece contains a number that is not part of a name like `v3`.
-fn has_figure(piece: &str) -> bool {
+fn has_number(piece: &str) -> bool {
     let bytes = piece.as_bytes();
     (0..bytes.len()).any(|at| {
         let is_digit = bytes.get(at).is_some_and(u8::is_ascii_digit);
@@ -212,7 +212,7 @@ fn has_figure(piece: &str) -> bool {
 }
 
 /// Parses the number or duration at the start of `text`. A duration is returned in seconds.
-pub(crate) fn figure(text: &str) -> Option<f64> {
+pub(crate) fn leading_number(text: &str) -> Option<f64> {
     const UNITS: [(&str, f64); 8] =
         [("ns", 1e-9), ("µs", 1e-6), ("μs", 1e-6), ("us", 1e-6), ("ms", 1e-3), ("s", 1.0), ("m", 60.0), ("h", 3600.0)];
     let mut total = None;
@@ -243,43 +243,46 @@ mod tests {
     use super::*;
 
     fn text(template: &str) -> Text {
-        Text::read(0, Degree::Proves, template, Place { file: "texts", line: 2 }).unwrap()
+        Text::read(0, Strength::Proves, template, Place { file: "texts", line: 2 }).unwrap()
     }
 
     #[test]
-    fn a_number_is_a_whole_one() {
+    fn a_number_does_not_match_inside_a_longer_number() {
         let refused = text("404{}/v3/");
-        assert!(refused.is_in("404 not found: /v3/kv/range", Near::Anywhere));
+        assert!(refused.is_match("404 not found: /v3/kv/range", Near::Anywhere));
         for port in ["accept tcp 127.0.0.1:34042: server/v3/embed", "accept tcp 127.0.0.1:40412: server/v3/embed"] {
-            assert!(!refused.is_in(port, Near::Anywhere), "{port}");
+            assert!(!refused.is_match(port, Near::Anywhere), "{port}");
         }
-        assert!(text("certificate is after 20").is_in("certificate is after 2026-11-22", Near::Anywhere));
+        assert!(text("certificate is after 20").is_match("certificate is after 2026-11-22", Near::Anywhere));
     }
 
     #[test]
-    fn pieces_stand_in_their_order_and_figures_within_their_limits() {
+    fn pieces_must_be_in_order_and_numbers_within_their_limits() {
         let slow = text("took too long ({>1s}) to execute");
         assert!(
-            slow.is_in("request took too long (1.5s) to execute", Near::Anywhere)
-                && slow.is_in("took too long (1m3s) to execute", Near::Anywhere)
+            slow.is_match("request took too long (1.5s) to execute", Near::Anywhere)
+                && slow.is_match("took too long (1m3s) to execute", Near::Anywhere)
         );
         assert!(
-            !slow.is_in("took too long (150ms) to execute", Near::Anywhere)
-                && !slow.is_in("to execute took too long (2s)", Near::Anywhere)
+            !slow.is_match("took too long (150ms) to execute", Near::Anywhere)
+                && !slow.is_match("to execute took too long (2s)", Near::Anywhere)
         );
         let json = text("{\"health\":\"true\"} of {}");
-        assert!(json.is_in("{\"health\":\"true\"} of a", Near::Anywhere));
+        assert!(json.is_match("{\"health\":\"true\"} of a", Near::Anywhere));
         let two = text("one {} two");
-        assert!(two.is_in("one x two", Near::Anywhere) && !two.is_in("two x one", Near::Anywhere));
+        assert!(two.is_match("one x two", Near::Anywhere) && !two.is_match("two x one", Near::Anywhere));
         assert!(!text("port 2379").is_fixed && text("etcd3 of v2").is_fixed && !slow.is_fixed);
     }
 
     #[test]
     fn a_time_has_one_or_two_parts() {
         assert_eq!(
-            [figure("5865472 ns"), figure("4 members"), figure("7 ms, so")],
+            [leading_number("5865472 ns"), leading_number("4 members"), leading_number("7 ms, so")],
             [Some(5_865_472.0 * 1e-9), Some(4.0), Some(0.007)]
         );
-        assert_eq!([figure("1m30s"), figure("250ms)"), figure("4 left"), figure("x")], [Some(90.0), Some(0.25), Some(4.0), None]);
+        assert_eq!(
+            [leading_number("1m30s"), leading_number("250ms)"), leading_number("4 left"), leading_number("x")],
+            [Some(90.0), Some(0.25), Some(4.0), None]
+        );
     }
 }

@@ -2,7 +2,7 @@
 
 use clap::{Arg, Command};
 
-use super::{commands, options, places, takes_value, typed, values, with_value};
+use super::{commands, options, options_with_value, positional_values, spellings, takes_value, values};
 
 /// Where nothing is offered, `-o default` offers files.
 const SCRIPT: &str = r#"_etcd_triage() {
@@ -56,7 +56,7 @@ pub(super) fn script(program: &Command) -> String {
         let before = if name.is_empty() { "*" } else { name };
         let mut free = Vec::new();
         for option in options(command).filter(is_own).filter(|option| takes_value(option)) {
-            let is_it = typed(option).into_iter().map(|typed| format!("{before}\" {typed}\""));
+            let is_it = spellings(option).into_iter().map(|typed| format!("{before}\" {typed}\""));
             match values(option).join(" ") {
                 any if any.is_empty() => free.extend(is_it),
                 known => {
@@ -68,9 +68,9 @@ pub(super) fn script(program: &Command) -> String {
         if !free.is_empty() {
             of_options.push_str(&format!("        {}) ;;\n", free.join(" | ")));
         }
-        let flags: Vec<String> = options(command).flat_map(typed).collect();
+        let flags: Vec<String> = options(command).flat_map(spellings).collect();
         place(&format!("\"{name} \"*\" -\"*"), &flags);
-        places(command).for_each(|(before, values)| place(&format!("\"{name} {before} \"*"), &values));
+        positional_values(command).for_each(|(before, values)| place(&format!("\"{name} {before} \"*"), &values));
         if !name.is_empty() && command.get_positionals().next().is_none() {
             place(&format!("\"{name} \"*"), &flags);
         }
@@ -78,7 +78,7 @@ pub(super) fn script(program: &Command) -> String {
     let names: Vec<String> = program.get_subcommands().map(|command| command.get_name().to_owned()).collect();
     place("\" 0 \"* | \"help 0 \"*", &names);
     SCRIPT
-        .replace("@with_value@", &with_value(program).join(" | "))
+        .replace("@with_value@", &options_with_value(program).join(" | "))
         .replace("@values@\n", &of_options)
         .replace("@places@\n", &of_places)
 }

@@ -2,7 +2,7 @@
 
 use clap::{Arg, Command, builder::StyledStr};
 
-use super::{commands, options, places, takes_value, values, with_value};
+use super::{commands, options, options_with_value, positional_values, takes_value, values};
 
 const HEAD: &str = r#"# Whether this command was given, and so many arguments at most; without one whether none was given yet.
 function __etcd_triage_at
@@ -28,28 +28,28 @@ end
 "#;
 
 pub(super) fn script(program: &Command) -> String {
-    let mut script = HEAD.replace("@with_value@", &with_value(program).join(" "));
+    let mut script = HEAD.replace("@with_value@", &options_with_value(program).join(" "));
     let mut line = |at: &str, rest: &str| script.push_str(&format!("complete -c etcd-triage -n '__etcd_triage_at{at}'{rest}\n"));
     for command in program.get_subcommands() {
         line("", &format!(" -f -a {}{}", command.get_name(), about(command.get_about())));
     }
-    options(program).for_each(|option| line("", &described(option)));
+    options(program).for_each(|option| line("", &option_spec(option)));
     for command in commands(program) {
         let at = format!(" {}", command.get_name());
         if command.get_positionals().next().is_none() {
             line(&at, " -f");
         }
-        for (before, values) in places(command) {
+        for (before, values) in positional_values(command) {
             line(&format!("{at} {before}"), &format!(" -f -a '{}'", values.join(" ")));
         }
-        options(command).for_each(|option| line(&at, &described(option)));
+        options(command).for_each(|option| line(&at, &option_spec(option)));
     }
     let names: Vec<&str> = commands(program).map(Command::get_name).collect();
     line(" help", &format!(" -f -a '{}'", names.join(" ")));
     script
 }
 
-fn described(option: &Arg) -> String {
+fn option_spec(option: &Arg) -> String {
     let short = option.get_short().map(|short| format!(" -s {short}")).unwrap_or_default();
     let long = option.get_long().map(|long| format!(" -l {long}")).unwrap_or_default();
     let values = match values(option) {

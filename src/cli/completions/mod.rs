@@ -60,7 +60,7 @@ fn commands(program: &Command) -> impl Iterator<Item = &Command> {
 }
 
 /// Returns the spellings of an option, such as `-o` and `--output`.
-fn typed(option: &Arg) -> Vec<String> {
+fn spellings(option: &Arg) -> Vec<String> {
     let short = option.get_short().map(|short| format!("-{short}"));
     short.into_iter().chain(option.get_long().map(|long| format!("--{long}"))).collect()
 }
@@ -74,7 +74,7 @@ fn takes_value(option: &Arg) -> bool {
 }
 
 /// Returns the zero-based position and the possible values of each positional argument that has known values.
-fn places(command: &Command) -> impl Iterator<Item = (usize, Vec<String>)> {
+fn positional_values(command: &Command) -> impl Iterator<Item = (usize, Vec<String>)> {
     let place = |arg: &Arg| Some((arg.get_index()?.checked_sub(1)?, values(arg)));
     command.get_positionals().filter_map(place).filter(|(_, values)| !values.is_empty())
 }
@@ -86,9 +86,9 @@ fn values(arg: &Arg) -> Vec<String> {
 }
 
 /// Returns the spellings of all options that take a value, in any command.
-fn with_value(program: &Command) -> Vec<String> {
+fn options_with_value(program: &Command) -> Vec<String> {
     let all = std::iter::once(program).chain(commands(program)).flat_map(options);
-    let mut all: Vec<String> = all.filter(|option| takes_value(option)).flat_map(typed).collect();
+    let mut all: Vec<String> = all.filter(|option| takes_value(option)).flat_map(spellings).collect();
     all.sort();
     all.dedup();
     all
@@ -101,10 +101,10 @@ mod tests {
     #[test]
     fn no_option_takes_a_value_in_one_command_and_none_in_another() {
         let program = program();
-        let with_value = with_value(&program);
+        let with_value = options_with_value(&program);
         for command in commands(&program) {
             for option in options(command).filter(|option| !takes_value(option)) {
-                let clash: Vec<String> = typed(option).into_iter().filter(|name| with_value.contains(name)).collect();
+                let clash: Vec<String> = spellings(option).into_iter().filter(|name| with_value.contains(name)).collect();
                 assert!(clash.is_empty(), "the scripts would skip what stands behind {clash:?} of {}", command.get_name());
             }
         }

@@ -1,10 +1,10 @@
 //! Resolves the variables and actions of the plan table for the local host.
 
 use super::{
-    Does, Options, Site, Step, file_name,
-    reach::Reach,
+    Options, Site, Step, StepAction, file_name,
+    reach::Connection,
     run,
-    table::{PlanValues, members_like},
+    table::{PlanValues, members_placeholder},
 };
 use crate::collect::others::port_of;
 
@@ -24,22 +24,22 @@ pub(in crate::collect) const NO_OWN_PROCESS: &str = "no etcd process of this clu
 pub(super) struct Host<'a> {
     pub site: &'a Site,
     pub options: &'a Options,
-    pub reach: Reach,
+    pub connection: Connection,
     /// Whether etcd of other clusters runs here.
-    pub has_strangers: bool,
+    pub has_other_clusters: bool,
     pub data_dir: Option<String>,
     /// Files into which etcd writes its log.
     pub own_logs: Vec<String>,
 }
 
 /// Returns `words` if `condition` holds, otherwise an empty list.
-fn only_if(is: bool, words: &[&str]) -> Vec<String> {
-    if is { words.iter().map(|word| (*word).to_owned()).collect() } else { Vec::new() }
+fn only_if(condition: bool, words: &[&str]) -> Vec<String> {
+    if condition { words.iter().map(|word| (*word).to_owned()).collect() } else { Vec::new() }
 }
 
 impl PlanValues for Host<'_> {
     fn values(&self, name: &str, _: &str) -> Vec<String> {
-        let Self { site, options, reach, own_logs, .. } = self;
+        let Self { site, options, connection: reach, own_logs, .. } = self;
         let list = |one: Option<String>| one.into_iter().collect::<Vec<_>>();
         let process = site.processes.first().filter(|process| !process.is_embedded);
         let [since, until, moment] = options.window.parts();
@@ -48,7 +48,7 @@ impl PlanValues for Host<'_> {
             "host" => vec![site.host.clone()],
             "http_url" => reach.http.iter().take(1).cloned().collect(),
             "client_port" => list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned)),
-            "members" => list(reach.endpoints.first().map(|url| members_like(url))),
+            "members" => list(reach.endpoints.first().map(|url| members_placeholder(url))),
             "more_http_urls" => reach.http.iter().skip(1).cloned().collect(),
             "shared_port" => only_if(reach.http == reach.endpoints, &["yes"]),
             "versions" => {
@@ -84,34 +84,36 @@ impl PlanValues for Host<'_> {
             "more_own_logs" => own_logs.iter().skip(1).cloned().collect(),
             "engine_logs" => {
                 let container = site.container().filter(|_| site.container_logs("etcd").is_empty());
-                container.and_then(|container| container.log_by(|program| site.program(program).is_some())).unwrap_or_default()
+                container
+                    .and_then(|container| container.logs_command(|program| site.program(program).is_some()))
+                    .unwrap_or_default()
             }
-            "unseen_pid" => list(site.prints_unseen().filter(|_| own_logs.is_empty()).map(|pid| pid.to_string())),
+            "unseen_pid" => list(site.pid_with_hidden_output().filter(|_| own_logs.is_empty()).map(|pid| pid.to_string())),
             "no_login" => only_if(!options.has_login, &["yes"]),
             "data_dir" => list(self.data_dir.clone()),
             "no_data_dir" => only_if(self.data_dir.is_none(), &[NO_DATA_DIR]),
             "processes" => match site.processes.iter().map(|process| process.pid.to_string()).collect::<Vec<_>>().join(",") {
                 pids if !pids.is_empty() => vec!["-p".to_owned(), pids],
-                _ => only_if(!self.has_strangers, &["-C", "etcd"]),
+                _ => only_if(!self.has_other_clusters, &["-C", "etcd"]),
             },
-            "only_strangers" => only_if(site.processes.is_empty() && self.has_strangers, &[NO_OWN_PROCESS]),
+            "only_strangers" => only_if(site.processes.is_empty() && self.has_other_clusters, &[NO_OWN_PROCESS]),
             "own_pid" => list(process.map(|process| process.pid.to_string())),
             "no_process" => only_if(process.is_none(), &[NO_PROCESS]),
-            setting => list(site.setting(&setting.replace('_', "-")).map(|found| site.reached(found).value)),
+            setting => list(site.setting(&setting.replace('_', "-")).map(|found| site.host_path(found).value)),
         }
     }
 
-    fn enter(&self, step: &mut Step, it: &str, does: &str, words: Vec<String>) {
-        step.does = match does {
-            "read" if step.kind == "log" => Does::Logs(words),
-            "read" => Does::Read(words),
-            "missed" | "skipped" => Does::Nothing { why: words.concat().into(), missed: does == "missed" },
+    fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>) {
+        step.action = match action {
+            "read" if step.kind == "log" => StepAction::Logs(words),
+            "read" => StepAction::Read(words),
+            "missed" | "skipped" => StepAction::Nothing { why: words.concat().into(), missed: action == "missed" },
             "get" => return self.get(step, &words.concat()),
-            "etcdctl" | "ask" | "ask2" | "ask_members" => return self.ask(step, does, words),
+            "etcdctl" | "ask" | "ask2" | "ask_members" => return self.run_etcdctl(step, action, words),
             "printed" => {
-                step.denied = Some(format!("this user may not see where process {it} writes its log"));
+                step.denied = Some(format!("this user may not see where process {item} writes its log"));
                 // Read only regular files: reading a pipe would take data away from its real reader.
-                let script = format!("f=$(readlink /proc/{it}/fd/2) && [ -f \"$f\" ] && cat \"$f\"");
+                let script = format!("f=$(readlink /proc/{item}/fd/2) && [ -f \"$f\" ] && cat \"$f\"");
                 run(self.site, vec!["sh".to_owned(), "-c".to_owned(), script])
             }
             _ => run(self.site, words),

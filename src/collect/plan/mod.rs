@@ -9,14 +9,14 @@ mod tests;
 use std::{borrow::Cow, collections::BTreeMap, path::PathBuf, time::Duration};
 
 use super::{
-    others::Others,
+    others::OtherMembers,
     record::Keep,
     site::{Found, Site},
     window::Window,
 };
 use host::Host;
 pub(in crate::collect) use host::{CLIENTS, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
-use reach::Reach;
+use reach::Connection;
 
 /// The caller's options for a plan.
 #[derive(Clone, Debug, Default)]
@@ -55,7 +55,7 @@ pub struct Options {
 
 /// The action of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Does {
+pub enum StepAction {
     /// Run a program.
     Run {
         /// The path of the program, or `None` if it is not installed.
@@ -102,7 +102,7 @@ pub enum When {
     /// If the journal contained no lines from etcd.
     NoJournal,
     /// If none of the queried members is a healthy voter.
-    Unserved,
+    NoHealthyMember,
 }
 
 /// One row of the plan.
@@ -113,15 +113,15 @@ pub struct Step {
     /// The kind of evidence: `etcdctl`, `metrics`, `http`, `journal`, `log`, `host`.
     pub kind: &'static str,
     /// The command to run or the files to read.
-    pub does: Does,
+    pub action: StepAction,
     /// The condition for running the step.
     pub when: When,
     /// The timeout.
-    pub time: Duration,
+    pub timeout: Duration,
     /// The part of the output to keep.
     pub keep: Keep,
     /// The comma-separated options from the plan table that control how the result is interpreted: `optional,exit=1+3`.
-    pub how: String,
+    pub options: String,
     /// The node that the evidence belongs to, if it is not the local host.
     pub node: Option<String>,
     /// The reason why this user lacks permission, if known in advance. The step is then not tried, because the attempt would show up in etcd's log.
@@ -136,18 +136,18 @@ pub struct Plan {
     /// The facts detected on the host and their sources, one sentence each.
     pub found: Vec<String>,
     /// The sources from which the other members are found.
-    pub others: Others,
+    pub others: OtherMembers,
 }
 
 impl Plan {
     /// Whether the selected etcd has a process on this host.
-    pub fn is_at_home(site: &Site, options: &Options) -> bool {
+    pub fn has_local_etcd(site: &Site, options: &Options) -> bool {
         let (site, _) = site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
         !site.processes.is_empty()
     }
 
     /// Returns an empty plan, for a host that only collects from other nodes.
-    pub fn of_others() -> Self {
+    pub fn remote_only() -> Self {
         Self { found: vec!["this host: no etcd runs here, so that only the others are asked".to_owned()], ..Self::default() }
     }
 
@@ -168,8 +168,8 @@ impl Plan {
             format!("process {pid} is left out: it is an etcd of other URLs, of another cluster, or in a network of its own")
         }));
         found.extend(site.container().map(|container| format!("container: {} ({:?})", container.id, container.engine)));
-        let reach = Reach::new(site, options, &mut found);
-        let members = Others::new(site, &reach.endpoints, reach.is_guessed);
+        let reach = Connection::new(site, options, &mut found);
+        let members = OtherMembers::new(site, &reach.endpoints, reach.is_guessed);
         let data_dir = options.data_dir.clone().map(|value| Found { value, from: "flag".into() });
         let data_dir = data_dir.or_else(|| site.data_dir(others.is_empty()));
         found.extend(data_dir.as_ref().map(|it| format!("data directory: {} ({})", it.value, it.from)));
@@ -181,15 +181,15 @@ impl Plan {
         if !own_logs.is_empty() {
             found.push(format!("log: {}", own_logs.join(", ")));
         }
-        let host = Host { site, options, reach, has_strangers: !others.is_empty(), data_dir, own_logs };
+        let host = Host { site, options, connection: reach, has_other_clusters: !others.is_empty(), data_dir, own_logs };
         Self { steps: table::steps(options, &host), found, others: members }
     }
 }
 
 /// Returns the action that runs `argv` on this host.
-pub(in crate::collect) fn run(site: &Site, argv: Vec<String>) -> Does {
+pub(in crate::collect) fn run(site: &Site, argv: Vec<String>) -> StepAction {
     let file = argv.first().and_then(|name| site.program(name));
-    Does::Run { file, argv, env: BTreeMap::new(), login: false }
+    StepAction::Run { file, argv, env: BTreeMap::new(), login: false }
 }
 
 /// Converts text to a safe file name, replacing unsafe characters with `_`.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Does, Options, Step, host::Host, run, table::members_like};
+use super::{Options, Step, StepAction, host::Host, run, table::members_placeholder};
 use crate::collect::{
     others::host_of,
     site::{Container, Engine, Found, Site},
@@ -12,7 +12,7 @@ use crate::collect::{
 pub(in crate::collect) const RKE2_CRICTL: &str = "/var/lib/rancher/rke2/agent/etc/crictl.yaml";
 
 /// The URLs, certificates and tools for connecting to etcd.
-pub(super) struct Reach {
+pub(super) struct Connection {
     /// Client URLs.
     pub endpoints: Vec<String>,
     /// URLs that serve `/version` and `/health`.
@@ -20,13 +20,13 @@ pub(super) struct Reach {
     /// URLs that serve `/metrics`.
     pub metrics: Vec<String>,
     /// The certificate paths as seen from the host.
-    host: Files,
+    host_files: TlsFiles,
     /// The certificate paths as seen by etcdctl, which may run in a container.
-    ctl_files: Files,
+    ctl_files: TlsFiles,
     /// The command prefix that runs a program in etcd's container. Set only if the host has no etcdctl.
-    inside: Option<(Vec<String>, Engine)>,
+    container_exec: Option<(Vec<String>, Engine)>,
     /// The reason not to query the client URLs, which names the flags that the user must supply. Each attempt would be refused and leave a misleading error in etcd's log.
-    barred: Option<&'static str>,
+    blocked_reason: Option<&'static str>,
     /// Whether the endpoint is etcd's default because nothing on this host configures one.
     pub(super) is_guessed: bool,
     /// The reason not to query etcd if this user cannot read the client key.
@@ -34,30 +34,30 @@ pub(super) struct Reach {
 }
 
 /// The paths of the CA certificate, the client certificate and the client key.
-type Files = [Option<String>; 3];
+type TlsFiles = [Option<String>; 3];
 
 /// The reason recorded when etcd requires a client certificate and none was found.
 pub(in crate::collect) const NO_CERTIFICATE: &str =
     "etcd takes only clients with a certificate, and none for clients was found here: name one with --cert and --key";
 
 /// The reason recorded when the given certificate is valid only for servers.
-pub(in crate::collect) const FOR_SERVERS: &str =
+pub(in crate::collect) const SERVER_CERTIFICATE_REASON: &str =
     "the certificate given with --cert is for servers only, and etcd refuses it: name one for clients with --cert and --key";
 
 /// The reason recorded when the client port is open but may or may not use TLS.
 pub(in crate::collect) const NO_SCHEME: &str = "something listens on port 2379, and no process or file tells whether with TLS: name it with --endpoints http://127.0.0.1:2379, or with --endpoints https://127.0.0.1:2379, --cacert, --cert and --key";
 
-impl Reach {
+impl Connection {
     /// Detects the connection settings and appends each one, with its source, to `found`.
     pub(super) fn new(site: &Site, options: &Options, found: &mut Vec<String>) -> Self {
         let endpoints = endpoints(site, options);
         let mut note = |what: &str, it: &Found| found.push(format!("{what}: {} ({})", it.value, it.from));
         note("endpoints", &endpoints);
-        let apart = http_apart(site, options);
-        if let Some(apart) = &apart {
+        let separate_http = separate_http_urls(site, options);
+        if let Some(apart) = &separate_http {
             note("HTTP", apart);
         }
-        let http = &apart.as_ref().unwrap_or(&endpoints).value;
+        let http = &separate_http.as_ref().unwrap_or(&endpoints).value;
         let has_tls = endpoints.value.contains("https://") || http.contains("https://");
         let raw = if has_tls { certificates(site, options) } else { Default::default() };
         // With a trusted CA for clients, etcd requires client certificates regardless of its other settings.
@@ -66,12 +66,12 @@ impl Reach {
         let mut barred = (has_tls && raw[1].is_none() && wants_certificate()).then_some(NO_CERTIFICATE);
         let is_given = |cert: &&Found| options.cert.is_some() && site.is_for_servers_only(&cert.value);
         if raw[1].as_ref().filter(is_given).is_some() && wants_certificate() {
-            barred = Some(FOR_SERVERS);
+            barred = Some(SERVER_CERTIFICATE_REASON);
         }
-        if endpoints.from == DEFAULT && site.may_have_tls(DEFAULT_PORT) {
+        if endpoints.from == DEFAULT_SOURCE && site.may_have_tls(DEFAULT_PORT) {
             barred = Some(NO_SCHEME);
         }
-        let host = raw.clone().map(|it| it.map(|it| if it.from == "flag" { it } else { site.reached(it) }));
+        let host = raw.clone().map(|it| it.map(|it| if it.from == "flag" { it } else { site.host_path(it) }));
         for (what, it) in ["cacert", "cert", "key"].into_iter().zip(&host) {
             if let Some(it) = it {
                 note(what, it);
@@ -82,28 +82,31 @@ impl Reach {
         found.extend(denied.clone().or_else(|| barred.map(str::to_owned)));
         let container = site.container().filter(|_| site.program("etcdctl").is_none());
         let enter =
-            |container: &Container| Some((container.entered_by(|program| site.program(program).is_some())?, container.engine));
+            |container: &Container| Some((container.exec_command(|program| site.program(program).is_some())?, container.engine));
         let inside = container.and_then(enter);
         found.extend(inside.iter().map(|(words, _)| format!("etcdctl: in the container, by {}", words.join(" "))));
-        let told = site.setting("listen-metrics-urls").filter(|_| options.endpoints.is_none()).map(|found| local(&found.value));
+        let metrics_urls = site
+            .setting("listen-metrics-urls")
+            .filter(|_| options.endpoints.is_none())
+            .map(|found| wildcard_to_loopback(&found.value));
         Self {
             endpoints: urls(&endpoints.value),
             http: urls(http),
-            metrics: urls(told.as_ref().unwrap_or(http)),
+            metrics: urls(metrics_urls.as_ref().unwrap_or(http)),
             ctl_files: if inside.is_some() { raw } else { host.clone() },
-            host,
-            inside,
-            barred,
-            is_guessed: endpoints.from == DEFAULT,
+            host_files: host,
+            container_exec: inside,
+            blocked_reason: barred,
+            is_guessed: endpoints.from == DEFAULT_SOURCE,
             denied,
         }
     }
 
     /// Marks a step as denied or impossible if etcd must not be queried.
-    fn bar(&self, step: &mut Step) {
+    fn block_if_needed(&self, step: &mut Step) {
         step.denied.clone_from(&self.denied);
-        if let Some(why) = self.barred.filter(|_| self.denied.is_none()) {
-            step.does = Does::Nothing { why: why.into(), missed: true };
+        if let Some(why) = self.blocked_reason.filter(|_| self.denied.is_none()) {
+            step.action = StepAction::Nothing { why: why.into(), missed: true };
         }
     }
 }
@@ -114,17 +117,17 @@ fn urls(list: &str) -> Vec<String> {
     urls.filter(|url| !url.is_empty()).collect()
 }
 
-fn flags<'n>(files: &Files, names: [&'n str; 3]) -> Vec<(&'n str, String)> {
+fn flags<'n>(files: &TlsFiles, names: [&'n str; 3]) -> Vec<(&'n str, String)> {
     names.into_iter().zip(files).filter_map(|(flag, file)| Some((flag, file.clone()?))).collect()
 }
 
 /// Replaces wildcard listen addresses, which cannot be connected to, with 127.0.0.1.
-pub(in crate::collect) fn local(urls: &str) -> String {
+pub(in crate::collect) fn wildcard_to_loopback(urls: &str) -> String {
     urls.trim().replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//127.0.0.1:")
 }
 
 /// The source label of the default URL.
-const DEFAULT: &str = "etcd's default";
+const DEFAULT_SOURCE: &str = "etcd's default";
 
 /// etcd's port for clients.
 const DEFAULT_PORT: u16 = 2379;
@@ -133,8 +136,8 @@ const DEFAULT_PORT: u16 = 2379;
 fn endpoints(site: &Site, options: &Options) -> Found {
     let of_etcd = || ["advertise-client-urls", "listen-client-urls"].iter().find_map(|name| site.setting(name));
     let of_process = || of_etcd().filter(|found| found.from.starts_with("process "));
-    let found = options.endpoints.clone().or_else(of_process).or_else(|| site.client("endpoints")).or_else(of_etcd);
-    let mut found = found.unwrap_or_else(|| Found { value: "http://127.0.0.1:2379".into(), from: DEFAULT.into() });
+    let found = options.endpoints.clone().or_else(of_process).or_else(|| site.client_setting("endpoints")).or_else(of_etcd);
+    let mut found = found.unwrap_or_else(|| Found { value: "http://127.0.0.1:2379".into(), from: DEFAULT_SOURCE.into() });
     // etcdctl and curl accept a bare `host:port`, but the report would not recognise it as the same URL.
     let has_tls = options.cacert.is_some() || options.cert.is_some();
     // If etcd's settings show TLS at this address, plain HTTP would be refused.
@@ -144,34 +147,35 @@ fn endpoints(site: &Site, options: &Options) -> Found {
         None => format!("{}://{url}", if site.has_tls_at(url).unwrap_or(has_tls) { "https" } else { "http" }),
     };
     let urls = found.value.split(',').map(str::trim).filter(|url| !url.is_empty() && !url.starts_with("unix"));
-    let urls = urls.map(|url| site.for_clients(url).unwrap_or_else(|| with_scheme(url)));
-    found.value = local(&urls.collect::<Vec<_>>().join(","));
+    let urls = urls.map(|url| site.client_url_for_peer_url(url).unwrap_or_else(|| with_scheme(url)));
+    found.value = wildcard_to_loopback(&urls.collect::<Vec<_>>().join(","));
     found
 }
 
 /// Returns the URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), which k3s, RKE2 and newer OpenShift and Talos set. The client URLs then serve only gRPC. This host's files are ignored for given endpoints that no local process serves, since those may belong to another cluster.
-fn http_apart(site: &Site, options: &Options) -> Option<Found> {
+fn separate_http_urls(site: &Site, options: &Options) -> Option<Found> {
     let found = site.setting("listen-client-http-urls").filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
     // The server certificate covers the advertised host, but not necessarily 127.0.0.1.
     let advertised = site.setting("advertise-client-urls").and_then(|found| urls(&found.value).into_iter().next());
     let host = format!("//{}:", advertised.as_deref().map_or("127.0.0.1", host_of));
     let list = urls(&found.value).into_iter().filter(|url| !url.starts_with("unix"));
-    let list: Vec<String> = list.map(|url| local(&url.replace("//0.0.0.0:", &host).replace("//[::]:", &host))).collect();
+    let list: Vec<String> =
+        list.map(|url| wildcard_to_loopback(&url.replace("//0.0.0.0:", &host).replace("//[::]:", &host))).collect();
     Some(Found { value: list.join(","), ..found })
 }
 
 /// Returns the CA certificate, client certificate and key. Prefers the given ones, then the distribution's client files, then the server's own, which the owner of those files can use.
 fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
     let [server_ca, server_cert, server_key] = ["trusted-ca-file", "cert-file", "key-file"].map(|name| site.setting(name));
-    let [client_ca, client_cert, client_key] = ["cacert", "cert", "key"].map(|name| site.client(name));
+    let [client_ca, client_cert, client_key] = ["cacert", "cert", "key"].map(|name| site.client_setting(name));
     // Client files for a different etcd, such as an earlier installation, have a different CA.
     let value = |it: &Option<Found>| it.as_ref().map(|it| it.value.clone());
-    let is_of_this = client_ca.is_some() && (server_ca.is_none() || value(&server_ca) == value(&client_ca));
+    let has_same_ca = client_ca.is_some() && (server_ca.is_none() || value(&server_ca) == value(&client_ca));
     let has_both = client_cert.is_some() && client_key.is_some();
-    let (cert, key) = if is_of_this && has_both { (client_cert, client_key) } else { (server_cert, server_key) };
-    let is_of_clients = |cert: &Found| !site.is_for_servers_only(&site.reached(cert.clone()).value);
+    let (cert, key) = if has_same_ca && has_both { (client_cert, client_key) } else { (server_cert, server_key) };
+    let is_of_clients = |cert: &Found| !site.is_for_servers_only(&site.host_path(cert.clone()).value);
     let (cert, key) = cert.filter(is_of_clients).map_or((None, None), |cert| (Some(cert), key));
-    let cacert = options.cacert.clone().or(if is_of_this { client_ca } else { server_ca });
+    let cacert = options.cacert.clone().or(if has_same_ca { client_ca } else { server_ca });
     // Never combine a given certificate or key with a detected one.
     if options.cert.is_some() || options.key.is_some() {
         return [cacert, options.cert.clone(), options.key.clone()];
@@ -187,20 +191,20 @@ impl Host<'_> {
             Some(wget) => self.wget(url, self.site.is_busybox(&wget)),
             None => self.curl(url),
         };
-        step.does = run(self.site, argv);
+        step.action = run(self.site, argv);
         // Metrics may have a separate URL that needs no certificate.
-        if url.starts_with("https://") || self.reach.endpoints.iter().any(|own| url.starts_with(own.as_str())) {
-            self.reach.bar(step);
+        if url.starts_with("https://") || self.connection.endpoints.iter().any(|own| url.starts_with(own.as_str())) {
+            self.connection.block_if_needed(step);
         }
     }
 
     fn curl(&self, url: &str) -> Vec<String> {
         let mut argv: Vec<String> = ["curl", "-q", "-sS", "--noproxy", "*"].map(str::to_owned).to_vec();
         // curl accepts fractional seconds only since 7.32; CentOS 7 has 7.29.
-        argv.extend(["--connect-timeout".to_owned(), whole(self.options.dial_timeout)]);
-        argv.extend(["--max-time".to_owned(), whole(self.options.command_timeout)]);
+        argv.extend(["--connect-timeout".to_owned(), whole_seconds(self.options.dial_timeout)]);
+        argv.extend(["--max-time".to_owned(), whole_seconds(self.options.command_timeout)]);
         if url.starts_with("https://") {
-            let files = flags(&self.reach.host, ["--cacert", "--cert", "--key"]);
+            let files = flags(&self.connection.host_files, ["--cacert", "--cert", "--key"]);
             argv.extend(files.into_iter().flat_map(|(flag, file)| [flag.to_owned(), file]));
             argv.extend(self.options.insecure_skip_tls_verify.then(|| "--insecure".to_owned()));
         }
@@ -213,13 +217,13 @@ impl Host<'_> {
         let mut argv: Vec<String> = vec!["wget".to_owned()];
         if is_busybox {
             argv.extend(["-q", "-Y", "off", "-T"].map(str::to_owned));
-            argv.push(whole(self.options.command_timeout));
+            argv.push(whole_seconds(self.options.command_timeout));
         } else {
             argv.extend(["-nv", "--no-proxy", "--tries=1", "--content-on-error"].map(str::to_owned));
-            argv.push(format!("--connect-timeout={}", whole(self.options.dial_timeout)));
-            argv.push(format!("--read-timeout={}", whole(self.options.command_timeout)));
+            argv.push(format!("--connect-timeout={}", whole_seconds(self.options.dial_timeout)));
+            argv.push(format!("--read-timeout={}", whole_seconds(self.options.command_timeout)));
             if url.starts_with("https://") {
-                let files = flags(&self.reach.host, ["--ca-certificate", "--certificate", "--private-key"]);
+                let files = flags(&self.connection.host_files, ["--ca-certificate", "--certificate", "--private-key"]);
                 argv.extend(files.into_iter().map(|(flag, file)| format!("{flag}={file}")));
                 argv.extend(self.options.insecure_skip_tls_verify.then(|| "--no-check-certificate".to_owned()));
             }
@@ -229,20 +233,20 @@ impl Host<'_> {
     }
 
     /// Sets a step to run etcdctl on the host or in the container. For a query, adds the connection flags of its API version.
-    pub(super) fn ask(&self, step: &mut Step, does: &str, question: Vec<String>) {
-        let (asks, is_old) = (does != "etcdctl", does == "ask2");
-        let members = self.reach.endpoints.first().filter(|_| does == "ask_members").map(|url| members_like(url));
-        let whom = members.unwrap_or_else(|| self.reach.endpoints.join(","));
-        let mut words = if asks { self.asking(is_old, &whom) } else { Vec::new() };
+    pub(super) fn run_etcdctl(&self, step: &mut Step, action: &str, question: Vec<String>) {
+        let (asks, is_api2) = (action != "etcdctl", action == "ask2");
+        let members = self.connection.endpoints.first().filter(|_| action == "ask_members").map(|url| members_placeholder(url));
+        let endpoints = members.unwrap_or_else(|| self.connection.endpoints.join(","));
+        let mut words = if asks { self.connection_flags(is_api2, &endpoints) } else { Vec::new() };
         words.extend(question);
         let has_login = asks && self.options.has_login;
-        let mut env = BTreeMap::from([("ETCDCTL_API".to_owned(), if is_old { "2" } else { "3" }.to_owned())]);
-        let Some((enter, engine)) = &self.reach.inside else {
+        let mut env = BTreeMap::from([("ETCDCTL_API".to_owned(), if is_api2 { "2" } else { "3" }.to_owned())]);
+        let Some((enter, engine)) = &self.connection.container_exec else {
             // Record the name as the user has to type it, for the commands in the report.
-            words.insert(0, self.site.typed("etcdctl"));
-            step.does = Does::Run { file: self.site.program("etcdctl"), argv: words, env, login: has_login };
+            words.insert(0, self.site.shell_name("etcdctl"));
+            step.action = StepAction::Run { file: self.site.program("etcdctl"), argv: words, env, login: has_login };
             if asks {
-                self.reach.bar(step);
+                self.connection.block_if_needed(step);
             }
             return;
         };
@@ -252,10 +256,10 @@ impl Host<'_> {
             let not_passed = if has_login {
                 Some(("crictl passes no user name and password on", true))
             } else {
-                is_old.then_some(("crictl cannot tell etcdctl to use API version 2", false))
+                is_api2.then_some(("crictl cannot tell etcdctl to use API version 2", false))
             };
             if let Some((why, missed)) = not_passed {
-                step.does = Does::Nothing { why: why.into(), missed };
+                step.action = StepAction::Nothing { why: why.into(), missed };
                 return;
             }
             env.clear();
@@ -264,29 +268,29 @@ impl Host<'_> {
             }
         } else if let Some(exec) = argv.iter().position(|word| word == "exec") {
             // Pass only the variable names: the engine forwards the values from its own environment, so no secret appears in its arguments.
-            let login = if is_old { "ETCDCTL_USERNAME" } else { "ETCDCTL_USER" };
+            let login = if is_api2 { "ETCDCTL_USERNAME" } else { "ETCDCTL_USER" };
             let names = std::iter::once("ETCDCTL_API").chain(has_login.then_some(login));
             let flags: Vec<String> = names.flat_map(|name| ["-e".to_owned(), name.to_owned()]).collect();
             argv.splice(exec + 1..exec + 1, flags);
         }
         let file = argv.first().and_then(|program| self.site.program(program));
         argv.extend(std::iter::once("etcdctl".to_owned()).chain(words));
-        step.does = Does::Run { file, argv, env, login: has_login };
+        step.action = StepAction::Run { file, argv, env, login: has_login };
         // The key is readable inside the container.
-        if asks && self.reach.denied.is_none() {
-            self.reach.bar(step);
+        if asks && self.connection.denied.is_none() {
+            self.connection.block_if_needed(step);
         }
     }
 
     /// Returns the etcdctl flags for endpoints, certificates and timeouts.
-    fn asking(&self, is_old: bool, whom: &str) -> Vec<String> {
+    fn connection_flags(&self, is_api2: bool, whom: &str) -> Vec<String> {
         let (dial, command) = (self.options.dial_timeout, self.options.command_timeout);
-        let files = if is_old { ["--ca-file", "--cert-file", "--key-file"] } else { ["--cacert", "--cert", "--key"] };
-        let files = flags(&self.reach.ctl_files, files).into_iter().map(|(flag, file)| format!("{flag}={file}"));
+        let files = if is_api2 { ["--ca-file", "--cert-file", "--key-file"] } else { ["--cacert", "--cert", "--key"] };
+        let files = flags(&self.connection.ctl_files, files).into_iter().map(|(flag, file)| format!("{flag}={file}"));
         let mut words = vec![format!("--endpoints={whom}")];
         words.extend(files);
-        if is_old {
-            words.extend([format!("--timeout={}s", whole(dial)), format!("--total-timeout={}s", whole(command))]);
+        if is_api2 {
+            words.extend([format!("--timeout={}s", whole_seconds(dial)), format!("--total-timeout={}s", whole_seconds(command))]);
         } else {
             words.extend(self.options.insecure_skip_tls_verify.then(|| "--insecure-skip-tls-verify".to_owned()));
             let times = [("dial", dial), ("command", command)];
@@ -297,6 +301,6 @@ impl Host<'_> {
 }
 
 /// Formats a duration as whole seconds, at least 1.
-pub(in crate::collect) fn whole(time: std::time::Duration) -> String {
+pub(in crate::collect) fn whole_seconds(time: std::time::Duration) -> String {
     time.as_secs().max(1).to_string()
 }

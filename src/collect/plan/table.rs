@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use super::{Does, Keep, Options, Step, When, file_name};
+use super::{Keep, Options, Step, StepAction, When, file_name};
 
 /// The plan table, with one row per collected file.
 const ROWS: &str = include_str!("rows.txt");
 
 /// Returns the table without the rows for pods, because the script does not use kubectl.
-pub(in crate::collect) fn of_hosts() -> &'static str {
+pub(in crate::collect) fn host_rows() -> &'static str {
     ROWS.split_once("\n# Pods of etcd").map_or(ROWS, |(rows, _)| rows)
 }
 
@@ -19,7 +19,7 @@ pub(in crate::collect) const AT_REVISION: &str = "--rev=REVISION";
 pub(in crate::collect) const MEMBERS: &str = "MEMBERS";
 
 /// Returns the `MEMBERS` placeholder with the scheme of the local `url`.
-pub(in crate::collect) fn members_like(url: &str) -> String {
+pub(in crate::collect) fn members_placeholder(url: &str) -> String {
     format!("{}://{MEMBERS}", url.split_once("://").map_or("http", |(scheme, _)| scheme))
 }
 
@@ -27,18 +27,18 @@ pub(in crate::collect) fn members_like(url: &str) -> String {
 pub(in crate::collect) const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
 
 /// The filter for syslog files. It keeps lines from or about etcd, and those of the kernel and systemd.
-pub(in crate::collect) const OF_SYSTEM: &[&str] = &["etcd", ":2379", ":2380", "kernel", "systemd"];
+pub(in crate::collect) const SYSLOG_KEYWORDS: &[&str] = &["etcd", ":2379", ":2380", "kernel", "systemd"];
 
 /// Resolves the variables and actions of the plan table for a host or for pods.
 pub(in crate::collect) trait PlanValues {
     /// Returns the values of the variable `name` in the row for `item`.
-    fn values(&self, name: &str, it: &str) -> Vec<String>;
+    fn values(&self, name: &str, item: &str) -> Vec<String>;
     /// Sets the action of the step for `item` from the row's action and its arguments, `words`.
-    fn enter(&self, step: &mut Step, it: &str, does: &str, words: Vec<String>);
+    fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>);
 }
 
 /// Returns the timeouts for one HTTP request and for one etcdctl command, which queries the endpoints in turn.
-pub(in crate::collect) fn answer_times(options: &Options) -> [Duration; 2] {
+pub(in crate::collect) fn request_timeouts(options: &Options) -> [Duration; 2] {
     let time = options.command_timeout;
     [time + Duration::from_secs(2), time * 3 + Duration::from_secs(3)]
 }
@@ -53,28 +53,28 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
         if site.values(given, "").is_empty() {
             continue;
         }
-        for it in site.values(each, "") {
+        for item in site.values(each, "") {
             let fill = |word: &str| {
-                filled(word, &|name| match name {
-                    "it" => vec![it.clone()],
-                    "name" => vec![file_name(it.strip_suffix(".service").unwrap_or(&it))],
+                expand(word, &|name| match name {
+                    "it" => vec![item.clone()],
+                    "name" => vec![file_name(item.strip_suffix(".service").unwrap_or(&item))],
                     "at_revision" => vec![AT_REVISION.to_owned()],
-                    _ => site.values(name, &it),
+                    _ => site.values(name, &item),
                 })
             };
             let folder = path.split('/').next().unwrap_or(path);
             let mut step = Step {
                 path: fill(path).concat(),
                 kind: if folder == "logs" { "log" } else { folder },
-                does: Does::Read(Vec::new()),
+                action: StepAction::Read(Vec::new()),
                 when: when_of(when, options),
-                time: time_of(time, options),
+                timeout: time_of(time, options),
                 keep: keep_of(keep),
-                how: fill(how).concat(),
+                options: fill(how).concat(),
                 node: None,
                 denied: None,
             };
-            site.enter(&mut step, &it, does, words.iter().flat_map(|word| fill(word)).collect());
+            site.set_action(&mut step, &item, does, words.iter().flat_map(|word| fill(word)).collect());
             steps.push(step);
         }
     }
@@ -82,7 +82,7 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
 }
 
 /// Expands the variables in a word. A word that is a single variable can expand to several words or none.
-fn filled(word: &str, values: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
+fn expand(word: &str, values: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
     let mut parts = word.split('$');
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -106,13 +106,13 @@ fn when_of(word: &str, options: &Options) -> When {
         "small" => When::SmallDatabase,
         "users" => When::Users,
         "nojournal" => When::NoJournal,
-        "unserved" => When::Unserved,
+        "unserved" => When::NoHealthyMember,
         _ => When::Always,
     }
 }
 
 fn time_of(word: &str, options: &Options) -> Duration {
-    let [one, all] = answer_times(options);
+    let [one, all] = request_timeouts(options);
     match word {
         "@GET@" => one,
         "@ASK@" => all,
@@ -135,7 +135,7 @@ impl Step {
     /// Whether the step still contains the `MEMBERS` placeholder.
     pub(in crate::collect) fn is_for_members(&self) -> bool {
         self.path.contains(MEMBERS)
-            || matches!(&self.does, Does::Run { argv, .. } if argv.iter().any(|word| word.contains(MEMBERS)))
+            || matches!(&self.action, StepAction::Run { argv, .. } if argv.iter().any(|word| word.contains(MEMBERS)))
     }
 
     /// Replaces the `MEMBERS` placeholder with `urls`. Returns one step per member if the placeholder is in the file name.
@@ -145,9 +145,9 @@ impl Step {
         let filled = |urls: &String| {
             let mut step = self.clone();
             step.path = step.path.replace(MEMBERS, &file_name(urls));
-            if let Does::Run { argv, .. } = &mut step.does {
+            if let StepAction::Run { argv, .. } = &mut step.action {
                 for word in argv {
-                    let marks = ["http", "https"].map(|scheme| members_like(&format!("{scheme}://")));
+                    let marks = ["http", "https"].map(|scheme| members_placeholder(&format!("{scheme}://")));
                     *word = marks.iter().fold(word.clone(), |word, mark| word.replace(mark, urls));
                 }
             }
@@ -157,21 +157,21 @@ impl Step {
     }
 
     /// Whether the step's options include `word`.
-    pub(in crate::collect) fn is(&self, word: &str) -> bool {
-        self.how.split(',').any(|it| it == word)
+    pub(in crate::collect) fn has_option(&self, word: &str) -> bool {
+        self.options.split(',').any(|it| it == word)
     }
 
     /// Returns the values of an option like `exit=1+3`.
-    pub(in crate::collect) fn listed(&self, name: &str) -> Vec<&str> {
-        let list = self.how.split(',').find_map(|it| it.strip_prefix(name)?.strip_prefix('='));
+    pub(in crate::collect) fn option_values(&self, name: &str) -> Vec<&str> {
+        let list = self.options.split(',').find_map(|it| it.strip_prefix(name)?.strip_prefix('='));
         list.into_iter().flat_map(|list| list.split('+')).filter(|it| !it.is_empty()).collect()
     }
 
     /// Returns the strings of which a line must contain one to be kept. An empty list keeps all lines.
-    pub(in crate::collect) fn only(&self) -> &'static [&'static str] {
-        match self.listed("about").first() {
+    pub(in crate::collect) fn line_filter(&self) -> &'static [&'static str] {
+        match self.option_values("about").first() {
             Some(&"etcd") => ABOUT_ETCD,
-            Some(_) => OF_SYSTEM,
+            Some(_) => SYSLOG_KEYWORDS,
             None => &[],
         }
     }

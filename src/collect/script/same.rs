@@ -39,7 +39,7 @@ fn by_program(redactor: &mut Redactor, line: &str) -> String {
 
 #[test]
 #[ignore = "needs dash and busybox: tests/run runs it"]
-fn a_line_is_the_same_after_both() {
+fn script_and_program_redact_identically() {
     let mut redactor = Redactor::new(b"salt");
     for shell in [&["dash"][..], &["bash"], &["busybox", "sh"]] {
         let left = by_script(shell, LINES);
@@ -55,7 +55,7 @@ fn a_line_is_the_same_after_both() {
 
 #[test]
 #[ignore = "needs dash and busybox: tests/run runs it"]
-fn a_secret_that_fills_many_pieces_goes_from_all_and_what_follows_it_stays() {
+fn a_secret_across_many_fragments_is_removed_and_later_text_is_kept() {
     let (header, many) = ("2026-11-26T09:00:00.000000001Z stderr", "hush/".repeat(1000));
     let lines = format!(
         "{header} P {{\"request\":\"put:<key:\\\"/a\\\" value:\\\"{many}\n{header} P {many}\n{header} P {many}\n\

@@ -7,9 +7,9 @@ use std::{fs, path::Path, process::Command, time::Duration};
 use serde_json::{Value, json};
 
 use crate::collect::{
-    Does, Found, Keep, Options, Plan, Room, Site, Step, When, Window, row, script,
+    ByteBudget, Found, Keep, Options, Plan, Site, Step, StepAction, When, Window, row, script,
     site::{
-        FOR_SERVERS,
+        SERVER_ONLY_CERTIFICATE,
         made_up::{KUBEADM, host},
     },
 };
@@ -27,7 +27,7 @@ fn options() -> Options {
 
 /// Runs the script in dry-run mode. Returns the facts that it detected and its planned rows.
 fn by_script(root: &Path, options: &Options) -> (Vec<String>, Vec<Value>) {
-    let text = script(options, Duration::from_secs(180), Room::default());
+    let text = script(options, Duration::from_secs(180), ByteBudget::default());
     let own_root = format!("root='{}'", root.display());
     // The script detects the fake host's tools but runs with the real ones.
     let tools = format!("folders='{}/usr/bin' LC_ALL=C", root.display());
@@ -36,10 +36,10 @@ fn by_script(root: &Path, options: &Options) -> (Vec<String>, Vec<Value>) {
     let file = root.join("script");
     fs::write(&file, text).unwrap();
     let output = Command::new("sh").arg(&file).arg("-n").env_clear().env("PATH", "/usr/bin:/bin").output().unwrap();
-    let (said, complaints) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success() && complaints.is_empty(), "{complaints}\n{said}");
-    let found = said.lines().filter_map(|line| line.strip_prefix("# ")).map(str::to_owned).collect();
-    let rows = said.lines().filter(|line| line.starts_with('{')).map(|line| serde_json::from_str(line).unwrap()).collect();
+    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success() && stderr.is_empty(), "{stderr}\n{stdout}");
+    let found = stdout.lines().filter_map(|line| line.strip_prefix("# ")).map(str::to_owned).collect();
+    let rows = stdout.lines().filter(|line| line.starts_with('{')).map(|line| serde_json::from_str(line).unwrap()).collect();
     (found, rows)
 }
 
@@ -60,12 +60,12 @@ fn planned(step: &Step, node: &str) -> Value {
         When::SmallDatabase | When::AnyDatabase => "small",
         When::Users => "users",
         When::NoJournal => "nojournal",
-        When::Unserved => "unserved",
+        When::NoHealthyMember => "unserved",
     };
     let mut row = serde_json::to_value(row::planned(step, node)).unwrap();
-    let more = json!({ "when": when, "seconds": step.time.as_secs(), "keep": keep, "how": step.how });
+    let more = json!({ "when": when, "seconds": step.timeout.as_secs(), "keep": keep, "how": step.options });
     row.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    if let Does::Nothing { why, .. } = &step.does {
+    if let StepAction::Nothing { why, .. } = &step.action {
         row["why"] = why.as_ref().into();
     }
     row
@@ -74,7 +74,7 @@ fn planned(step: &Step, node: &str) -> Value {
 #[track_caller]
 fn assert_same(tools: &[&str], files: &[(&str, &str)], options: &Options) {
     let root = host(tools, files);
-    let site = Site::look_below(root.path(), None);
+    let site = Site::inspect_root(root.path(), None);
     let plan = Plan::new(&site, options);
     let node = crate::collect::plan::file_name(&site.host);
     let (found, rows) = by_script(root.path(), options);
@@ -103,7 +103,7 @@ fn a_host_where_nothing_is_known_has_the_plan_of_etcds_defaults() {
 }
 
 #[test]
-fn a_process_says_where_it_is_by_flags_variables_and_its_configuration_file() {
+fn settings_are_read_from_flags_variables_and_the_configuration_file() {
     let files = [
         ("/proc/812/comm", "etcd\n"),
         (
@@ -145,9 +145,9 @@ fn an_etcd_that_was_started_by_hand_has_relative_paths_and_prints_into_a_file() 
     };
     let flags = "./etcd\0--name=a\0--listen-client-urls=https://127.0.0.1:2379\0--cert-file\0pki/a.crt\0--key-file=/pki/a.key\0--trusted-ca-file=ca.crt\0";
     let root = host(TOOLS, &by_hand("-> /srv", flags));
-    let site = Site::look_below(root.path(), None);
-    let told = |name| site.setting(name).unwrap().value;
-    assert_eq!([told("cert-file"), told("key-file"), told("data-dir")], ["/srv/pki/a.crt", "/pki/a.key", "/srv/a.etcd"]);
+    let site = Site::inspect_root(root.path(), None);
+    let setting = |name| site.setting(name).unwrap().value;
+    assert_eq!([setting("cert-file"), setting("key-file"), setting("data-dir")], ["/srv/pki/a.crt", "/pki/a.key", "/srv/a.etcd"]);
     assert_eq!(site.own_logs(None), ["/srv/log/etcd.out", "/var/log/etcd.log"]);
     assert_same(TOOLS, &by_hand("-> /srv", flags), &options());
     assert_same(TOOLS, &by_hand("-> /", flags), &options());
@@ -155,7 +155,7 @@ fn an_etcd_that_was_started_by_hand_has_relative_paths_and_prints_into_a_file() 
 }
 
 #[test]
-fn units_with_their_files_say_it_where_no_process_does() {
+fn settings_are_read_from_units_if_there_is_no_process() {
     let files = [
         (
             "/etc/systemd/system/etcd-member.service",
@@ -258,7 +258,7 @@ fn of_two_clusters_on_one_host_the_same_one_is_looked_at() {
 }
 
 #[test]
-fn what_was_given_stands_in_the_script_whatever_is_in_it() {
+fn options_with_special_characters_reach_the_script_intact() {
     let found = |value: &str| Some(Found { value: value.to_owned(), from: "flag".to_owned() });
     let given = Options {
         endpoints: found("https://10.0.0.1:2379, https://10.0.0.2:2379"),
@@ -280,8 +280,8 @@ fn what_was_given_stands_in_the_script_whatever_is_in_it() {
 }
 
 #[test]
-fn the_words_that_stand_side_by_side_come_apart_as_they_were() {
-    let text = script(&options(), Duration::from_secs(180), Room::default());
+fn packed_words_unpack_unchanged() {
+    let text = script(&options(), Duration::from_secs(180), ByteBudget::default());
     let (_, behind) = text.split_once("| grep . >\"$help/landmarks\"\n").unwrap();
     let (table, _) = behind.split_once("\nEND\n").unwrap();
     let apart: Vec<&str> = table.split(['~', '\n']).filter(|word| !word.is_empty()).collect();
@@ -306,7 +306,7 @@ fn a_zombie_and_a_proxy_are_no_members_and_a_configuration_file_is_read_whole() 
     ];
     assert_same(TOOLS, &files, &options());
     let root = host(TOOLS, &files);
-    let plan = Plan::new(&Site::look_below(root.path(), None), &options());
+    let plan = Plan::new(&Site::inspect_root(root.path(), None), &options());
     for found in ["etcd: process 812", "log: /srv/my.log", "data directory: /srv/data (process 812)"] {
         assert!(plan.found.iter().any(|line| line == found), "{found}: {:?}", plan.found);
     }
@@ -314,7 +314,7 @@ fn a_zombie_and_a_proxy_are_no_members_and_a_configuration_file_is_read_whole() 
 }
 
 #[test]
-fn what_an_etcd_without_a_unit_left_is_found_by_both() {
+fn both_find_the_data_and_log_of_an_etcd_without_a_unit() {
     let files = [
         ("/proc/self/mounts", "/dev/sda1 / ext4 rw 0 0\nnas:/x /mnt/nas nfs rw 0 0\n"),
         ("/data/etcd/member/wal/0.wal", ""),
@@ -325,7 +325,7 @@ fn what_an_etcd_without_a_unit_left_is_found_by_both() {
 }
 
 #[test]
-fn an_etcdctl_to_which_no_path_leads_has_its_whole_path_in_both() {
+fn both_use_the_full_path_of_an_etcdctl_outside_path() {
     let files = [
         ("/proc/812/comm", "etcd\n"),
         ("/proc/812/cmdline", "./etcd\0--name=a\0"),
@@ -336,7 +336,7 @@ fn an_etcdctl_to_which_no_path_leads_has_its_whole_path_in_both() {
 }
 
 #[test]
-fn a_port_whose_scheme_nobody_knows_and_a_certificate_for_servers_are_left_alone_by_both() {
+fn both_skip_a_port_of_unknown_scheme_and_a_server_only_certificate() {
     let listens = "  sl  local_address rem_address   st\n   0: 00000000:094B 00000000:0000 0A 00000000:00000000\n";
     assert_same(TOOLS, &[("/proc/net/tcp", listens)], &options());
     let listens = format!("{} 00:00000000 00000000 0 0 4711 1\n", listens.trim_end());
@@ -359,7 +359,12 @@ fn a_port_whose_scheme_nobody_knows_and_a_certificate_for_servers_are_left_alone
         }
     }
     let command = "etcd\0--listen-client-urls=https://10.0.0.1:2379\0--cert-file=/srv/a.crt\0--key-file=/srv/a.key\0--trusted-ca-file=/srv/ca.crt\0";
-    let files = [("/proc/812/comm", "etcd\n"), ("/proc/812/cmdline", command), ("/srv/a.crt", FOR_SERVERS), ("/srv/a.key", "")];
+    let files = [
+        ("/proc/812/comm", "etcd\n"),
+        ("/proc/812/cmdline", command),
+        ("/srv/a.crt", SERVER_ONLY_CERTIFICATE),
+        ("/srv/a.key", ""),
+    ];
     assert_same(TOOLS, &files, &options());
     let endpoints = Some(Found { value: "http://10.0.0.1:2379".into(), from: "flag".into() });
     assert_same(TOOLS, &files, &Options { endpoints, ..options() });

@@ -25,7 +25,7 @@ pub struct Container {
 }
 
 /// The length of the short ID that engines display and accept in place of the full one.
-const SHOWN: usize = 12;
+const SHORT_ID_LEN: usize = 12;
 
 /// The prefixes of the systemd scopes that each engine creates.
 const SCOPES: &[(&str, Engine)] = &[
@@ -38,12 +38,12 @@ const SCOPES: &[(&str, Engine)] = &[
 
 impl Container {
     /// Parses the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`, `…:cri-containerd:ID`.
-    pub(super) fn of(cgroup: &str) -> Option<Self> {
+    pub(super) fn from_cgroup(cgroup: &str) -> Option<Self> {
         cgroup.lines().filter_map(|line| line.splitn(3, ':').nth(2)).find_map(in_path)
     }
 
     /// Returns the command prefix that runs a program in the container, using the first installed tool. containerd's `ctr` is not used: it leaves a record behind when it is interrupted.
-    pub(in crate::collect) fn entered_by(&self, is_there: impl Fn(&str) -> bool) -> Option<Vec<String>> {
+    pub(in crate::collect) fn exec_command(&self, is_installed: impl Fn(&str) -> bool) -> Option<Vec<String>> {
         let words: &[&[&str]] = match self.engine {
             Engine::Cri => {
                 &[&["crictl", "exec"], &["k3s", "crictl", "exec"], &["nerdctl", "-n", "k8s.io", "exec"], &["docker", "exec"]]
@@ -52,13 +52,13 @@ impl Container {
             Engine::Nerdctl => &[&["nerdctl", "exec"]],
             Engine::Podman => &[&["podman", "exec"]],
         };
-        let words = words.iter().find(|words| words.first().is_some_and(|program| is_there(program)))?;
+        let words = words.iter().find(|words| words.first().is_some_and(|program| is_installed(program)))?;
         Some(words.iter().map(|word| (*word).to_owned()).chain([self.id.clone()]).collect())
     }
 
     /// Returns the command that prints the container's log with timestamps.
-    pub(in crate::collect) fn log_by(&self, is_there: impl Fn(&str) -> bool) -> Option<Vec<String>> {
-        let mut words = self.entered_by(is_there)?;
+    pub(in crate::collect) fn logs_command(&self, is_installed: impl Fn(&str) -> bool) -> Option<Vec<String>> {
+        let mut words = self.exec_command(is_installed)?;
         let exec = words.iter().position(|word| word == "exec")?;
         words.splice(exec..=exec, ["logs".to_owned(), "--timestamps".to_owned()]);
         Some(words)
@@ -93,7 +93,7 @@ fn in_path(path: &str) -> Option<Container> {
 /// Returns the short ID if `text` is a full ID of 64 hexadecimal digits.
 fn id(text: &str) -> Option<String> {
     let is_id = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_id.then(|| text.chars().take(SHOWN).collect())
+    is_id.then(|| text.chars().take(SHORT_ID_LEN).collect())
 }
 
 #[cfg(test)]
@@ -121,23 +121,23 @@ mod tests {
             ("0::/system.slice/etcd.service".to_owned(), None),
             ("0::/docker/short".to_owned(), None),
         ] {
-            let found = Container::of(&path);
+            let found = Container::from_cgroup(&path);
             assert_eq!(found.as_ref().map(|c| c.engine), engine, "{path}");
             assert!(found.is_none_or(|c| c.id == "0123456789ab"), "{path}");
         }
     }
 
     #[test]
-    fn a_program_is_run_in_it_by_what_is_there() {
+    fn the_exec_command_uses_an_installed_tool() {
         let container = |engine| Container { engine, id: "0123456789ab".into() };
         let by = |engine, there: &[&str]| {
-            container(engine).entered_by(|program| there.contains(&program)).map(|words| words.join(" "))
+            container(engine).exec_command(|program| there.contains(&program)).map(|words| words.join(" "))
         };
         assert_eq!(by(Engine::Cri, &["docker", "crictl"]).as_deref(), Some("crictl exec 0123456789ab"));
         assert_eq!(by(Engine::Cri, &["k3s"]).as_deref(), Some("k3s crictl exec 0123456789ab"));
         assert_eq!(by(Engine::Cri, &["nerdctl"]).as_deref(), Some("nerdctl -n k8s.io exec 0123456789ab"));
         assert_eq!(by(Engine::Podman, &["docker"]), None);
-        let log = container(Engine::Cri).log_by(|program| program == "nerdctl").map(|words| words.join(" "));
+        let log = container(Engine::Cri).logs_command(|program| program == "nerdctl").map(|words| words.join(" "));
         assert_eq!(log.as_deref(), Some("nerdctl -n k8s.io logs --timestamps 0123456789ab"));
     }
 }

@@ -8,7 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-const MOST: u64 = 256 * 1024;
+const MAX_FILE_BYTES: u64 = 256 * 1024;
 
 /// Returns the text of a readable file. Reads only regular files, which include those in `/proc`, because a pipe might never end.
 pub(super) fn text(path: &Path) -> Option<String> {
@@ -16,12 +16,12 @@ pub(super) fn text(path: &Path) -> Option<String> {
         return None;
     }
     let mut bytes = Vec::new();
-    File::open(path).ok()?.take(MOST).read_to_end(&mut bytes).ok()?;
+    File::open(path).ok()?.take(MAX_FILE_BYTES).read_to_end(&mut bytes).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Resolves an absolute path under `root`.
-pub(super) fn below(root: &Path, path: &str) -> PathBuf {
+pub(super) fn under_root(root: &Path, path: &str) -> PathBuf {
     root.join(path.trim_start_matches('/'))
 }
 

@@ -8,53 +8,53 @@ use super::files;
 pub(in crate::collect) const PODS: &str = "/var/log/pods";
 
 /// The base names of syslog files.
-pub(in crate::collect) const SYSTEM: &[&str] = &["messages", "syslog", "daemon.log"];
+pub(in crate::collect) const SYSLOG_NAMES: &[&str] = &["messages", "syslog", "daemon.log"];
 
 /// The log files that etcd or its supervisor writes in older setups and guides.
-pub(in crate::collect) const OWN: &[&str] =
+pub(in crate::collect) const USUAL_ETCD_LOGS: &[&str] =
     &["/var/log/etcd.log", "/var/log/etcd/etcd.log", "/var/log/upstart/etcd.log", "/var/log/supervisor/etcd.log"];
 
 /// The maximum number of files of one kind. The newest are kept.
-pub(in crate::collect) const MOST: usize = 40;
+pub(in crate::collect) const MAX_FILES: usize = 40;
 
 /// Returns the logs of the containers called `name`, oldest first by file name: `/var/log/pods/kube-system_etcd-a_…/etcd/0.log.20261122-160000.gz`.
-pub(super) fn of_containers(root: &Path, name: &str) -> Vec<String> {
+pub(super) fn container_logs(root: &Path, name: &str) -> Vec<String> {
     let mut found = Vec::new();
-    for pod in files::names(&files::below(root, PODS)) {
+    for pod in files::names(&files::under_root(root, PODS)) {
         // The folder is `NAMESPACE_POD_UID`, and a static pod is called `etcd-NODE`.
-        let is_of_it = pod.split('_').nth(1).is_some_and(|pod| pod == name || pod.starts_with(&format!("{name}-")));
-        for container in files::names(&files::below(root, &format!("{PODS}/{pod}"))) {
-            if is_of_it && container == name {
+        let pod_matches = pod.split('_').nth(1).is_some_and(|pod| pod == name || pod.starts_with(&format!("{name}-")));
+        for container in files::names(&files::under_root(root, &format!("{PODS}/{pod}"))) {
+            if pod_matches && container == name {
                 let folder = format!("{PODS}/{pod}/{container}");
-                found.extend(files::names(&files::below(root, &folder)).into_iter().map(|file| format!("{folder}/{file}")));
+                found.extend(files::names(&files::under_root(root, &folder)).into_iter().map(|file| format!("{folder}/{file}")));
             }
         }
     }
     found.retain(|path| is_log(path));
-    found.sort_by_key(|path| age(path));
+    found.sort_by_key(|path| rotation_order(path));
     newest(found)
 }
 
 /// Returns the syslog files, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`, `syslog`.
-pub(super) fn of_system(root: &Path) -> Vec<String> {
-    let names = files::names(&files::below(root, "/var/log"));
-    let Some(base) = SYSTEM.iter().find(|base| names.iter().any(|name| name == *base)) else { return Vec::new() };
+pub(super) fn system_logs(root: &Path) -> Vec<String> {
+    let names = files::names(&files::under_root(root, "/var/log"));
+    let Some(base) = SYSLOG_NAMES.iter().find(|base| names.iter().any(|name| name == *base)) else { return Vec::new() };
     let is_part = |name: &&String| {
         name.strip_prefix(base)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with(['-', '.']) && rest.chars().any(|c| c.is_ascii_digit()))
     };
     let mut found: Vec<String> = names.iter().filter(is_part).map(|name| format!("/var/log/{name}")).collect();
-    found.sort_by_key(|path| age(path));
+    found.sort_by_key(|path| rotation_order(path));
     newest(found)
 }
 
 /// Returns etcd's log files: the targets of its redirected output, the files in its settings, and the usual ones.
-pub(super) fn of_etcd(root: &Path, printed_to: &[String], outputs: Option<&str>) -> Vec<String> {
+pub(super) fn etcd_logs(root: &Path, output_files: &[String], outputs: Option<&str>) -> Vec<String> {
     let named = outputs.unwrap_or_default().split(',').map(str::trim).filter(|name| name.starts_with('/')).map(str::to_owned);
-    let usual = OWN.iter().map(|path| (*path).to_owned());
+    let usual = USUAL_ETCD_LOGS.iter().map(|path| (*path).to_owned());
     let mut seen = std::collections::BTreeSet::new();
-    let all = printed_to.iter().cloned().chain(named).chain(usual);
-    let is_file = |path: &String| !path.starts_with("/dev/") && files::exists(&files::below(root, path));
+    let all = output_files.iter().cloned().chain(named).chain(usual);
+    let is_file = |path: &String| !path.starts_with("/dev/") && files::exists(&files::under_root(root, path));
     all.filter(|path| is_file(path) && seen.insert(path.clone())).collect()
 }
 
@@ -64,7 +64,7 @@ fn is_log(path: &str) -> bool {
 }
 
 /// Returns a key that sorts rotated logs oldest first. In kubelet logs the number counts container starts, and rotated parts have a date suffix. In syslog files a higher number is older, and dates sort chronologically. A file with neither is the current one.
-fn age(path: &str) -> (String, i64, String) {
+fn rotation_order(path: &str) -> (String, i64, String) {
     let (folder, name) = path.rsplit_once('/').unwrap_or_default();
     let name = name.strip_suffix(".gz").unwrap_or(name);
     if let Some((start, rest)) = name.split_once(".log").and_then(|(start, rest)| Some((start.parse::<i64>().ok()?, rest))) {
@@ -80,7 +80,7 @@ fn age(path: &str) -> (String, i64, String) {
 }
 
 fn newest(mut paths: Vec<String>) -> Vec<String> {
-    let surplus = paths.len().saturating_sub(MOST);
+    let surplus = paths.len().saturating_sub(MAX_FILES);
     paths.split_off(surplus)
 }
 
@@ -103,7 +103,7 @@ mod tests {
             "/var/log/pods/shop_etcdash_79/etcd/0.log",
         ]);
         let names: Vec<String> =
-            of_containers(root.path(), "etcd").iter().map(|path| path.rsplit('/').next().unwrap().to_owned()).collect();
+            container_logs(root.path(), "etcd").iter().map(|path| path.rsplit('/').next().unwrap().to_owned()).collect();
         assert_eq!(names, ["0.log.20261121-160000.gz", "0.log.20261122-160000.gz", "0.log", "1.log"]);
     }
 
@@ -117,17 +117,20 @@ mod tests {
             "/var/log/syslog-ng.conf",
         ]);
         assert_eq!(
-            of_system(root.path()),
+            system_logs(root.path()),
             ["/var/log/syslog.10.gz", "/var/log/syslog.2.gz", "/var/log/syslog.1", "/var/log/syslog"]
         );
         let root = made(&["/var/log/messages", "/var/log/messages-20261115", "/var/log/messages-20261108.gz"]);
-        assert_eq!(of_system(root.path()), ["/var/log/messages-20261108.gz", "/var/log/messages-20261115", "/var/log/messages"]);
+        assert_eq!(
+            system_logs(root.path()),
+            ["/var/log/messages-20261108.gz", "/var/log/messages-20261115", "/var/log/messages"]
+        );
     }
 
     #[test]
-    fn a_file_that_etcd_was_told_to_write_is_found_and_its_terminal_is_none() {
+    fn configured_log_files_are_found_and_devices_are_skipped() {
         let root = made(&["/data/log/etcd.log", "/dev/stderr"]);
         let printed_to = ["/dev/null".to_owned(), "/data/log/etcd.log".to_owned(), "/gone.log".to_owned()];
-        assert_eq!(of_etcd(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr")), ["/data/log/etcd.log"]);
+        assert_eq!(etcd_logs(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr")), ["/data/log/etcd.log"]);
     }
 }

@@ -34,7 +34,7 @@ pub(in crate::collect) const KUBEADM: &[(&str, &str)] = &[
 pub(in crate::collect) fn host(tools: &[&str], files: &[(&str, &str)]) -> tempfile::TempDir {
     let root = tempfile::tempdir().unwrap();
     let write = |path: &str, text: &str| {
-        let file = super::files::below(root.path(), path);
+        let file = super::files::under_root(root.path(), path);
         fs::create_dir_all(file.parent().unwrap()).unwrap();
         match text.strip_prefix("-> ") {
             Some(target) => symlink(target, &file).unwrap(),

@@ -17,13 +17,13 @@ use std::{
     path::{Path, PathBuf},
 };
 
-pub(in crate::collect) use by_hand::{ON_DISKS, SAYS, TOPS};
+pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARCH_ROOTS};
 pub use container::{Container, Engine};
 use places::Source;
 pub use process::Process;
-pub(in crate::collect) use process::{FOR_CLIENTS, NO_MEMBERS, OF_CLIENTS, PATHS};
+pub(in crate::collect) use process::{CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS};
 #[cfg(test)]
-pub(in crate::collect) use purpose::FOR_SERVERS;
+pub(in crate::collect) use purpose::SERVER_ONLY_CERTIFICATE;
 
 /// The folders that every login shell searches. They are searched whatever the collector's own `PATH` is.
 pub(in crate::collect) const USUAL_FOLDERS: &[&str] =
@@ -73,23 +73,23 @@ pub struct Site {
 
 impl Site {
     /// Inspects the host. `path` is the value of `PATH`.
-    pub fn look(path: Option<&std::ffi::OsStr>) -> Self {
-        Self::look_below(Path::new("/"), path)
+    pub fn inspect(path: Option<&std::ffi::OsStr>) -> Self {
+        Self::inspect_root(Path::new("/"), path)
     }
 
     /// Inspects a host whose file system root is `root`.
-    pub fn look_below(root: &Path, path: Option<&std::ffi::OsStr>) -> Self {
+    pub fn inspect_root(root: &Path, path: Option<&std::ffi::OsStr>) -> Self {
         let mut folders: Vec<PathBuf> = path.map(|path| std::env::split_paths(path).collect()).unwrap_or_default();
         // Running programs from a relative folder is unsafe as root.
         folders.retain(|folder| folder.is_absolute());
-        folders.extend(USUAL_FOLDERS.iter().map(|folder| files::below(root, folder)));
+        folders.extend(USUAL_FOLDERS.iter().map(|folder| files::under_root(root, folder)));
         let mut seen = std::collections::BTreeSet::new();
         folders.retain(|folder| seen.insert(folder.clone()));
         let searched = folders.len();
         let processes = process::all(root);
         let of_etcd = processes.iter().filter_map(|process| process.folder.as_ref());
-        let more = MORE_FOLDERS.iter().map(|folder| files::below(root, folder));
-        let more = more.chain(of_etcd.map(|folder| files::below(root, &folder.to_string_lossy())));
+        let more = MORE_FOLDERS.iter().map(|folder| files::under_root(root, folder));
+        let more = more.chain(of_etcd.map(|folder| files::under_root(root, &folder.to_string_lossy())));
         folders.extend(more.filter(|folder| seen.insert(folder.clone())));
         Self {
             host: host_name(),
@@ -97,21 +97,21 @@ impl Site {
             folders,
             searched,
             root: root.to_owned(),
-            server: places::of_server(root),
-            client: places::of_client(root),
+            server: places::server_sources(root),
+            client: places::client_sources(root),
         }
     }
 
     /// Returns the site with only the etcd processes that serve `endpoints`, and the PIDs of the others. Without endpoints, keeps the first process and those in its cluster. Some hosts run two clusters: for Kubernetes objects and for events, or one for a network plugin.
     pub fn serving(&self, endpoints: Option<&str>) -> (Self, Vec<u32>) {
-        let token = |process: &Process| process.settings.get("initial-cluster").cloned();
-        let first = self.processes.iter().find(|process| !process.is_apart);
+        let initial_cluster = |process: &Process| process.settings.get("initial-cluster").cloned();
+        let first = self.processes.iter().find(|process| !process.is_network_isolated);
         let (kept, left): (Vec<&Process>, Vec<&Process>) = self.processes.iter().partition(|process| match endpoints {
-            _ if process.is_apart => false,
+            _ if process.is_network_isolated => false,
             Some(urls) => process.is_embedded || process.serves(urls),
-            None => {
-                first.is_some_and(|first| first.pid == process.pid || token(first).is_some() && token(first) == token(process))
-            }
+            None => first.is_some_and(|first| {
+                first.pid == process.pid || initial_cluster(first).is_some() && initial_cluster(first) == initial_cluster(process)
+            }),
         });
         let left = left.into_iter().map(|process| process.pid).collect();
         (Self { processes: kept.into_iter().cloned().collect(), ..self.clone() }, left)
@@ -123,7 +123,7 @@ impl Site {
     }
 
     /// Returns a program's name as it must be typed in a shell on this host: the bare name if that is found, otherwise the full path.
-    pub fn typed(&self, name: &str) -> String {
+    pub fn shell_name(&self, name: &str) -> String {
         let is_found = self.folders.iter().take(self.searched).any(|folder| is_program(&folder.join(name)));
         let elsewhere = self.program(name).filter(|_| !is_found);
         let path = elsewhere.and_then(|path| Some(Path::new("/").join(path.strip_prefix(&self.root).ok()?)));
@@ -137,21 +137,21 @@ impl Site {
             Some(Found { value: value.clone(), from: format!("process {}", process.pid) })
         });
         // If the process's settings are visible, a missing one is unset. Ignore the files: the process may not have read them.
-        let is_told = self.processes.iter().any(|process| !process.is_embedded && !process.settings.is_empty());
-        of_process.or_else(|| if is_told { None } else { from(&self.server, name) })
+        let has_process_settings = self.processes.iter().any(|process| !process.is_embedded && !process.settings.is_empty());
+        of_process.or_else(|| if has_process_settings { None } else { first_setting(&self.server, name) })
     }
 
     /// Returns a client setting from the host's files: `endpoints`, `cacert`, `cert` or `key`.
-    pub fn client(&self, name: &str) -> Option<Found> {
-        from(&self.client, name)
+    pub fn client_setting(&self, name: &str) -> Option<Found> {
+        first_setting(&self.client, name)
     }
 
     /// Returns the data directory: the configured one, else the first usual location that contains a member, else one found by searching the disks. The search runs only if no other etcd runs here, since the result might belong to that one.
     pub fn data_dir(&self, is_alone: bool) -> Option<Found> {
         if let Some(found) = self.setting("data-dir") {
-            return Some(self.reached(found));
+            return Some(self.host_path(found));
         }
-        let usual = |below: &str| DATA_DIRS.iter().find(|dir| files::below(&self.root, &format!("{dir}{below}")).is_dir());
+        let usual = |below: &str| DATA_DIRS.iter().find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir());
         let found = |value: &str, from: &str| Found { value: value.to_owned(), from: from.to_owned() };
         if let Some(dir) = usual("/member") {
             return Some(found(dir, "the usual place"));
@@ -162,9 +162,10 @@ impl Site {
     }
 
     /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a container.
-    pub fn reached(&self, found: Found) -> Found {
-        let is_here = files::exists(&files::below(&self.root, &found.value));
-        let inside = self.processes.iter().find_map(|process| process.root.as_ref()).map(|root| files::below(root, &found.value));
+    pub fn host_path(&self, found: Found) -> Found {
+        let is_here = files::exists(&files::under_root(&self.root, &found.value));
+        let inside =
+            self.processes.iter().find_map(|process| process.root.as_ref()).map(|root| files::under_root(root, &found.value));
         match inside.filter(|path| !is_here && found.value.starts_with('/') && files::exists(path)) {
             Some(path) => Found { value: path.to_string_lossy().into_owned(), from: format!("{}, in its container", found.from) },
             None => found,
@@ -173,7 +174,7 @@ impl Site {
 
     /// Whether a file can be opened.
     pub fn can_read(&self, path: &str) -> bool {
-        files::can_read(&files::below(&self.root, path))
+        files::can_read(&files::under_root(&self.root, path))
     }
 
     /// Units whose journal is etcd's log; empty where etcd runs in a container and has no unit of its own.
@@ -188,7 +189,7 @@ impl Site {
 
     /// Returns the units of the supervisors that start etcd when it has no unit of its own.
     pub fn supervisors(&self) -> Vec<String> {
-        let is_there = |(folder, _): &&(&str, &str)| files::below(&self.root, folder).is_dir();
+        let is_there = |(folder, _): &&(&str, &str)| files::under_root(&self.root, folder).is_dir();
         SUPERVISORS.iter().filter(is_there).map(|(_, unit)| (*unit).to_owned()).collect()
     }
 
@@ -199,14 +200,14 @@ impl Site {
 
     /// Returns the log files of the containers called `name`, oldest first.
     pub fn container_logs(&self, name: &str) -> Vec<String> {
-        logs::of_containers(&self.root, name)
+        logs::container_logs(&self.root, name)
     }
 
     /// Returns the log files that etcd writes or that its output is redirected to. If etcd is not running, falls back to a log next to its data directory.
     pub fn own_logs(&self, data_dir: Option<&str>) -> Vec<String> {
         let outputs = self.setting("log-outputs").or_else(|| self.setting("log-output")).map(|found| found.value);
-        let printed_to = self.processes.first().map_or(&[][..], |process| &process.printed_to);
-        let found = logs::of_etcd(&self.root, printed_to, outputs.as_deref());
+        let printed_to = self.processes.first().map_or(&[][..], |process| &process.output_files);
+        let found = logs::etcd_logs(&self.root, printed_to, outputs.as_deref());
         if !found.is_empty() || !self.processes.is_empty() {
             return found;
         }
@@ -214,19 +215,19 @@ impl Site {
     }
 
     /// Returns the PID of an etcd process that has no unit or container and whose standard error this user may not inspect.
-    pub fn prints_unseen(&self) -> Option<u32> {
+    pub fn pid_with_hidden_output(&self) -> Option<u32> {
         let process = self.processes.first().filter(|it| it.unit.is_none() && it.container.is_none() && !it.is_embedded)?;
-        files::is_hidden(&files::below(&self.root, &format!("/proc/{}/fd/2", process.pid))).then_some(process.pid)
+        files::is_hidden(&files::under_root(&self.root, &format!("/proc/{}/fd/2", process.pid))).then_some(process.pid)
     }
 
     /// Whether there is a file that this user may not open.
     pub fn is_denied(&self, path: &str) -> bool {
-        files::is_denied(&files::below(&self.root, path))
+        files::is_denied(&files::under_root(&self.root, path))
     }
 
     /// Whether a certificate was issued for servers and not for clients.
     pub fn is_for_servers_only(&self, certificate: &str) -> bool {
-        purpose::is_for_servers_only(&files::text(&files::below(&self.root, certificate)).unwrap_or_default())
+        purpose::is_for_servers_only(&files::text(&files::under_root(&self.root, certificate)).unwrap_or_default())
     }
 
     /// Whether etcd uses TLS at `url`, according to the settings of its processes. `None` if no process serves that URL.
@@ -236,8 +237,8 @@ impl Site {
     }
 
     /// If `url` is the peer URL of a local process, returns that process's client URL. Users easily confuse the two ports.
-    pub fn for_clients(&self, url: &str) -> Option<String> {
-        self.processes.iter().find_map(|process| process.for_clients(url))
+    pub fn client_url_for_peer_url(&self, url: &str) -> Option<String> {
+        self.processes.iter().find_map(|process| process.client_url_for_peer_url(url))
     }
 
     /// Whether a local port has a listener that may use TLS: any listener except an etcd with default client settings.
@@ -248,7 +249,7 @@ impl Site {
 
     /// Returns the inode numbers of the sockets that listen on a local port.
     fn sockets_at(&self, port: u16) -> Vec<String> {
-        let tables = ["/proc/net/tcp", "/proc/net/tcp6"].map(|table| files::text(&files::below(&self.root, table)));
+        let tables = ["/proc/net/tcp", "/proc/net/tcp6"].map(|table| files::text(&files::under_root(&self.root, table)));
         let (end, listens) = (format!(":{port:04X}"), "0A");
         let socket = |line: &str| {
             let mut words = line.split_whitespace().skip(1);
@@ -259,27 +260,27 @@ impl Site {
     }
 
     /// Returns the `--etcd-servers` value of a local API server, from its process, its manifest or its unit files.
-    pub fn etcds_of_api_server(&self) -> Option<String> {
+    pub fn api_server_etcd_urls(&self) -> Option<String> {
         let texts = places::api_servers(&self.root);
         // `--etcd-servers-overrides` is another flag.
-        let told = texts
+        let values = texts
             .iter()
             .flat_map(|text| text.split("--etcd-servers").skip(1))
             .filter_map(|rest| rest.strip_prefix(['=', ' ', '\0']));
-        let mut urls = told.filter_map(|rest| rest.split(|c: char| c.is_whitespace() || "\0\"'\\".contains(c)).next());
+        let mut urls = values.filter_map(|rest| rest.split(|c: char| c.is_whitespace() || "\0\"'\\".contains(c)).next());
         urls.find(|urls| !urls.is_empty()).map(str::to_owned)
     }
 
     /// Returns this host's addresses from the kernel's routing table, where each is followed by a `/32 host LOCAL` line.
     pub fn addresses(&self) -> Vec<String> {
-        let table = files::text(&files::below(&self.root, "/proc/net/fib_trie")).unwrap_or_default();
+        let table = files::text(&files::under_root(&self.root, "/proc/net/fib_trie")).unwrap_or_default();
         let below = table.lines().zip(table.lines().skip(1)).filter(|(_, next)| next.trim_end().ends_with("/32 host LOCAL"));
         below.filter_map(|(line, _)| line.split_whitespace().last().map(str::to_owned)).collect()
     }
 
     /// Returns the syslog files, oldest first.
     pub fn system_logs(&self) -> Vec<String> {
-        logs::of_system(&self.root)
+        logs::system_logs(&self.root)
     }
 
     /// Whether a program is a BusyBox applet, which accepts fewer flags.
@@ -288,7 +289,7 @@ impl Site {
     }
 }
 
-fn from(sources: &[Source], name: &str) -> Option<Found> {
+fn first_setting(sources: &[Source], name: &str) -> Option<Found> {
     sources.iter().find_map(|(from, settings)| Some(Found { value: settings.get(name)?.clone(), from: from.clone() }))
 }
 

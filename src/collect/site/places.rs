@@ -20,7 +20,7 @@ pub(in crate::collect) const UNIT_FOLDERS: &[&str] = &[
 ];
 
 /// The environment files of packages, of kubespray, and of the many guides that unpack etcd into `/opt`.
-pub(in crate::collect) const VARIABLES: &[&str] = &[
+pub(in crate::collect) const ENV_FILES: &[&str] = &[
     "/etc/etcd.env",
     "/etc/etcd/etcd.conf",
     "/etc/etcd/etcd.env",
@@ -35,7 +35,7 @@ pub(in crate::collect) const VARIABLES: &[&str] = &[
 ];
 
 /// The paths of etcd's YAML configuration, as packages pass to `--config-file` and as k3s and RKE2 write it.
-pub(in crate::collect) const YAML: &[&str] = &[
+pub(in crate::collect) const YAML_FILES: &[&str] = &[
     "/etc/etcd/etcd.conf.yml",
     "/etc/etcd/etcd.conf.yaml",
     "/etc/etcd/etcd.yml",
@@ -79,7 +79,7 @@ pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
 ];
 
 /// The environment files of an API server, which may list its etcd servers.
-pub(in crate::collect) const API_SERVERS: &[&str] = &[
+pub(in crate::collect) const API_SERVER_ENV_FILES: &[&str] = &[
     "/etc/kubernetes/apiserver",
     "/etc/kubernetes/kube-apiserver",
     "/opt/kubernetes/cfg/kube-apiserver.conf",
@@ -88,28 +88,28 @@ pub(in crate::collect) const API_SERVERS: &[&str] = &[
 
 /// Returns the texts that may list an API server's etcd servers: its command line, manifest, unit and environment files.
 pub(super) fn api_servers(root: &Path) -> Vec<String> {
-    let proc = files::below(root, "/proc");
+    let proc = files::under_root(root, "/proc");
     let is_it = |pid: &String| text(root, &format!("/proc/{pid}/comm")).trim() == "kube-apiserver";
     let pids = files::names(&proc).into_iter().filter(|name| name.bytes().all(|byte| byte.is_ascii_digit())).filter(is_it);
     let mut paths: Vec<String> = pids.map(|pid| format!("/proc/{pid}/cmdline")).collect();
     paths.extend(MANIFESTS.iter().map(|folder| format!("{folder}/kube-apiserver.yaml")));
     paths.extend(UNIT_FOLDERS.iter().map(|folder| format!("{folder}/kube-apiserver.service")));
-    paths.extend(API_SERVERS.iter().map(|path| (*path).to_owned()));
+    paths.extend(API_SERVER_ENV_FILES.iter().map(|path| (*path).to_owned()));
     paths.iter().map(|path| text(root, path)).collect()
 }
 
 /// Returns etcd's own settings from files, most reliable first: its unit and the files that it references, the usual files, then manifests.
-pub(super) fn of_server(root: &Path) -> Vec<Source> {
-    let variables = |path: &str| of_variables(root, path, "ETCD_");
+pub(super) fn server_sources(root: &Path) -> Vec<Source> {
+    let variables = |path: &str| read_env_file(root, path, "ETCD_");
     let mut sources = Vec::new();
     for (path, text) in units(root) {
-        let (settings, named) = settings::of_unit(&text);
+        let (settings, named) = settings::parse_unit(&text);
         sources.push((path, settings));
         sources.extend(named.iter().map(|path| variables(path)));
     }
-    sources.extend(VARIABLES.iter().map(|path| variables(path)));
-    sources.extend(YAML.iter().map(|path| ((*path).to_owned(), settings::of_yaml(&text(root, path)))));
-    sources.extend(manifests(root).into_iter().map(|path| (path.clone(), settings::of_manifest(&text(root, &path)))));
+    sources.extend(ENV_FILES.iter().map(|path| variables(path)));
+    sources.extend(YAML_FILES.iter().map(|path| ((*path).to_owned(), settings::parse_yaml(&text(root, path)))));
+    sources.extend(manifests(root).into_iter().map(|path| (path.clone(), settings::parse_manifest(&text(root, &path)))));
     // Keep the first occurrence of each file: a unit may reference one of the usual files.
     let mut seen = std::collections::BTreeSet::new();
     sources.retain(|(from, settings)| !settings.is_empty() && seen.insert(from.clone()));
@@ -117,24 +117,24 @@ pub(super) fn of_server(root: &Path) -> Vec<Source> {
 }
 
 /// Returns the client settings from files, keyed by etcdctl flag: `endpoints`, `cacert`, `cert`, `key`.
-pub(super) fn of_client(root: &Path) -> Vec<Source> {
-    let variables = VARIABLES.iter().map(|path| of_variables(root, path, "ETCDCTL_"));
+pub(super) fn client_sources(root: &Path) -> Vec<Source> {
+    let variables = ENV_FILES.iter().map(|path| read_env_file(root, path, "ETCDCTL_"));
     // Without permission for the folder the files appear missing, and they would be unusable anyway.
-    let sets = CLIENT_FILES.iter().filter(|set| set.iter().all(|path| files::exists(&files::below(root, path))));
+    let sets = CLIENT_FILES.iter().filter(|set| set.iter().all(|path| files::exists(&files::under_root(root, path))));
     let sets = sets.map(|set| {
         let named = ["cacert", "cert", "key"].into_iter().zip(set).map(|(name, path)| (name.to_owned(), (*path).to_owned()));
         ("the usual place".to_owned(), named.collect())
     });
-    let patroni = PATRONI.iter().map(|path| ((*path).to_owned(), settings::of_patroni(&text(root, path))));
+    let patroni = PATRONI.iter().map(|path| ((*path).to_owned(), settings::parse_patroni(&text(root, path))));
     variables.chain(sets).chain(patroni).filter(|(_, settings): &Source| !settings.is_empty()).collect()
 }
 
 fn text(root: &Path, path: &str) -> String {
-    files::text(&files::below(root, path)).unwrap_or_default()
+    files::text(&files::under_root(root, path)).unwrap_or_default()
 }
 
-fn of_variables(root: &Path, path: &str, prefix: &str) -> Source {
-    (path.to_owned(), settings::of_variables(text(root, path).lines(), prefix))
+fn read_env_file(root: &Path, path: &str, prefix: &str) -> Source {
+    (path.to_owned(), settings::parse_variables(text(root, path).lines(), prefix))
 }
 
 /// Returns etcd's unit from the unit files, for when it has no process: `etcd.service`, or another whose name starts with `etcd`.
@@ -149,13 +149,13 @@ pub(super) fn unit(root: &Path) -> Option<String> {
 fn units(root: &Path) -> Vec<(String, String)> {
     let mut units = Vec::new();
     for folder in UNIT_FOLDERS {
-        for name in files::names(&files::below(root, folder)) {
+        for name in files::names(&files::under_root(root, folder)) {
             let is_etcd = name.starts_with("etcd") && !["backup", "defrag", "exporter"].iter().any(|other| name.contains(other));
             let path = format!("{folder}/{name}");
             if is_etcd && name.ends_with(".service") {
                 units.push(path);
             } else if is_etcd && name.ends_with(".service.d") {
-                let more = files::names(&files::below(root, &path)).into_iter().filter(|name| name.ends_with(".conf"));
+                let more = files::names(&files::under_root(root, &path)).into_iter().filter(|name| name.ends_with(".conf"));
                 // Drop-ins take precedence over their unit.
                 units.splice(0..0, more.map(|name| format!("{path}/{name}")));
             }
@@ -168,7 +168,7 @@ fn units(root: &Path) -> Vec<(String, String)> {
 /// Returns the paths of etcd's static pod manifests.
 fn manifests(root: &Path) -> Vec<String> {
     let in_folder = |folder: &&str| {
-        let names = files::names(&files::below(root, folder)).into_iter();
+        let names = files::names(&files::under_root(root, folder)).into_iter();
         let is_etcd = |name: &String| name.starts_with("etcd") && (name.ends_with(".yaml") || name.ends_with(".yml"));
         names.filter(is_etcd).map(|name| format!("{folder}/{name}")).collect::<Vec<_>>()
     };

@@ -12,10 +12,10 @@ use std::{
 use super::{container::Container, files, settings};
 
 /// The process name and default unit of programs that embed etcd. `k3s server` renames itself to `k3s-server`. RKE2 is not listed: its supervisor starts etcd as a static pod.
-const EMBED: &[(&str, &str)] = &[("k3s-server", "k3s"), ("k3s", "k3s")];
+const EMBEDDING_PROGRAMS: &[(&str, &str)] = &[("k3s-server", "k3s"), ("k3s", "k3s")];
 
 /// The etcd subcommands that do not run a member.
-pub(in crate::collect) const NO_MEMBERS: &[&str] = &["grpc-proxy", "gateway"];
+pub(in crate::collect) const NON_MEMBER_SUBCOMMANDS: &[&str] = &["grpc-proxy", "gateway"];
 
 /// etcd's process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,13 +31,13 @@ pub struct Process {
     /// The container in which it runs.
     pub container: Option<Container>,
     /// Whether it runs in a separate network namespace outside any known container. Its addresses would then reach other machines, or none, from the host.
-    pub(super) is_apart: bool,
+    pub(super) is_network_isolated: bool,
     /// Its root directory, if that differs from the host's.
     pub(super) root: Option<PathBuf>,
     /// The files that its output is redirected to, as in `nohup etcd >etcd.log 2>&1 &`.
-    pub(super) printed_to: Vec<String>,
+    pub(super) output_files: Vec<String>,
     /// Whether all its settings could be read and none sets a client URL or certificate. It then serves clients without TLS.
-    is_by_default: bool,
+    has_default_client_settings: bool,
     /// Whether it is a program that embeds etcd, such as k3s.
     pub is_embedded: bool,
     /// The folder of its executable, if programs there are safe to run. etcdctl is often installed next to etcd.
@@ -45,11 +45,11 @@ pub struct Process {
 }
 
 /// The settings that are paths. A relative path is resolved against etcd's working directory.
-pub(in crate::collect) const PATHS: &[&str] =
+pub(in crate::collect) const PATH_SETTINGS: &[&str] =
     &["config-file", "data-dir", "cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-trusted-ca-file"];
 
 /// The settings for client URLs and certificates, including those of etcd 2.
-pub(in crate::collect) const FOR_CLIENTS: &[&str] = &[
+pub(in crate::collect) const CLIENT_SETTINGS: &[&str] = &[
     "listen-client-urls",
     "advertise-client-urls",
     "listen-client-http-urls",
@@ -62,7 +62,7 @@ pub(in crate::collect) const FOR_CLIENTS: &[&str] = &[
 ];
 
 /// A substring which shows that a configuration file may contain client settings, in any syntax.
-pub(in crate::collect) const OF_CLIENTS: &str = "client-";
+pub(in crate::collect) const CLIENT_SETTING_MARKER: &str = "client-";
 
 /// etcd's default listen URL for clients.
 const DEFAULT_CLIENT_URL: &str = "http://localhost:2379";
@@ -70,10 +70,10 @@ const DEFAULT_CLIENT_URL: &str = "http://localhost:2379";
 impl Process {
     /// Whether this process has default client settings, so no TLS, and owns all `sockets`: the inode numbers of the port's listeners.
     pub(super) fn is_plain_at(&self, root: &Path, sockets: &[String]) -> bool {
-        if !self.is_by_default {
+        if !self.has_default_client_settings {
             return false;
         }
-        let folder = files::below(root, &format!("/proc/{}/fd", self.pid));
+        let folder = files::under_root(root, &format!("/proc/{}/fd", self.pid));
         let own: BTreeSet<PathBuf> =
             files::names(&folder).into_iter().filter_map(|name| fs::read_link(folder.join(name)).ok()).collect();
         sockets.iter().all(|socket| own.contains(Path::new(&format!("socket:[{socket}]"))))
@@ -85,28 +85,28 @@ impl Process {
     }
 
     /// Returns its client URL if `asked` is its peer URL.
-    pub(super) fn for_clients(&self, asked: &str) -> Option<String> {
+    pub(super) fn client_url_for_peer_url(&self, asked: &str) -> Option<String> {
         let urls = |name: &str| self.settings.get(name).into_iter().flat_map(|urls| urls.split(',')).map(str::trim);
         let mut peers = urls("listen-peer-urls").chain(urls("initial-advertise-peer-urls"));
-        let is_for_peers = self.schemes_at(asked).is_empty() && peers.any(|own| is_one(own, asked));
+        let is_for_peers = self.schemes_at(asked).is_empty() && peers.any(|own| may_be_same_endpoint(own, asked));
         let mut clients = urls("advertise-client-urls").chain(urls("listen-client-urls"));
         clients.next().filter(|_| is_for_peers).map(str::to_owned)
     }
 
     /// Returns, for each of its client URLs that matches `asked`, whether that URL uses TLS.
     pub(super) fn schemes_at(&self, asked: &str) -> Vec<bool> {
-        let told = ["listen-client-urls", "advertise-client-urls"].iter().filter_map(|name| self.settings.get(*name));
-        let mut own: Vec<&str> = told.flat_map(|urls| urls.split(',')).map(str::trim).collect();
+        let url_lists = ["listen-client-urls", "advertise-client-urls"].iter().filter_map(|name| self.settings.get(*name));
+        let mut own: Vec<&str> = url_lists.flat_map(|urls| urls.split(',')).map(str::trim).collect();
         if own.is_empty() {
             own.push(DEFAULT_CLIENT_URL);
         }
-        own.retain(|own| is_one(own, asked));
+        own.retain(|own| may_be_same_endpoint(own, asked));
         own.into_iter().map(|own| own.starts_with("https://")).collect()
     }
 }
 
 /// Whether the URL `asked` may refer to the listen URL `own`.
-fn is_one(own: &str, asked: &str) -> bool {
+fn may_be_same_endpoint(own: &str, asked: &str) -> bool {
     let (Some((own, own_port)), Some((asked, port))) = (host_and_port(own), host_and_port(asked)) else { return false };
     let is_here = |host: &str| matches!(host, "localhost" | "127.0.0.1" | "::1");
     let is_all = |host: &str| matches!(host, "0.0.0.0" | "::" | "");
@@ -133,40 +133,40 @@ pub(super) fn all(root: &Path) -> Vec<Process> {
         pids.iter().filter_map(|pid| process(root, &proc.join(pid.to_string()), *pid, wanted)).collect()
     };
     let own = named(|name| name == "etcd");
-    if own.is_empty() { named(|name| EMBED.iter().any(|(program, _)| *program == name)) } else { own }
+    if own.is_empty() { named(|name| EMBEDDING_PROGRAMS.iter().any(|(program, _)| *program == name)) } else { own }
 }
 
 fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Option<Process> {
     let name = files::text(&folder.join("comm"))?;
     let name = name.trim();
-    if !wanted(name) || has_ended(folder) {
+    if !wanted(name) || is_zombie(folder) {
         return None;
     }
     let command = files::text(&folder.join("cmdline"));
     let mut is_read = command.is_some();
     let command = command.unwrap_or_default();
-    if command.split('\0').nth(1).is_some_and(|word| NO_MEMBERS.contains(&word)) {
+    if command.split('\0').nth(1).is_some_and(|word| NON_MEMBER_SUBCOMMANDS.contains(&word)) {
         return None;
     }
     let groups = files::text(&folder.join("cgroup")).unwrap_or_default();
-    let embeds = EMBED.iter().find(|(program, _)| *program == name);
+    let embeds = EMBEDDING_PROGRAMS.iter().find(|(program, _)| *program == name);
     let own_root = folder.join("root");
     // Compare device and inode with the host's root: the link itself reads `/` in every namespace, and cannot be followed without permission.
     let same = |a: &fs::Metadata, b: &fs::Metadata| (a.dev(), a.ino()) == (b.dev(), b.ino());
     let is_elsewhere = fs::metadata(&own_root).ok().zip(fs::metadata(root).ok()).is_some_and(|(own, host)| !same(&own, &host));
-    let is_elsewhere = is_elsewhere || Container::of(&groups).is_some();
+    let is_elsewhere = is_elsewhere || Container::from_cgroup(&groups).is_some();
     let mut process = Process {
         pid,
         settings: BTreeMap::new(),
         unit: unit_in(&groups),
         cpu_stat: cpu_stat_in(&groups),
-        container: Container::of(&groups),
-        is_apart: Container::of(&groups).is_none() && is_apart(root, folder),
+        container: Container::from_cgroup(&groups),
+        is_network_isolated: Container::from_cgroup(&groups).is_none() && is_in_other_network(root, folder),
         root: is_elsewhere.then_some(own_root),
-        printed_to: if embeds.is_some() { Vec::new() } else { printed_to(folder) },
-        is_by_default: false,
+        output_files: if embeds.is_some() { Vec::new() } else { output_files(folder) },
+        has_default_client_settings: false,
         is_embedded: embeds.is_some(),
-        folder: if Container::of(&groups).is_some() { None } else { folder_of_program(folder) },
+        folder: if Container::from_cgroup(&groups).is_some() { None } else { folder_of_program(folder) },
     };
     if let Some((_, unit)) = embeds {
         // Its flags are not etcd's.
@@ -176,7 +176,7 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
     // As in etcd, the command line overrides the environment. A configuration file overrides both; etcd itself then reads only that file.
     let environment = files::text(&folder.join("environ"));
     is_read &= environment.is_some();
-    process.settings = settings::of_variables(environment.unwrap_or_default().split('\0'), "ETCD_");
+    process.settings = settings::parse_variables(environment.unwrap_or_default().split('\0'), "ETCD_");
     process.settings.extend(flags(command.split('\0').skip(1)));
     let cwd = fs::read_link(folder.join("cwd")).ok();
     let started_in =
@@ -185,28 +185,28 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
         let text = [Some(root.to_owned()), process.root.clone()]
             .into_iter()
             .flatten()
-            .find_map(|top| files::text(&files::below(&top, &file)));
-        is_read &= text.as_ref().is_some_and(|text| !text.contains(OF_CLIENTS));
-        process.settings.extend(settings::of_yaml(&text.unwrap_or_default()));
+            .find_map(|top| files::text(&files::under_root(&top, &file)));
+        is_read &= text.as_ref().is_some_and(|text| !text.contains(CLIENT_SETTING_MARKER));
+        process.settings.extend(settings::parse_yaml(&text.unwrap_or_default()));
     }
-    let is_told = |name: &&str| process.settings.get(*name).is_some_and(|value| !value.is_empty());
-    process.is_by_default = is_read && !FOR_CLIENTS.iter().any(is_told);
+    let is_set = |name: &&str| process.settings.get(*name).is_some_and(|value| !value.is_empty());
+    process.has_default_client_settings = is_read && !CLIENT_SETTINGS.iter().any(is_set);
     // The default data directory is `NAME.etcd`.
     let name = process.settings.get("name").cloned().unwrap_or_else(|| "default".to_owned());
     process.settings.entry("data-dir".to_owned()).or_insert_with(|| format!("{name}.etcd"));
-    let paths = process.settings.iter_mut().filter(|(name, value)| PATHS.contains(&name.as_str()) && !value.is_empty());
+    let paths = process.settings.iter_mut().filter(|(name, value)| PATH_SETTINGS.contains(&name.as_str()) && !value.is_empty());
     paths.for_each(|(_, path)| *path = started_in(path));
     Some(process)
 }
 
 /// Whether a process is in a different network namespace from this one. False if permissions hide that.
-fn is_apart(root: &Path, folder: &Path) -> bool {
+fn is_in_other_network(root: &Path, folder: &Path) -> bool {
     let network = |of: &Path| fs::read_link(of.join("ns/net")).ok();
     network(folder).zip(network(&root.join("proc/self"))).is_some_and(|(its, own)| its != own)
 }
 
 /// Whether a process is a zombie, by its state in `stat`: `1234 (etcd) Z 1 …`.
-fn has_ended(folder: &Path) -> bool {
+fn is_zombie(folder: &Path) -> bool {
     let stat = files::text(&folder.join("stat")).unwrap_or_default();
     stat.rsplit(") ").next().is_some_and(|rest| rest.starts_with(['Z', 'X']))
 }
@@ -220,7 +220,7 @@ fn folder_of_program(folder: &Path) -> Option<PathBuf> {
 }
 
 /// Returns the paths that standard error and standard output point to. Pipes and sockets have no path.
-fn printed_to(folder: &Path) -> Vec<String> {
+fn output_files(folder: &Path) -> Vec<String> {
     let targets =
         ["fd/2", "fd/1"].iter().filter_map(|fd| fs::read_link(folder.join(fd)).ok()?.into_os_string().into_string().ok());
     targets.filter(|path| path.starts_with('/') && !path.contains(char::is_whitespace)).collect()
@@ -266,7 +266,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_counters_of_a_quota_are_where_the_group_is_in_both_generations() {
+    fn cpu_stat_is_found_in_cgroup_v1_and_v2() {
         for (text, file) in [
             ("4:cpu,cpuacct:/system.slice/etcd.service\n0::/x\n", Some("/sys/fs/cgroup/cpu/system.slice/etcd.service/cpu.stat")),
             ("0::/system.slice/etcd.service\n", Some("/sys/fs/cgroup/system.slice/etcd.service/cpu.stat")),

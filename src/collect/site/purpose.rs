@@ -3,29 +3,29 @@
 use mail_parser::decoders::base64::base64_decode;
 
 /// The DER-encoded OID of the extended key usage extension, 2.5.29.37. A certificate without it is valid for every purpose.
-const PURPOSES: &[u8] = &[0x06, 0x03, 0x55, 0x1d, 0x25];
+const EXTENDED_KEY_USAGE_OID: &[u8] = &[0x06, 0x03, 0x55, 0x1d, 0x25];
 
 /// The OIDs for client authentication, 1.3.6.1.5.5.7.3.2, and for any purpose, 2.5.29.37.0.
-const OF_CLIENTS: [&[u8]; 2] =
+const CLIENT_USAGE_OIDS: [&[u8]; 2] =
     [&[0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x02], &[0x06, 0x04, 0x55, 0x1d, 0x25, 0x00]];
 
 /// Whether the first certificate in a PEM file has an extended key usage that excludes clients.
 pub(super) fn is_for_servers_only(pem: &str) -> bool {
     let body = pem.split("-----BEGIN CERTIFICATE-----").nth(1).and_then(|rest| rest.split("-----END").next());
     let der = base64_decode(body.unwrap_or_default().as_bytes()).unwrap_or_default();
-    let Some(at) = memchr::memmem::find(&der, PURPOSES) else { return false };
-    let rest = der.get(at + PURPOSES.len()..).unwrap_or_default();
+    let Some(at) = memchr::memmem::find(&der, EXTENDED_KEY_USAGE_OID) else { return false };
+    let rest = der.get(at + EXTENDED_KEY_USAGE_OID.len()..).unwrap_or_default();
     // An optional `critical` flag precedes the octet string that holds the list.
     let rest = rest.strip_prefix(&[0x01, 0x01, 0xff]).unwrap_or(rest);
     let Some([0x04, length]) = rest.get(..2) else { return false };
     let list = rest.get(2..).unwrap_or_default();
     let list = list.get(..usize::from(*length)).unwrap_or(list);
-    !OF_CLIENTS.iter().any(|purpose| memchr::memmem::find(list, purpose).is_some())
+    !CLIENT_USAGE_OIDS.iter().any(|purpose| memchr::memmem::find(list, purpose).is_some())
 }
 
 /// A server-only test certificate, generated with openssl.
 #[cfg(test)]
-pub(in crate::collect) const FOR_SERVERS: &str = "-----BEGIN CERTIFICATE-----\n\
+pub(in crate::collect) const SERVER_ONLY_CERTIFICATE: &str = "-----BEGIN CERTIFICATE-----\n\
     MIIBiDCCAS6gAwIBAgIUFy/Ooht7GMhjODOSSepClhRAT9MwCgYIKoZIzj0EAwIw\n\
     DzENMAsGA1UEAwwEZGItMTAeFw0yNjEyMjEwNTIzMjhaFw0zNjEyMTgwNTIzMjha\n\
     MA8xDTALBgNVBAMMBGRiLTEwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARgXkAc\n\
@@ -43,7 +43,7 @@ mod tests {
 
     /// Minimal certificates generated with openssl, each paired with whether it is server-only.
     const CERTIFICATES: &[(&str, bool)] = &[
-        (FOR_SERVERS, true),
+        (SERVER_ONLY_CERTIFICATE, true),
         (
             "-----BEGIN CERTIFICATE-----\n\
              MIIBjDCCATGgAwIBAgIUIMJEBVVmrP+zBTNCWnZ3Ll5vcXYwCgYIKoZIzj0EAwIw\n\
@@ -102,7 +102,7 @@ mod tests {
     ];
 
     #[test]
-    fn a_certificate_for_servers_only_is_told_from_others() {
+    fn server_only_certificates_are_recognised() {
         for (pem, is_for_servers) in CERTIFICATES {
             assert_eq!(is_for_servers_only(pem), *is_for_servers, "{pem}");
         }

@@ -10,7 +10,7 @@ use super::process::flags;
 pub(super) type Settings = BTreeMap<String, String>;
 
 /// Parses the variables that start with `prefix` from an environment or an environment file. `ETCD_DATA_DIR` becomes `data-dir`.
-pub(super) fn of_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &str) -> Settings {
+pub(super) fn parse_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &str) -> Settings {
     let pairs = lines.filter_map(|line| {
         let line = line.trim();
         let line = line.strip_prefix("export ").unwrap_or(line);
@@ -22,7 +22,7 @@ pub(super) fn of_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &st
 }
 
 /// Parses a unit. Returns the settings from `ExecStart=` and `Environment=`, and the paths from `EnvironmentFile=`.
-pub(super) fn of_unit(text: &str) -> (Settings, Vec<String>) {
+pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
     let joined = text.replace("\\\r\n", " ").replace("\\\n", " ");
     let (mut settings, mut files, mut start) = (Settings::new(), Vec::new(), Settings::new());
     for line in joined.lines().map(str::trim) {
@@ -33,7 +33,7 @@ pub(super) fn of_unit(text: &str) -> (Settings, Vec<String>) {
             let whole = unquoted(words);
             // One quoted assignment, or several words.
             let words = if whole == words { words.split_whitespace().map(unquoted).collect() } else { vec![whole] };
-            settings.extend(of_variables(words.into_iter(), "ETCD_"));
+            settings.extend(parse_variables(words.into_iter(), "ETCD_"));
         } else if let Some(file) = line.strip_prefix("EnvironmentFile=") {
             files.push(unquoted(file.trim_start_matches('-')).to_owned());
         }
@@ -45,7 +45,7 @@ pub(super) fn of_unit(text: &str) -> (Settings, Vec<String>) {
 }
 
 /// Parses the `- --name=value` items of a pod manifest.
-pub(super) fn of_manifest(text: &str) -> Settings {
+pub(super) fn parse_manifest(text: &str) -> Settings {
     let items = text.lines().filter_map(|line| line.trim().strip_prefix("- ")).map(|item| unquoted(item.trim()));
     flags(items.filter(|item| item.starts_with("--") && item.contains('=')))
 }
@@ -54,7 +54,7 @@ pub(super) fn of_manifest(text: &str) -> Settings {
 const SECTIONS: &[(&str, &str)] = &[("client-transport-security", ""), ("peer-transport-security", "peer-")];
 
 /// Parses etcd's configuration file into flag names: `name: value`, inline and block lists, and the client and peer certificates.
-pub(super) fn of_yaml(text: &str) -> Settings {
+pub(super) fn parse_yaml(text: &str) -> Settings {
     let (mut settings, mut section, mut open) = (Settings::new(), String::new(), None::<String>);
     for line in text.lines() {
         // List items follow their key, with or without indentation.
@@ -84,7 +84,7 @@ pub(super) fn of_yaml(text: &str) -> Settings {
 }
 
 /// Parses the etcd section of Patroni's configuration into etcdctl settings: `endpoints`, `cacert`, `cert`, `key`.
-pub(super) fn of_patroni(text: &str) -> Settings {
+pub(super) fn parse_patroni(text: &str) -> Settings {
     let (mut settings, mut section, mut hosts, mut in_hosts) = (Settings::new(), String::new(), Vec::new(), false);
     for line in text.lines() {
         let is_in = matches!(section.as_str(), "etcd" | "etcd3");
@@ -143,30 +143,33 @@ fn unquoted(text: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn said(settings: &Settings) -> Vec<String> {
+    fn formatted(settings: &Settings) -> Vec<String> {
         settings.iter().map(|(name, value)| format!("{name} {value}")).collect()
     }
 
     #[test]
     fn a_file_of_variables_is_read() {
         let text = "# comment\nETCD_NAME=\"db-1\"\nexport ETCD_DATA_DIR='/data/etcd'\nETCDCTL_CACERT=/etc/ca.pem\nETCD_EMPTY=\nnonsense\n";
-        assert_eq!(said(&of_variables(text.lines(), "ETCD_")), ["data-dir /data/etcd", "name db-1"]);
-        assert_eq!(said(&of_variables(text.lines(), "ETCDCTL_")), ["cacert /etc/ca.pem"]);
+        assert_eq!(formatted(&parse_variables(text.lines(), "ETCD_")), ["data-dir /data/etcd", "name db-1"]);
+        assert_eq!(formatted(&parse_variables(text.lines(), "ETCDCTL_")), ["cacert /etc/ca.pem"]);
     }
 
     #[test]
     fn a_unit_is_read_over_continued_lines() {
         let text = "[Service]\nEnvironmentFile=-/opt/etcd/cfg/etcd.conf\nEnvironment=\"ETCD_NAME=db-1\"\nEnvironment=ETCD_A=1 ETCD_B=2\n\
                     ExecStart=/opt/etcd/bin/etcd \\\n  --data-dir=/data/etcd \\\n  --listen-client-urls=${ETCD_URLS} \\\n  --cert-file=/opt/etcd/ssl/server.pem\n";
-        let (settings, files) = of_unit(text);
-        assert_eq!(said(&settings), ["a 1", "b 2", "cert-file /opt/etcd/ssl/server.pem", "data-dir /data/etcd", "name db-1"]);
+        let (settings, files) = parse_unit(text);
+        assert_eq!(
+            formatted(&settings),
+            ["a 1", "b 2", "cert-file /opt/etcd/ssl/server.pem", "data-dir /data/etcd", "name db-1"]
+        );
         assert_eq!(files, ["/opt/etcd/cfg/etcd.conf"]);
     }
 
     #[test]
     fn a_manifest_is_read_for_its_flags() {
         let text = "spec:\n  containers:\n  - command:\n    - etcd\n    - --data-dir=/var/lib/etcd\n    - \"--listen-metrics-urls=http://127.0.0.1:2381\"\n    image: x\n";
-        assert_eq!(said(&of_manifest(text)), ["data-dir /var/lib/etcd", "listen-metrics-urls http://127.0.0.1:2381"]);
+        assert_eq!(formatted(&parse_manifest(text)), ["data-dir /var/lib/etcd", "listen-metrics-urls http://127.0.0.1:2381"]);
     }
 
     #[test]
@@ -174,7 +177,7 @@ mod tests {
         let text = "name: 'db-1'\ndata-dir: /data # here\nlisten-client-urls: https://10.0.0.1:2379,https://127.0.0.1:2379\n\
                     client-transport-security:\n  cert-file: /a.crt\n  key-file: /a.key\npeer-transport-security:\n  cert-file: /p.crt\n  \
                     trusted-ca-file: /pca.crt\nlog-outputs: [\"/var/log/my.log\", stderr]\nlogger: zap\n";
-        let told = [
+        let expected = [
             "cert-file /a.crt",
             "data-dir /data",
             "key-file /a.key",
@@ -185,17 +188,20 @@ mod tests {
             "peer-cert-file /p.crt",
             "peer-trusted-ca-file /pca.crt",
         ];
-        assert_eq!(said(&of_yaml(text)), told);
+        assert_eq!(formatted(&parse_yaml(text)), expected);
         for list in ["log-outputs:\n- /a.log\n- stderr # too\nname: x\n", "log-outputs:\n  - '/a.log'\n  - stderr\nname: x\n"] {
-            assert_eq!(said(&of_yaml(list)), ["log-outputs /a.log,stderr", "name x"]);
+            assert_eq!(formatted(&parse_yaml(list)), ["log-outputs /a.log,stderr", "name x"]);
         }
     }
 
     #[test]
-    fn patroni_says_where_its_etcd_is() {
+    fn etcd_endpoints_are_read_from_patroni() {
         let text = "scope: main\netcd3:\n  hosts:\n  - 10.0.0.1:2379\n  - 10.0.0.2:2379\n  protocol: https\n  cacert: /etc/ca.crt\npostgresql:\n  host: elsewhere\n";
-        assert_eq!(said(&of_patroni(text)), ["cacert /etc/ca.crt", "endpoints https://10.0.0.1:2379,https://10.0.0.2:2379"]);
-        assert_eq!(said(&of_patroni("etcd:\n  host: 127.0.0.1:2379\n")), ["endpoints http://127.0.0.1:2379"]);
-        assert_eq!(said(&of_patroni("zookeeper:\n  hosts: 10.0.0.1:2181\n")), Vec::<String>::new());
+        assert_eq!(
+            formatted(&parse_patroni(text)),
+            ["cacert /etc/ca.crt", "endpoints https://10.0.0.1:2379,https://10.0.0.2:2379"]
+        );
+        assert_eq!(formatted(&parse_patroni("etcd:\n  host: 127.0.0.1:2379\n")), ["endpoints http://127.0.0.1:2379"]);
+        assert_eq!(formatted(&parse_patroni("zookeeper:\n  hosts: 10.0.0.1:2181\n")), Vec::<String>::new());
     }
 }

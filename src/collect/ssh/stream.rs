@@ -8,7 +8,7 @@ use std::{
 use crate::collect::process::Sink;
 
 /// The maximum size of a stream. The script stays within 200 MiB before compression.
-const STREAM: u64 = 200 << 20;
+const MAX_STREAM_BYTES: u64 = 200 << 20;
 
 /// Writes a stream to a file, up to a size limit. Starts at the bundle's first byte, because a login shell may print a greeting before it.
 pub(super) struct Stream {
@@ -20,21 +20,21 @@ pub(super) struct Stream {
     lead: Option<Vec<u8>>,
 }
 
-const GREETING: usize = 64 * 1024;
+const MAX_GREETING_BYTES: usize = 64 * 1024;
 
-const GZIP: &[u8] = &[0x1f, 0x8b, 0x08];
+const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b, 0x08];
 
 /// The start of an uncompressed bundle, from a host without gzip: the name of its first file.
-const PLAIN: &[u8] = b"etcd-triage_";
+const PLAIN_TAR_START: &[u8] = b"etcd-triage_";
 
 impl Stream {
     /// Creates a stream that writes to `file`.
-    pub(super) fn into(file: File) -> Self {
+    pub(super) fn new(file: File) -> Self {
         Self { file, bytes: 0, full: false, lead: Some(Vec::new()) }
     }
 
     fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        if self.bytes + bytes.len() as u64 > STREAM {
+        if self.bytes + bytes.len() as u64 > MAX_STREAM_BYTES {
             self.full = true;
             return Ok(());
         }
@@ -55,10 +55,10 @@ impl Sink for Stream {
     fn take(&mut self, bytes: &[u8]) -> io::Result<()> {
         let Some(mut lead) = self.lead.take() else { return self.write(bytes) };
         lead.extend_from_slice(bytes);
-        let begins = [GZIP, PLAIN].iter().filter_map(|mark| memchr::memmem::find(&lead, mark)).min();
+        let begins = [GZIP_MAGIC, PLAIN_TAR_START].iter().filter_map(|mark| memchr::memmem::find(&lead, mark)).min();
         match begins {
             Some(at) => self.write(lead.get(at..).unwrap_or_default()),
-            None if lead.len() > GREETING => self.write(&lead),
+            None if lead.len() > MAX_GREETING_BYTES => self.write(&lead),
             None => {
                 self.lead = Some(lead);
                 Ok(())

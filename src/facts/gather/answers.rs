@@ -1,16 +1,17 @@
 //! Records etcd's answers to etcdctl and curl, and attributes each to a member.
 
-use super::{About, Gathering, Setting};
+use super::{FactsBuilder, MemberFact, PassageContext};
 use crate::{
     bundle::Quote,
     facts::{
-        AlarmSeen, BareHash, ClientError, ClientWarning, HashOf, Health, HealthAnswer, Known, address_of, host_of, is_local,
-        members::identity::{Claim, Ref},
+        AlarmSeen, BareHash, ClientError, ClientWarning, Health, HealthAnswer, KeyspaceHash, Known, address_of, host_of,
+        is_local,
+        members::identity::{Claim, MemberRef},
         requests::connection::asked_endpoints,
-        storage::alarms::{alarm_in, alarmed_in},
+        storage::alarms::{alarm_in, alarm_member_id},
     },
     parse::{
-        etcdctl::{self, AlarmKind, Answer, Said, Status, Verdict, host_port},
+        etcdctl::{self, AlarmKind, Answer, Quoted, Status, Verdict, host_port},
         http::Body,
         metrics::Instance,
     },
@@ -18,20 +19,20 @@ use crate::{
 };
 
 /// Maximum number of client library warnings kept. A failing client repeats the same one for hours.
-const MOST_WARNINGS: usize = 1_000;
+const MAX_WARNINGS: usize = 1_000;
 
 /// etcd's port for clients.
 const CLIENT_PORT: &str = ":2379";
 
 /// curl exit codes for errors before any request: an invalid URL, or an unreadable certificate, key or CA file.
-const NEVER_ASKED: &[u8] = &[1, 2, 3, 58, 77];
+const CURL_LOCAL_ERRORS: &[u8] = &[1, 2, 3, 58, 77];
 
-impl Gathering {
+impl FactsBuilder {
     /// Returns the member that a command queried: the one at its URL, otherwise the one on the host where it ran.
-    pub(super) fn subject(&mut self, setting: &Setting, id: Option<u64>) -> Option<Ref> {
+    pub(super) fn queried_member(&mut self, setting: &PassageContext, id: Option<u64>) -> Option<MemberRef> {
         let url = setting.command.as_ref().and_then(|command| url_in(command.raw()));
         let claim = match url {
-            Some(url) if self.registry.is_place(url) => {
+            Some(url) if self.registry.identifies_member(url) => {
                 Claim { endpoints: vec![format!("http://{}", address_of(url)).into()], id, ..Claim::default() }
             }
             _ => Claim { host: setting.host.clone(), id, ..Claim::default() },
@@ -40,11 +41,16 @@ impl Gathering {
     }
 
     /// Returns the member for a metrics instance name, which is an address, pod or host. The only instance in a text from a known host belongs to that host.
-    pub(super) fn instance(&mut self, instance: &Instance, setting: &Setting, id: Option<u64>) -> Option<Ref> {
+    pub(super) fn member_of_instance(
+        &mut self,
+        instance: &Instance,
+        setting: &PassageContext,
+        id: Option<u64>,
+    ) -> Option<MemberRef> {
         let name = instance.name.raw();
         let is_of_host = instance.is_only && setting.host.is_some();
         if is_of_host || is_local(address_of(name)) {
-            return self.subject(setting, id);
+            return self.queried_member(setting, id);
         }
         let claim = if name.ends_with(CLIENT_PORT) {
             Claim { endpoints: vec![format!("http://{}", address_of(name)).into()], id, ..Claim::default() }
@@ -57,12 +63,12 @@ impl Gathering {
         self.registry.claim(claim)
     }
 
-    pub(super) fn enter_body(&mut self, said: Said<Body>, setting: &Setting) {
+    pub(super) fn enter_body(&mut self, said: Quoted<Body>, setting: &PassageContext) {
         let quote = said.quote;
-        match said.what {
+        match said.value {
             Body::Health { healthy, reason } => {
-                let Some(member) = self.subject(setting, None) else { return };
-                self.about.push((member, About::Runs(quote.clone())));
+                let Some(member) = self.queried_member(setting, None) else { return };
+                self.about.push((member, MemberFact::Runs(quote.clone())));
                 if let Some(kind) = reason.as_ref().and_then(|reason| alarm_in(reason.raw())) {
                     self.alarms.push((None, AlarmSeen { kind, member: None, quote: quote.clone() }));
                 }
@@ -74,23 +80,24 @@ impl Gathering {
                 if let Some(value) = cluster.filter(|version| version.raw().starts_with(|c: char| c.is_ascii_digit())) {
                     self.facts.cluster_version.get_or_insert(Known { value, quote: quote.clone() });
                 }
-                let Some(member) = self.subject(setting, None) else { return };
-                self.about.push((member, About::Runs(quote)));
-                self.about.extend(server.map(|version| (member, About::Version(version))));
+                let Some(member) = self.queried_member(setting, None) else { return };
+                self.about.push((member, MemberFact::Runs(quote)));
+                self.about.extend(server.map(|version| (member, MemberFact::Version(version))));
             }
             Body::SelfStats { name, id, is_leader, .. } => {
                 let claim = Claim { name: Some(name), id, host: setting.host.clone(), ..Claim::default() };
                 if let Some(member) = self.registry.claim(claim) {
-                    self.about.push((member, About::Runs(quote.clone())));
-                    self.about.push((member, About::Leader(Known { value: is_leader, quote })));
+                    self.about.push((member, MemberFact::Runs(quote.clone())));
+                    self.about.push((member, MemberFact::Leader(Known { value: is_leader, quote })));
                 }
             }
-            Body::Curl { code, .. } if NEVER_ASKED.contains(&code) => {}
-            Body::Curl { ref host, port, .. } if self.is_wrong((host.as_ref().map_or("", Untrusted::raw), port), setting) => {}
+            Body::Curl { code, .. } if CURL_LOCAL_ERRORS.contains(&code) => {}
+            Body::Curl { ref host, port, .. }
+                if self.is_wrong_endpoint((host.as_ref().map_or("", Untrusted::raw), port), setting) => {}
             Body::Curl { host, port, error, .. } => {
                 let address = host.map(|host| format!("http://{}:{}", host.raw(), port.unwrap_or(2379)));
                 let member = match address {
-                    Some(url) if self.registry.is_place(&url) => {
+                    Some(url) if self.registry.identifies_member(&url) => {
                         self.registry.claim(Claim { endpoints: vec![url.into()], ..Claim::default() })
                     }
                     _ => {
@@ -102,7 +109,7 @@ impl Gathering {
                 }
             }
             Body::Component { endpoint, healthy, error } => {
-                let member = endpoint.filter(|url| self.registry.is_place(url.raw())).and_then(|url| {
+                let member = endpoint.filter(|url| self.registry.identifies_member(url.raw())).and_then(|url| {
                     let claim = Claim { endpoints: vec![format!("http://{}", address_of(url.raw())).into()], ..Claim::default() };
                     self.registry.claim(claim)
                 });
@@ -115,7 +122,7 @@ impl Gathering {
                     _ => {}
                 }
             }
-            Body::Missed { name, error } => {
+            Body::UnavailableMember { name, error } => {
                 if let Some(member) = self.registry.claim(Claim { name: Some(name), ..Claim::default() }) {
                     self.push_health(member, Health::Unhealthy, Some(error), quote, setting);
                 }
@@ -124,14 +131,21 @@ impl Gathering {
         }
     }
 
-    pub(super) fn push_health(&mut self, member: Ref, health: Health, error: Option<Untrusted>, quote: Quote, setting: &Setting) {
+    pub(super) fn push_health(
+        &mut self,
+        member: MemberRef,
+        health: Health,
+        error: Option<Untrusted>,
+        quote: Quote,
+        setting: &PassageContext,
+    ) {
         let answer = HealthAnswer { member: 0, health, error, asked_by: None, when: setting.started, took: None, quote };
         self.health.push((member, answer, setting.host.clone()));
     }
 
-    pub(super) fn enter_answer(&mut self, said: Said<Answer>, setting: &Setting) {
+    pub(super) fn enter_answer(&mut self, said: Quoted<Answer>, setting: &PassageContext) {
         let quote = said.quote;
-        match said.what {
+        match said.value {
             Answer::MemberHealth { id, health, endpoint, why } => {
                 let claim = Claim { id: Some(id), endpoints: endpoint.into_iter().collect(), listed: true, ..Claim::default() };
                 let Some(member) = self.registry.claim(claim) else { return };
@@ -161,7 +175,7 @@ impl Gathering {
             Answer::EndpointHealth { endpoint, healthy: false, .. }
             | Answer::StatusFailed { endpoint, .. }
             | Answer::ClientWarning { endpoint: Some(endpoint), .. }
-                if host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong((host, Some(port)), setting)) => {}
+                if host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting)) => {}
             Answer::EndpointHealth { endpoint, healthy, took, error } => {
                 let Some(member) = self.endpoint(endpoint, setting) else { return };
                 self.endpoints_asked.push((member, quote.clone(), setting.is_of_cluster()));
@@ -187,20 +201,20 @@ impl Gathering {
                     self.listed[0].push((member, quote.clone()));
                 }
                 let known = |value: Option<bool>| value.map(|value| Known { value, quote: quote.clone() });
-                self.about.extend(known(started).map(|k| (member, About::Started(k))));
-                self.about.extend(known(is_learner).map(|k| (member, About::Learner(k))));
-                self.about.extend(known(is_leader).map(|k| (member, About::Leader(k))));
+                self.about.extend(known(started).map(|k| (member, MemberFact::Started(k))));
+                self.about.extend(known(is_learner).map(|k| (member, MemberFact::Learner(k))));
+                self.about.extend(known(is_leader).map(|k| (member, MemberFact::Leader(k))));
             }
             // `alarm disarm` prints the alarms that it cleared.
-            Answer::Alarm { kind, .. } if setting.types("alarm disarm") => {
+            Answer::Alarm { kind, .. } if setting.command_contains("alarm disarm") => {
                 self.facts.disarmed = Some(quote).filter(|_| kind == AlarmKind::NoSpace).or(self.facts.disarmed.take());
             }
             Answer::Alarm { member, kind } => {
                 let member = member.and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
                 self.alarms.push((member, AlarmSeen { kind, member: None, quote }));
             }
-            Answer::AlarmListRead if setting.is_filtered() => {}
-            Answer::AlarmListRead => {
+            Answer::EmptyAlarmList if setting.is_filtered() => {}
+            Answer::EmptyAlarmList => {
                 self.times.read_alarms(setting.started);
                 self.facts.no_alarms.get_or_insert(quote);
             }
@@ -220,14 +234,14 @@ impl Gathering {
                 match hashed.or(revision) {
                     Some(revision) => {
                         let is_exact = hashed.is_some();
-                        let hash = HashOf { member: 0, cluster, hash, revision, is_exact, compact_revision, quote };
+                        let hash = KeyspaceHash { member: 0, cluster, hash, revision, is_exact, compact_revision, quote };
                         self.hashes.push((member, hash));
                     }
                     None => self.bare_hashes.push((member, BareHash { member: 0, hash, quote })),
                 }
             }
-            Answer::ClientWarning { endpoint, error, .. } if self.warnings.len() < MOST_WARNINGS => {
-                let endpoint = endpoint.filter(|endpoint| self.registry.is_place(endpoint.raw()));
+            Answer::ClientWarning { endpoint, error, .. } if self.warnings.len() < MAX_WARNINGS => {
+                let endpoint = endpoint.filter(|endpoint| self.registry.identifies_member(endpoint.raw()));
                 let asked = endpoint.and_then(|url| self.registry.claim(Claim { endpoints: vec![url], ..Claim::default() }));
                 self.warnings.push((asked, ClientWarning { error, asked: None, quote }));
             }
@@ -241,15 +255,16 @@ impl Gathering {
     }
 
     /// Records endpoints that a command queried but its output lacks, since a table may be pasted only in part. `shown` are the endpoints in the output.
-    pub(super) fn enter_unshown(&mut self, told: &[(Untrusted, Quote)], setting: &Setting) {
-        let Some(command) = setting.command.as_ref().filter(|_| !told.is_empty() && !setting.is_of_cluster()) else { return };
-        let is_told = |asked: &Untrusted| told.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
+    pub(super) fn enter_unshown(&mut self, shown: &[(Untrusted, Quote)], setting: &PassageContext) {
+        let Some(command) = setting.command.as_ref().filter(|_| !shown.is_empty() && !setting.is_of_cluster()) else { return };
+        let is_told = |asked: &Untrusted| shown.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
         let asked = asked_endpoints(command);
         // Require one match, since the user may have masked addresses in the output only.
         let Some((_, line)) = asked.iter().find_map(is_told) else { return };
         for endpoint in asked.iter().filter(|asked| is_told(asked).is_none()) {
-            let is_wrong = host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong((host, Some(port)), setting));
-            if is_wrong || !self.registry.is_place(endpoint.raw()) {
+            let is_wrong =
+                host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting));
+            if is_wrong || !self.registry.identifies_member(endpoint.raw()) {
                 continue;
             }
             let member = self.registry.claim(Claim { endpoints: vec![endpoint.clone()], ..Claim::default() });
@@ -257,25 +272,26 @@ impl Gathering {
         }
     }
 
-    pub(super) fn enter_status(&mut self, status: Status, quote: Quote, setting: &Setting) {
+    pub(super) fn enter_status(&mut self, status: Status, quote: Quote, setting: &PassageContext) {
         let mut claim = Claim { id: status.member_id, ..Claim::default() };
         // A placeholder written by the user is not an address, and two members can share it.
         let is_masked = !status.endpoint.raw().contains("://") && host_port(status.endpoint.raw()).is_none();
-        if !is_masked && self.registry.is_place(status.endpoint.raw()) {
+        if !is_masked && self.registry.identifies_member(status.endpoint.raw()) {
             claim.endpoints.push(status.endpoint.clone());
         } else if !is_masked {
             claim.host.clone_from(&setting.host);
         }
         let Some(member) = self.registry.claim(claim) else { return };
         self.endpoints_asked.push((member, quote.clone(), setting.is_of_cluster()));
-        self.about.push((member, About::Runs(quote.clone())));
-        self.about.extend(status.version.clone().map(|version| (member, About::Version(version))));
+        self.about.push((member, MemberFact::Runs(quote.clone())));
+        self.about.extend(status.version.clone().map(|version| (member, MemberFact::Version(version))));
         let known = |value| Known { value, quote: quote.clone() };
-        self.about.extend(status.is_leader.map(|leads| (member, About::Leader(known(leads)))));
-        self.about.extend(status.is_learner.map(|learns| (member, About::Learner(known(learns)))));
+        self.about.extend(status.is_leader.map(|leads| (member, MemberFact::Leader(known(leads)))));
+        self.about.extend(status.is_learner.map(|learns| (member, MemberFact::Learner(known(learns)))));
         for error in &status.errors {
             if let Some(kind) = alarm_in(error.raw()) {
-                let on = alarmed_in(error.raw()).and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
+                let on =
+                    alarm_member_id(error.raw()).and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
                 self.alarms.push((on, AlarmSeen { kind, member: None, quote: quote.clone() }));
             }
         }
@@ -283,17 +299,17 @@ impl Gathering {
     }
 
     /// Whether a request went to a wrong port or URL, so that its failure shows nothing about a member. A wrong port applies to all requests from that host, a wrong URL only to itself.
-    fn is_wrong(&self, (host, port): (&str, Option<u16>), setting: &Setting) -> bool {
+    fn is_wrong_endpoint(&self, (host, port): (&str, Option<u16>), setting: &PassageContext) -> bool {
         let by = setting.host.as_ref();
         self.facts.wrong_ports.iter().any(|wrong| Some(wrong.asked) == port && by == Some(&wrong.host))
-            || self.facts.wrong_urls.iter().any(|wrong| wrong.is_it(by, (host, port)))
+            || self.facts.wrong_urls.iter().any(|wrong| wrong.matches(by, (host, port)))
     }
 
-    pub(super) fn endpoint(&mut self, endpoint: Untrusted, setting: &Setting) -> Option<Ref> {
-        let claim = if self.registry.is_place(endpoint.raw()) {
+    pub(super) fn endpoint(&mut self, endpoint: Untrusted, setting: &PassageContext) -> Option<MemberRef> {
+        let claim = if self.registry.identifies_member(endpoint.raw()) {
             Claim { endpoints: vec![endpoint], ..Claim::default() }
         } else {
-            let here = setting.here.as_ref().filter(|(address, _)| address.raw() == address_of(endpoint.raw()));
+            let here = setting.local_member.as_ref().filter(|(address, _)| address.raw() == address_of(endpoint.raw()));
             Claim { host: setting.host.clone(), id: here.map(|(_, id)| *id), ..Claim::default() }
         };
         self.registry.claim(claim)
@@ -301,8 +317,8 @@ impl Gathering {
 }
 
 /// Returns the endpoints with a status or health answer, each with its line.
-pub(super) fn told_endpoints(answers: &[Said<Answer>]) -> Vec<(Untrusted, Quote)> {
-    let told = answers.iter().filter_map(|said| match &said.what {
+pub(super) fn shown_endpoints(answers: &[Quoted<Answer>]) -> Vec<(Untrusted, Quote)> {
+    let told = answers.iter().filter_map(|said| match &said.value {
         Answer::EndpointStatus(status) => Some((status.endpoint.clone(), said.quote.clone())),
         Answer::EndpointHealth { endpoint, .. } | Answer::StatusFailed { endpoint, .. } => {
             Some((endpoint.clone(), said.quote.clone()))

@@ -1,18 +1,19 @@
 //! Finishes gathering: resolves member identities once all texts are read, and assigns the recorded facts to members.
 
-use super::{About, Gathering, zones};
+use super::{FactsBuilder, MemberFact, zones};
 use crate::facts::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HashOf, HealthAnswer, Member, MemberLog, MemberSetup,
+    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member, MemberLog, MemberSetup,
     excerpts::drop_excerpts,
     finalize::{
-        add_own_answers, drop_bare, drop_before_end, drop_copies, drop_last_words, drop_mere_reads, drop_misasked, drop_shared,
-        keep_latest, measured, note_maybe, note_membership, note_reach, part_by_ports, place_file_systems,
+        add_logged_health, disambiguate_by_port, drop_answers_before_exit, drop_answers_before_halt, drop_answers_without_certs,
+        drop_copies, drop_mere_reads, drop_shared, drop_tls_mismatches, keep_latest, link_possible_matches, measured,
+        note_membership, place_file_systems, set_log_ends,
     },
-    members::{copied_data::part_clones, identity::Identity},
+    members::{copied_data::separate_clones, identity::Identity},
     quoted,
 };
 
-impl Gathering {
+impl FactsBuilder {
     pub(super) fn close(mut self) -> Facts {
         let dropped = self.registry.dropped();
         let (identities, place) = std::mem::take(&mut self.registry).close();
@@ -43,7 +44,7 @@ impl Gathering {
         facts.dropped += dropped;
         facts.platform = signs.close();
         facts.members = identities.into_iter().map(member).collect();
-        part_by_ports(&mut facts.members);
+        disambiguate_by_port(&mut facts.members);
         facts.listed = listed.iter().take(2).any(|list| !list.is_empty());
         note_membership(&mut facts, listed, &endpoints_asked, &place);
         for (member, fact) in about {
@@ -60,7 +61,7 @@ impl Gathering {
             })
             .collect();
         drop_shared(&mut facts);
-        drop_last_words(&mut facts);
+        drop_answers_before_halt(&mut facts);
         facts.outdated = keep_latest(&mut facts.health);
         drop_mere_reads(&mut facts);
         facts.statuses = statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
@@ -69,11 +70,11 @@ impl Gathering {
             .into_iter()
             .map(|(host, error)| ClientError { host: host.and_then(|host| facts.member_on(&host)), ..error })
             .collect();
-        let zones = zones::of_hosts(&facts.screens);
+        let zones = zones::of_hosts(&facts.tool_outputs);
         facts.logs = logs
             .into_iter()
             .map(|(member, writer, mut log)| {
-                zones::place(&mut log, &writer, &zones);
+                zones::assign_zone(&mut log, &writer, &zones);
                 (member, writer, log)
             })
             .map(|(member, writer, log)| MemberLog {
@@ -85,29 +86,29 @@ impl Gathering {
                 copy_of: None,
             })
             .collect();
-        facts.hashes = hashes.into_iter().map(|(member, hash)| HashOf { member: place(member), ..hash }).collect();
+        facts.hashes = hashes.into_iter().map(|(member, hash)| KeyspaceHash { member: place(member), ..hash }).collect();
         facts.bare_hashes = bare_hashes.into_iter().map(|(member, hash)| BareHash { member: place(member), ..hash }).collect();
         facts.warnings =
             warnings.into_iter().map(|(asked, warning)| ClientWarning { asked: asked.map(&place), ..warning }).collect();
-        drop_misasked(&mut facts);
-        drop_bare(&mut facts);
+        drop_tls_mismatches(&mut facts);
+        drop_answers_without_certs(&mut facts);
         drop_copies(&mut facts.logs);
         drop_excerpts(&mut facts.logs);
-        part_clones(&mut facts);
-        note_reach(&mut facts.logs);
-        add_own_answers(&mut facts);
+        separate_clones(&mut facts);
+        set_log_ends(&mut facts.logs);
+        add_logged_health(&mut facts);
         place_file_systems(&mut facts);
-        drop_before_end(&mut facts);
+        drop_answers_before_exit(&mut facts);
         facts.flags = flags.into_iter().map(|(member, flags)| (member.map(&place), flags)).collect();
-        facts.leave_package();
+        facts.detect_custom_unit();
         facts.setups = MemberSetup::join(setups.into_iter().map(|(at, setup)| MemberSetup { member: at.map(&place), ..setup }));
-        facts.part_neighbours();
+        facts.exclude_colocated();
         facts.machines = readings.machines();
         facts.timings = timings.close(&facts, &place);
         quoted::admit(&mut facts, prose);
         facts.not_understood.sort();
         facts.measured = measured(samples, &place);
-        note_maybe(&mut facts.members);
+        link_possible_matches(&mut facts.members);
         facts
     }
 }
@@ -124,19 +125,19 @@ fn member(identity: Identity) -> Member {
     }
 }
 
-fn enter_about(member: &mut Member, about: About) {
+fn enter_about(member: &mut Member, about: MemberFact) {
     match about {
-        About::Started(known) => drop(member.started.get_or_insert(known)),
-        About::Learner(known) => drop(member.learner.get_or_insert(known)),
-        About::Leader(known) => {
+        MemberFact::Started(known) => drop(member.started.get_or_insert(known)),
+        MemberFact::Learner(known) => drop(member.learner.get_or_insert(known)),
+        MemberFact::Leader(known) => {
             // Members queried in turn can name different leaders. Mark any member that was reported as leader once.
             if member.leader.as_ref().is_none_or(|old| known.value && !old.value) {
                 member.leader = Some(known);
             }
         }
-        About::Version(version) => drop(member.version.get_or_insert(version)),
-        About::Runs(quote) => drop(member.runs.get_or_insert(quote)),
-        About::Halted(quote) => drop(member.halted.get_or_insert(quote)),
-        About::StandsStill(quote) => drop(member.stands_still.get_or_insert(quote)),
+        MemberFact::Version(version) => drop(member.version.get_or_insert(version)),
+        MemberFact::Runs(quote) => drop(member.runs.get_or_insert(quote)),
+        MemberFact::Halted(quote) => drop(member.halted.get_or_insert(quote)),
+        MemberFact::NotRunning(quote) => drop(member.not_running.get_or_insert(quote)),
     }
 }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{About, Gathering, Setting};
+use super::{FactsBuilder, MemberFact, PassageContext};
 use crate::{
     bundle::{Quote, RowState},
     catalog::messages::Class,
     facts::{
         Collection, Known, MemberSetup,
-        host::{platform::Sign, tool_output::Shown},
-        members::identity::{Claim, Ref},
+        host::{platform::HintSource, tool_output::HostToolOutput},
+        members::identity::{Claim, MemberRef},
     },
     parse::{
         config::{
@@ -17,27 +17,27 @@ use crate::{
             setup::Setup,
             timeouts::RaftSetting,
         },
-        etcdctl::{Answer, Said},
+        etcdctl::{Answer, Quoted},
         extract::Extract,
         host::services::Service,
         logbook::{Log, Mark, Sighting, is_etcd},
-        tool_output::{Container, Run, Screen},
+        tool_output::{Container, RunState, ToolOutput},
     },
     text::Untrusted,
 };
 
 /// The member names in logs and member lists, and the hosts of logs.
 #[derive(Debug, Default)]
-pub(super) struct Called {
+pub(super) struct KnownNames {
     names: BTreeSet<Untrusted>,
     hosts: BTreeSet<Untrusted>,
 }
 
-impl Called {
+impl KnownNames {
     /// Records the names in one text. `node` is the node that its path indicates.
     pub(super) fn take_in(&mut self, extract: &Extract, node: Option<&str>) {
         for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-            if let Answer::Member { name, .. } = &said.what {
+            if let Answer::Member { name, .. } = &said.value {
                 self.names.extend(name.clone());
             }
         }
@@ -58,16 +58,16 @@ pub(super) fn has_ended(log: &Log) -> bool {
 }
 
 /// Maximum number of command lines and configurations kept.
-const MOST_FLAGS: usize = 64;
+const MAX_COMMAND_LINES: usize = 64;
 
-impl Gathering {
-    pub(super) fn enter_processes(&mut self, etcd: &[Said<EtcdFlags>], none: Option<Quote>, setting: &Setting) {
+impl FactsBuilder {
+    pub(super) fn enter_processes(&mut self, etcd: &[Quoted<EtcdFlags>], none: Option<Quote>, setting: &PassageContext) {
         for said in etcd {
             if let Some(member) = self.enter_flags(said, setting) {
-                if said.what.halted {
-                    self.about.push((member, About::Halted(said.quote.clone())));
+                if said.value.stopped_by_signal {
+                    self.about.push((member, MemberFact::Halted(said.quote.clone())));
                 }
-                self.about.push((member, About::Runs(said.quote.clone())));
+                self.about.push((member, MemberFact::Runs(said.quote.clone())));
             }
         }
         self.without_etcd.extend(setting.host.clone().zip(none).map(|(host, quote)| (host, quote, setting.started)));
@@ -94,40 +94,41 @@ impl Gathering {
                 continue;
             }
             if let Some(member) = self.registry.claim(Claim { host: Some(host), ..Claim::default() }) {
-                self.about.push((member, About::StandsStill(quote)));
+                self.about.push((member, MemberFact::NotRunning(quote)));
                 self.note_times(asked);
             }
         }
     }
 
     /// Records service states for the pod's node, or else for the host where the command ran.
-    pub(super) fn enter_services(&mut self, states: Vec<Service>, setting: &Setting) {
+    pub(super) fn enter_services(&mut self, states: Vec<Service>, setting: &PassageContext) {
         for state in states {
             let host = state.node.clone().or_else(|| setting.host.clone());
             let (command, asked, quote) = (setting.command.clone(), setting.started, state.quote.clone());
-            let screen = Screen::Service(state.clone());
-            self.facts.screens.push(Shown { host: host.clone(), command, asked, screen, quote });
+            let screen = ToolOutput::Service(state.clone());
+            self.facts.tool_outputs.push(HostToolOutput { host: host.clone(), command, asked, screen, quote });
             let Some(member) = host.and_then(|host| self.registry.claim(Claim { host: Some(host), ..Claim::default() })) else {
                 continue;
             };
-            self.about.push((member, if state.runs { About::Runs(state.quote) } else { About::StandsStill(state.quote) }));
+            self.about
+                .push((member, if state.running { MemberFact::Runs(state.quote) } else { MemberFact::NotRunning(state.quote) }));
         }
     }
 
     /// Records the output of other tools with its host. Container states also show whether etcd is running.
-    pub(super) fn enter_screens(&mut self, screens: Vec<Said<Screen>>, setting: &Setting) {
-        for Said { what: screen, quote } in screens {
+    pub(super) fn enter_screens(&mut self, screens: Vec<Quoted<ToolOutput>>, setting: &PassageContext) {
+        for Quoted { value: screen, quote } in screens {
             let mut host = setting.host.clone();
-            if let Screen::Container(container) = &screen {
+            if let ToolOutput::Container(container) = &screen {
                 host = container.node.clone().or(host);
                 host = self.enter_container(container, host, &quote);
             }
-            if let Screen::Restart(restart) = &screen {
+            if let ToolOutput::Restart(restart) = &screen {
                 let node = restart.node.clone().or(host);
                 host = self.claim_pod(restart.pod.as_ref(), None, node).1;
             }
             let (command, asked) = (setting.command.clone(), setting.started);
-            self.facts.screens.push(Shown { host, command, asked, screen, quote });
+            self.facts.tool_outputs.push(HostToolOutput { host, command, asked, screen, quote });
         }
     }
 
@@ -137,11 +138,11 @@ impl Gathering {
         let pod = container.name.as_ref().filter(|_| container.namespace.is_some() || container.node.is_some());
         let (member, host) = self.claim_pod(pod, container.member.clone(), node);
         let about = match container.run {
-            Run::Running => About::Runs,
-            Run::Down => About::StandsStill,
+            RunState::Running => MemberFact::Runs,
+            RunState::Down => MemberFact::NotRunning,
         };
         self.about.extend(member.map(|member| (member, about(quote.clone()))));
-        self.ended_pods.extend(member.filter(|_| container.run == Run::Down).map(|member| (member, ())));
+        self.ended_pods.extend(member.filter(|_| container.run == RunState::Down).map(|member| (member, ())));
         host
     }
 
@@ -151,7 +152,7 @@ impl Gathering {
         pod: Option<&Untrusted>,
         name: Option<Untrusted>,
         node: Option<Untrusted>,
-    ) -> (Option<Ref>, Option<Untrusted>) {
+    ) -> (Option<MemberRef>, Option<Untrusted>) {
         let pod = pod.filter(|_| name.is_none());
         let (name, host, known) = match pod {
             Some(pod) if self.called.names.contains(pod) => (Some(pod.clone()), node, Some(pod.clone())),
@@ -172,9 +173,9 @@ impl Gathering {
         }
     }
 
-    pub(super) fn enter_flags(&mut self, said: &Said<EtcdFlags>, setting: &Setting) -> Option<Ref> {
-        let flags = &said.what;
-        self.facts.asked.take_flags(flags);
+    pub(super) fn enter_flags(&mut self, said: &Quoted<EtcdFlags>, setting: &PassageContext) -> Option<MemberRef> {
+        let flags = &said.value;
+        self.facts.connection.take_flags(flags);
         self.enter_initial_cluster(&flags.initial_cluster, &said.quote);
         // 0 is no limit.
         let max_wals = flags.value("max-wals").and_then(|value| value.raw().parse().ok()).filter(|wals| *wals > 0);
@@ -188,16 +189,16 @@ impl Gathering {
             ..Claim::default()
         };
         for (_, value) in &flags.all {
-            value.iter().for_each(|value| self.signs.take(Sign::Flag, value.raw(), &said.quote));
+            value.iter().for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &said.quote));
         }
         let member = self.registry.claim(claim);
         // Only `ps` is used here: a log has more details of the same start, and a standalone line is parsed like a file.
         if flags.origin == Origin::Ps {
-            self.enter_setup(member, setting.host.clone(), false, Setup::of(flags, &said.quote));
+            self.enter_setup(member, setting.host.clone(), false, Setup::from_flags(flags, &said.quote));
         }
         // A member in a restart loop logs the same flags repeatedly.
         let is_new = self.flags.iter().all(|(of, known)| *of != member || known.value.all != flags.all);
-        if is_new && self.flags.len() < MOST_FLAGS {
+        if is_new && self.flags.len() < MAX_COMMAND_LINES {
             self.flags.push((member, Known { value: flags.clone(), quote: said.quote.clone() }));
         }
         if flags.origin == Origin::Log {
@@ -209,19 +210,19 @@ impl Gathering {
     }
 
     /// Records a member's cluster configuration.
-    pub(super) fn enter_setup(&mut self, member: Option<Ref>, host: Option<Untrusted>, is_logged: bool, told: Setup) {
-        if !told.0.is_empty() && self.setups.len() < MOST_FLAGS {
-            self.setups.push((member, MemberSetup { member: None, host, is_logged, told }));
+    pub(super) fn enter_setup(&mut self, member: Option<MemberRef>, host: Option<Untrusted>, is_logged: bool, told: Setup) {
+        if !told.0.is_empty() && self.setups.len() < MAX_COMMAND_LINES {
+            self.setups.push((member, MemberSetup { member: None, host, is_logged, config: told }));
         }
     }
 
     /// Records the raft timing in a configuration file for the member on that host.
-    pub(super) fn enter_settings(&mut self, settings: &[Said<RaftSetting>], setting: &Setting) {
+    pub(super) fn enter_settings(&mut self, settings: &[Quoted<RaftSetting>], setting: &PassageContext) {
         let by_host = |host| self.registry.claim(Claim { host: Some(host), ..Claim::default() });
         let member = setting.host.clone().filter(|_| !settings.is_empty()).and_then(by_host);
         // As in etcd's environment the last line wins, so enter it first.
         for said in settings.iter().rev() {
-            self.timings.enter(member, said.what.heartbeat, said.what.election, &said.quote);
+            self.timings.enter(member, said.value.heartbeat, said.value.election, &said.quote);
         }
     }
 

@@ -2,16 +2,16 @@
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
-use super::{About, Gathering, hosts::has_ended};
+use super::{FactsBuilder, MemberFact, hosts::has_ended};
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Class, msg},
     facts::{
         Known, address_of, is_local,
-        members::identity::{Claim, Ref},
+        members::identity::{Claim, MemberRef},
     },
     parse::{
-        etcdctl::{Answer, Said, hex_id},
+        etcdctl::{Answer, Quoted, hex_id},
         extract::Extract,
         logbook::Log,
     },
@@ -22,9 +22,9 @@ use crate::{
 const REMOVED: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
 
 /// Returns the loopback addresses that identify members. Several of them in one initial cluster or log mean that all members share a machine. A single one could be any host's.
-pub(super) fn local_places(extract: &Extract) -> Vec<Untrusted> {
-    let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|said| &said.what);
-    let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|said| &said.what));
+pub(super) fn identifying_loopback_urls(extract: &Extract) -> Vec<Untrusted> {
+    let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|said| &said.value);
+    let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|said| &said.value));
     let mut places = Vec::new();
     for flags in flags {
         let cluster = among_several(flags.initial_cluster.iter().map(|(_, url)| url));
@@ -51,8 +51,8 @@ fn among_several<'a>(urls: impl Iterator<Item = &'a Untrusted>) -> Vec<Untrusted
 }
 
 /// Returns the loopback address and id of the local member, if the status answers show exactly one.
-pub(super) fn answers_here(answers: &[Said<Answer>]) -> Option<(Untrusted, u64)> {
-    let told = answers.iter().filter_map(|said| match &said.what {
+pub(super) fn local_member(answers: &[Quoted<Answer>]) -> Option<(Untrusted, u64)> {
+    let told = answers.iter().filter_map(|said| match &said.value {
         Answer::EndpointStatus(status) => Some((address_of(status.endpoint.raw()), status.member_id?)),
         _ => None,
     });
@@ -60,9 +60,9 @@ pub(super) fn answers_here(answers: &[Said<Answer>]) -> Option<(Untrusted, u64)>
     told.first().filter(|_| told.len() == 1).map(|(address, id)| ((*address).into(), *id))
 }
 
-impl Gathering {
+impl FactsBuilder {
     /// Records the members in the newest log, unless a member list or a cluster-wide query names them.
-    pub(super) fn enter_told_members(&mut self) {
+    pub(super) fn enter_logged_members(&mut self) {
         let is_listed =
             self.listed.iter().take(2).any(|list| !list.is_empty()) || self.endpoints_asked.iter().any(|(.., of_all)| *of_all);
         if is_listed {
@@ -77,12 +77,12 @@ impl Gathering {
         let is_removed = |log: &Log| log.sightings().any(|sighting| REMOVED.contains(&sighting.message.id));
         let tells = tells.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
         let Some((own, log)) = tells.max_by_key(|(_, log)| end(log)) else { return };
-        let (own_ids, told, never) = (log.ids.clone(), members_of(log), never_there(log));
+        let (own_ids, told, never) = (log.ids.clone(), members_of(log), never_connected(log));
         let is_last_word = has_ended(log) && told.iter().all(|counted| own_ids.contains(&counted.id)) && !has_peers(log);
-        let mut list: Vec<(Ref, Quote)> = Vec::new();
-        let mut awaited: Vec<(Ref, Quote)> = Vec::new();
-        for Counted { id, urls, quote } in told {
-            let peers = urls.into_iter().filter(|url| self.registry.is_place(url.raw())).collect();
+        let mut list: Vec<(MemberRef, Quote)> = Vec::new();
+        let mut awaited: Vec<(MemberRef, Quote)> = Vec::new();
+        for LoggedMember { id, urls, quote } in told {
+            let peers = urls.into_iter().filter(|url| self.registry.identifies_member(url.raw())).collect();
             let member = self.registry.claim(Claim { id: hex_id(id.raw()), peers, ..Claim::default() });
             if own_ids.contains(&id) {
                 list.push((own, quote));
@@ -92,7 +92,7 @@ impl Gathering {
             list.extend(member.map(|member| (member, quote)));
         }
         // If at least as many endpoints were queried, use their answers even without ids. The exception is a cluster that has grown: its initial members would take precedence and omit the new one.
-        let asked: Vec<(Ref, ())> = self.endpoints_asked.iter().map(|(member, ..)| (*member, ())).collect();
+        let asked: Vec<(MemberRef, ())> = self.endpoints_asked.iter().map(|(member, ..)| (*member, ())).collect();
         let has_grown = (1..list.len()).contains(&self.registry.distinct(&self.listed[3]));
         // A single endpoint says nothing about other members. A log that counts only its own member and ends with a crash is the last word on them.
         let is_alone = is_last_word && list.len() == 1 && self.registry.distinct(&asked) == 1 && self.listed[3].is_empty();
@@ -102,13 +102,13 @@ impl Gathering {
         // A member that was added later, has no log and was never reached has not started yet.
         let first = self.registry.distinct(&self.listed[3]);
         for (member, quote) in awaited.into_iter().filter(|_| has_grown) {
-            let with_it: Vec<(Ref, Quote)> = self.listed[3].iter().cloned().chain([(member, quote.clone())]).collect();
+            let with_it: Vec<(MemberRef, Quote)> = self.listed[3].iter().cloned().chain([(member, quote.clone())]).collect();
             if self.registry.distinct(&with_it) > first {
-                self.about.push((member, About::Started(Known { value: false, quote })));
+                self.about.push((member, MemberFact::Started(Known { value: false, quote })));
             }
         }
         // Bare ids add nothing to an initial cluster of the same size, which has names.
-        let has_names = list.iter().all(|(member, _)| self.registry.has_place(*member));
+        let has_names = list.iter().all(|(member, _)| self.registry.has_name_or_address(*member));
         if has_names || self.registry.distinct(&list) != self.registry.distinct(&self.listed[3]) {
             self.listed[2] = list;
         }
@@ -116,7 +116,7 @@ impl Gathering {
 }
 
 /// A member as recorded in a log.
-struct Counted {
+struct LoggedMember {
     id: Untrusted,
     urls: Vec<Untrusted>,
     quote: Quote,
@@ -128,7 +128,7 @@ fn has_peers(log: &Log) -> bool {
 }
 
 /// The members to which a log shows no connection, each with the line that added it.
-fn never_there(log: &Log) -> Vec<(Untrusted, Quote)> {
+fn never_connected(log: &Log) -> Vec<(Untrusted, Quote)> {
     let met: Vec<&Untrusted> =
         log.sightings().filter(|s| s.message.class == Class::PeerUp).filter_map(|s| s.peer.as_ref()).collect();
     let members = log.membership.members().filter(|(id, ..)| !met.contains(id));
@@ -136,15 +136,18 @@ fn never_there(log: &Log) -> Vec<(Untrusted, Quote)> {
 }
 
 /// Returns the voters in a log's last elections, including the writer, or else all members that the log mentions.
-fn members_of(log: &Log) -> Vec<Counted> {
+fn members_of(log: &Log) -> Vec<LoggedMember> {
     let urls = |id: &Untrusted| log.membership.urls_of(id).to_vec();
-    let mut voters: Vec<Counted> =
-        log.membership.voters().map(|(id, mark)| Counted { id: id.clone(), urls: urls(id), quote: mark.quote.clone() }).collect();
+    let mut voters: Vec<LoggedMember> = log
+        .membership
+        .voters()
+        .map(|(id, mark)| LoggedMember { id: id.clone(), urls: urls(id), quote: mark.quote.clone() })
+        .collect();
     if let (Some(first), Some(own)) = (voters.first(), log.ids.first()) {
         let quote = first.quote.clone();
-        voters.push(Counted { id: own.clone(), urls: urls(own), quote });
+        voters.push(LoggedMember { id: own.clone(), urls: urls(own), quote });
         return voters;
     }
     let members = log.membership.members();
-    members.map(|(id, urls, mark)| Counted { id: id.clone(), urls: urls.to_vec(), quote: mark.quote.clone() }).collect()
+    members.map(|(id, urls, mark)| LoggedMember { id: id.clone(), urls: urls.to_vec(), quote: mark.quote.clone() }).collect()
 }

@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_stand_by_node_then_below_it_and_none_is_lost() {
+    fn texts_are_sorted_by_node_then_by_path_below_it() {
         let texts = |paths: &[&str]| -> Vec<Text> {
             let node = |path: &str| path.split('/').find(|part| part.starts_with("db-")).map(str::to_owned);
             paths.iter().map(|path| ((*path).to_owned(), node(path), Box::default())).collect()

@@ -14,17 +14,17 @@ use crate::{
 
 /// The ids and hosts in all member lists.
 #[derive(Default)]
-pub(super) struct Listed {
+pub(super) struct ListedMembers {
     ids: BTreeSet<u64>,
     hosts: BTreeSet<String>,
     /// The etcdctl version on each node, which is installed together with etcd.
     installed: BTreeMap<String, Untrusted>,
 }
 
-impl Listed {
+impl ListedMembers {
     pub(super) fn take_in(&mut self, node: Option<&str>, extract: &Extract) {
         for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-            match &said.what {
+            match &said.value {
                 Answer::Member { id, peer_urls, .. } => {
                     self.ids.insert(*id);
                     self.hosts.extend(peer_urls.iter().map(host));
@@ -38,7 +38,7 @@ impl Listed {
     }
 
     /// Whether a log belongs to another cluster: neither its own id nor any member address in it is listed. A rejected, replaced or moved member still names the others. A log of the release that is still installed is kept, since it shows what starts on that node.
-    pub(super) fn lacks(&self, node: Option<&str>, log: &Log) -> bool {
+    pub(super) fn is_foreign(&self, node: Option<&str>, log: &Log) -> bool {
         if log.start.version.is_some() && node.and_then(|node| self.installed.get(node)) == log.start.version.as_ref() {
             return false;
         }

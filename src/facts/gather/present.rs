@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::{About, Gathering};
+use super::{FactsBuilder, MemberFact};
 use crate::{
-    facts::{members::identity::Ref, times::APART},
+    facts::{members::identity::MemberRef, times::MIN_ROUND_GAP},
     parse::log::When,
 };
 
 /// The query time of each gathered item, parallel to the lists of the same name in `FactsBuilder`.
 #[derive(Default)]
-pub(super) struct Times {
+pub(super) struct QueryTimes {
     about: Vec<Option<When>>,
     statuses: Vec<Option<When>>,
     alarms: Vec<Option<When>>,
@@ -22,7 +22,7 @@ pub(super) struct Times {
     alarms_read: Option<When>,
 }
 
-impl Times {
+impl QueryTimes {
     /// Notes when alarms were listed.
     pub(super) fn read_alarms(&mut self, asked: Option<When>) {
         let is_newer = |asked: &When| self.alarms_read.as_ref().is_none_or(|read| asked.is_surely_after(read));
@@ -30,7 +30,7 @@ impl Times {
     }
 }
 
-impl Gathering {
+impl FactsBuilder {
     /// Sets the query time of all items recorded since the last call.
     pub(super) fn note_times(&mut self, asked: Option<When>) {
         self.times.about.resize(self.about.len(), asked);
@@ -39,12 +39,12 @@ impl Gathering {
     }
 
     /// Drops the answers, alarms and process states that a later collection replaced.
-    pub(super) fn keep_present(&mut self, place: &impl Fn(Ref) -> usize) {
+    pub(super) fn keep_present(&mut self, place: &impl Fn(MemberRef) -> usize) {
         let times = std::mem::take(&mut self.times);
         let is_of_one_time = |when: Option<When>, newest: &When| {
             let between =
                 |(when, newest): (Timestamp, Timestamp)| times.began.iter().any(|began| when < *began && *began <= newest);
-            is_of_one_time(when, newest) && !when.and_then(|when| when.instant()).zip(newest.instant()).is_some_and(between)
+            is_same_round(when, newest) && !when.and_then(|when| when.instant()).zip(newest.instant()).is_some_and(between)
         };
         let newest = newest(self.health.iter().map(|(member, answer, _)| (place(*member), answer.when)));
         let is_present =
@@ -60,9 +60,10 @@ impl Gathering {
         let is_listed = |when: &Option<When>| times.alarms_read.as_ref().is_none_or(|read| is_of_one_time(*when, read));
         self.alarms = alarms.filter(|(_, when)| is_listed(when)).map(|(alarm, _)| alarm).collect();
         let about: Vec<_> = std::mem::take(&mut self.about).into_iter().zip(times.about).collect();
-        let tells = |(member, fact): &(Ref, About), when: &Option<When>| fact.is_of_process().then(|| (place(*member), *when));
+        let tells =
+            |(member, fact): &(MemberRef, MemberFact), when: &Option<When>| fact.is_of_process().then(|| (place(*member), *when));
         let newest_process = self::newest(about.iter().filter_map(|(row, when)| tells(row, when)));
-        let is_now = |row: &(Ref, About), when: &Option<When>| match tells(row, when) {
+        let is_now = |row: &(MemberRef, MemberFact), when: &Option<When>| match tells(row, when) {
             Some((member, when)) => newest_process.get(&member).is_none_or(|newest| is_of_one_time(when, newest)),
             None => true,
         };
@@ -70,10 +71,10 @@ impl Gathering {
     }
 }
 
-impl About {
+impl MemberFact {
     /// Whether the fact is about the state of the process.
     fn is_of_process(&self) -> bool {
-        matches!(self, About::Runs(_) | About::Halted(_) | About::StandsStill(_))
+        matches!(self, MemberFact::Runs(_) | MemberFact::Halted(_) | MemberFact::NotRunning(_))
     }
 }
 
@@ -90,6 +91,6 @@ fn newest(asked: impl Iterator<Item = (usize, Option<When>)>) -> BTreeMap<usize,
 }
 
 /// Whether `when` is close to `newest`. An unknown time counts as close.
-fn is_of_one_time(when: Option<When>, newest: &When) -> bool {
-    when.and_then(|when| newest.difference(&when)).is_none_or(|before| before <= APART)
+fn is_same_round(when: Option<When>, newest: &When) -> bool {
+    when.and_then(|when| newest.difference(&when)).is_none_or(|before| before <= MIN_ROUND_GAP)
 }

@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use crate::{
     catalog::{MessageId, messages::Class, msg},
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
         logbook::{Mark, Sighting},
@@ -15,7 +15,7 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct Crash<'a> {
     /// The member.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// Its log.
     pub log: &'a MemberLog,
     /// The start.
@@ -33,12 +33,12 @@ impl Facts {
 }
 
 /// How long before the collection a restart is still relevant.
-const LATELY: SignedDuration = SignedDuration::from_mins(10);
+const RECENT_RESTART_WINDOW: SignedDuration = SignedDuration::from_mins(10);
 
 impl Facts {
     /// Returns the last start, if every member was stopped by a signal and restarted shortly before the collection.
     pub fn restart_of_all(&self) -> Option<&Mark> {
-        let again = |at: MemberAt| {
+        let again = |at: MemberIndex| {
             let own = || self.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| log.log.sightings());
             let stop = Mark::latest(own().filter(|s| s.message.id == msg::STOP_SIGNAL).map(|s| &s.last))?;
             let start = Mark::latest(own().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last))?;
@@ -47,7 +47,7 @@ impl Facts {
         let starts: Option<Vec<&Mark>> = self.expected().map(again).collect();
         let last = Mark::latest(starts.filter(|starts| starts.len() > 1)?)?;
         let (end, _) = self.collected.as_ref()?;
-        last.when.and_then(|when| end.difference(&when)).is_some_and(|since| since.abs() <= LATELY).then_some(last)
+        last.when.and_then(|when| end.difference(&when)).is_some_and(|since| since.abs() <= RECENT_RESTART_WINDOW).then_some(last)
     }
 }
 

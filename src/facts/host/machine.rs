@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{
     bundle::Quote,
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         host::kernel::{Amount, Kernel, Pressure, Resource, RunQueue, Throttle},
         log::When,
@@ -31,7 +31,7 @@ pub struct Throttling {
     /// The number of periods in which it was throttled.
     pub throttled: u64,
     /// The total throttled time, in microseconds.
-    pub stood_us: Option<u64>,
+    pub throttled_us: Option<u64>,
     /// Whether the counts are between two readings rather than since the group was created.
     pub is_recent: bool,
     /// The lines.
@@ -60,14 +60,14 @@ pub struct Retransmission {
     /// Segments sent.
     pub sent: u64,
     /// Segments retransmitted.
-    pub again: u64,
+    pub retransmitted: u64,
     /// The lines.
     pub quotes: Vec<Quote>,
 }
 
 /// How long tasks of a host waited for a resource, between two readings.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Waited {
+pub struct StallTime {
     /// The time during which at least one task was waiting.
     pub time: Duration,
     /// The lines.
@@ -75,13 +75,13 @@ pub struct Waited {
 }
 
 /// Minimum number of segments between two readings for a meaningful retransmission rate.
-const FEWEST_SEGMENTS: u64 = 500;
+const MIN_SEGMENTS: u64 = 500;
 
 /// Minimum number of periods between two readings: one second at the usual 100 ms.
-const FEWEST_PERIODS: u64 = 10;
+const MIN_PERIODS: u64 = 10;
 
 /// Minimum number of CPU ticks between two readings: one second of one processor at 100 Hz.
-const FEWEST_TICKS: u64 = 100;
+const MIN_TICKS: u64 = 100;
 
 impl Machine {
     /// Returns the throttling of etcd's control group: between two readings if possible, otherwise since its creation.
@@ -91,14 +91,15 @@ impl Machine {
         let of = |group: &Throttle| Some((group.periods?, group.throttled?));
         let (periods, throttled) = of(newest)?;
         let quotes = |group: &Throttle| group.periods_quote.iter().chain(&group.quote).cloned().collect::<Vec<_>>();
-        let whole = Throttling { periods, throttled, stood_us: newest.throttled_us, is_recent: false, quotes: quotes(newest) };
+        let whole =
+            Throttling { periods, throttled, throttled_us: newest.throttled_us, is_recent: false, quotes: quotes(newest) };
         let first = groups.iter().find(|group| group.path == newest.path && of(group).is_some());
         let between = first.filter(|first| !std::ptr::eq(**first, *newest)).and_then(|first| {
             let (before, stood) = (of(first)?, newest.throttled_us.zip(first.throttled_us));
             let (periods, throttled) = (periods.checked_sub(before.0)?, throttled.checked_sub(before.1)?);
             let quotes = first.quote.iter().cloned().chain(quotes(newest)).collect();
             let stood_us = stood.and_then(|(now, then)| now.checked_sub(then));
-            (periods >= FEWEST_PERIODS).then_some(Throttling { periods, throttled, stood_us, is_recent: true, quotes })
+            (periods >= MIN_PERIODS).then_some(Throttling { periods, throttled, throttled_us: stood_us, is_recent: true, quotes })
         });
         Some(between.unwrap_or(whole))
     }
@@ -107,7 +108,7 @@ impl Machine {
     pub fn steal(&self) -> Option<Steal> {
         let times = || self.readings.iter().flat_map(|reading| reading.cpu_before.iter().chain(&reading.cpu));
         let (first, last) = (times().next()?, times().next_back()?);
-        let share = last.since(first).filter(|share| share.total >= FEWEST_TICKS)?;
+        let share = last.since(first).filter(|share| share.total >= MIN_TICKS)?;
         Some(Steal { share: share.steal as f64 / share.total as f64, quotes: vec![first.quote.clone(), last.quote.clone()] })
     }
 
@@ -115,8 +116,8 @@ impl Machine {
     pub fn retransmission(&self) -> Option<Retransmission> {
         let readings = || self.readings.iter().flat_map(|reading| &reading.segments);
         let (first, last) = (readings().next()?, readings().next_back()?);
-        let (sent, again) = last.since(first).filter(|(sent, _)| *sent >= FEWEST_SEGMENTS)?;
-        Some(Retransmission { sent, again, quotes: vec![first.quote.clone(), last.quote.clone()] })
+        let (sent, again) = last.since(first).filter(|(sent, _)| *sent >= MIN_SEGMENTS)?;
+        Some(Retransmission { sent, retransmitted: again, quotes: vec![first.quote.clone(), last.quote.clone()] })
     }
 
     /// The newest line of pressure.
@@ -133,11 +134,11 @@ impl Machine {
     }
 
     /// Returns how long tasks waited for a resource between the first and the last reading.
-    pub fn waited(&self, resource: Resource) -> Option<Waited> {
+    pub fn stall_time(&self, resource: Resource) -> Option<StallTime> {
         let mut lines = self.pressures(resource, Amount::Some);
         let (first, last) = (lines.next()?, lines.next_back()?);
         let time = Duration::from_micros(last.total_us.checked_sub(first.total_us)?);
-        Some(Waited { time, quotes: vec![first.quote.clone(), last.quote.clone()] })
+        Some(StallTime { time, quotes: vec![first.quote.clone(), last.quote.clone()] })
     }
 
     /// The newest reading of the run queue, and how many processors there are.
@@ -216,7 +217,7 @@ impl Readings {
 
 impl Facts {
     /// The host of a member.
-    pub fn machine_of(&self, at: MemberAt) -> Option<&Machine> {
+    pub fn machine_of(&self, at: MemberIndex) -> Option<&Machine> {
         let is_its = |machine: &&Machine| machine.host.as_ref().and_then(|host| self.member_on(host)) == Some(at);
         self.machines.iter().find(is_its).or_else(|| self.lone_machine().filter(|_| self.members.len() == 1))
     }

@@ -3,7 +3,7 @@
 use crate::{
     bundle::Quote,
     catalog::{Release, msg, release},
-    facts::{Facts, Known, MemberAt},
+    facts::{Facts, Known, MemberIndex},
     parse::{
         config::cmdline::{EtcdFlags, Origin},
         logbook::Mark,
@@ -14,7 +14,7 @@ use crate::{
 
 /// The source of a platform hint, most reliable first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::facts) enum Sign {
+pub(in crate::facts) enum HintSource {
     /// In a flag of etcd.
     Flag,
     /// In a command that was run or typed.
@@ -35,11 +35,11 @@ enum Doubt {
 
 /// The best platform hint so far.
 #[derive(Default)]
-pub(in crate::facts) struct Signs(Option<((Doubt, Sign, usize), &'static Platform, Quote)>);
+pub(in crate::facts) struct BestHint(Option<((Doubt, HintSource, usize), &'static Platform, Quote)>);
 
-impl Signs {
+impl BestHint {
     /// Checks `text` for a platform hint. `quote` is the line it comes from.
-    pub(in crate::facts) fn take(&mut self, sign: Sign, text: &str, quote: &Quote) {
+    pub(in crate::facts) fn take(&mut self, sign: HintSource, text: &str, quote: &Quote) {
         let Some(platform) = Platform::by_sign(text) else { return };
         let doubt = match platform {
             platform if platform.is_plain() => Doubt::Plain,
@@ -68,7 +68,7 @@ impl Facts {
     }
 
     /// Changes the platform from a distribution package to a plain service if etcd has flags that the package's unit does not pass. With a custom unit, a variable in the package's environment file would be ignored or prevent the start.
-    pub(in crate::facts) fn leave_package(&mut self) {
+    pub(in crate::facts) fn detect_custom_unit(&mut self) {
         const OF_UNIT: &[&str] = &["name", "data-dir", "listen-client-urls"];
         let is_own = |flags: &EtcdFlags| flags.all.iter().any(|(name, _)| !OF_UNIT.contains(&name.raw()));
         let is_left = self.flags.iter().any(|(_, flags)| is_own(&flags.value));
@@ -78,12 +78,11 @@ impl Facts {
     }
 
     /// Changes the platform to unmanaged if every collection found a host without systemd, even if commands mention a unit.
-    pub fn leave_systemd(&mut self) {
+    pub fn detect_missing_systemd(&mut self) {
         let is_refused = !self.collections.is_empty() && self.collections.iter().all(|collection| collection.has_no_systemd);
         let is_service = self.platform.as_ref().is_none_or(|known| known.value.is_plain() || known.value.is_package());
         let shown = self.platform.as_ref().map(|known| &known.quote);
-        let shown =
-            shown.or_else(|| self.members.iter().find_map(|member| member.runs.as_ref().or(member.stands_still.as_ref())));
+        let shown = shown.or_else(|| self.members.iter().find_map(|member| member.runs.as_ref().or(member.not_running.as_ref())));
         let unmanaged = Platform::of_id("unmanaged").zip(shown.cloned()).filter(|_| is_refused && is_service);
         if let Some((value, quote)) = unmanaged {
             self.platform = Some(Known { value, quote });
@@ -113,18 +112,18 @@ impl Facts {
     }
 
     /// Returns the command line of a member, or of an unidentified one. Prefers the running process, then the last logged start.
-    pub fn flags_of(&self, at: Option<MemberAt>) -> Option<&Known<EtcdFlags>> {
+    pub fn flags_of(&self, at: Option<MemberIndex>) -> Option<&Known<EtcdFlags>> {
         let of_member = || self.flags.iter().rev().filter(|(of, _)| *of == at).map(|(_, known)| known);
         of_member().find(|known| known.value.origin != Origin::Log).or_else(|| of_member().next())
     }
 
     /// The value of a flag that a member was started with.
-    pub fn flag_of(&self, at: MemberAt, name: &str) -> Option<&Untrusted> {
+    pub fn flag_of(&self, at: MemberIndex, name: &str) -> Option<&Untrusted> {
         self.flags_of(Some(at))?.value.value(name)
     }
 
     /// Returns the peer certificate or CA file from a member's log. The command line lacks them if they are set by environment variables.
-    pub fn peer_file_of(&self, at: MemberAt, flag: &str) -> Option<Untrusted> {
+    pub fn peer_file_of(&self, at: MemberIndex, flag: &str) -> Option<Untrusted> {
         let before = if flag == "peer-cert-file" { "cert = " } else { "trusted-ca = " };
         let (_, seen) = self.sightings(msg::IDENTITY_PEER_TLS).filter(|(log, _)| log.member == Some(at)).last()?;
         let (_, path) = seen.last.quote.excerpt().raw().split_once(before)?;
@@ -132,7 +131,7 @@ impl Facts {
     }
 
     /// A member's data directory: by its flags, else by a listing of its folders or by the files that its log names.
-    pub fn data_dir_of(&self, at: MemberAt) -> Option<Untrusted> {
+    pub fn data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
         let listed = || {
             let host = self.member(at)?.host.as_ref()?;
             let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
@@ -146,13 +145,13 @@ impl Facts {
         let logged = || {
             let of_member = self.logs.iter().filter(|log| log.member == Some(at));
             let mut lines = of_member.flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
-            lines.find_map(named_in)
+            lines.find_map(data_dir_in)
         };
         self.flag_of(at, "data-dir").cloned().or_else(listed).or_else(logged)
     }
 
     /// The data directory with which a member was started before, if its newest start has another one.
-    pub fn earlier_data_dir_of(&self, at: MemberAt) -> Option<Untrusted> {
+    pub fn earlier_data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
         let own = self.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
         own.filter(|s| matches!(s.message.id, msg::START_SERVER | msg::IDENTITY_DATA_DIR)).find_map(|start| {
             let told = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
@@ -168,7 +167,7 @@ fn start_dir_in(line: &str) -> Option<&str> {
 }
 
 /// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
-fn named_in(line: &str) -> Option<Untrusted> {
+fn data_dir_in(line: &str) -> Option<Untrusted> {
     let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
     let told = || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());
     let of_file = || {
@@ -179,8 +178,8 @@ fn named_in(line: &str) -> Option<Untrusted> {
 }
 
 #[test]
-fn a_log_tells_of_the_data_directory() {
-    let named = |line| named_in(line).map(|path| path.raw().to_owned());
+fn the_data_directory_is_read_from_log_lines() {
+    let named = |line| data_dir_in(line).map(|path| path.raw().to_owned());
     assert_eq!(named("embed: data dir = /srv/db.etcd").as_deref(), Some("/srv/db.etcd"));
     assert_eq!(named(r#"{"MESSAGE":"data dir = /srv/db.etcd","_PID":"1"}"#).as_deref(), Some("/srv/db.etcd"));
     assert_eq!(named("cannot commit tx (write /srv/db.etcd/member/snap/db: no space left)").as_deref(), Some("/srv/db.etcd"));

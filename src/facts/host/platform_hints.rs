@@ -10,11 +10,11 @@ use crate::{
 };
 
 /// Maximum number of lines scanned per text. Hints appear at the start of a log and in pasted text.
-const MOST_LINES: u32 = 20_000;
+const MAX_SCANNED_LINES: u32 = 20_000;
 
 /// The lines that hint at how etcd is run.
 #[derive(Clone, Debug, Default)]
-pub struct Mentions {
+pub struct PlatformHints {
     lines: u32,
     /// The first line in which etcd is a pod that the kubelet starts.
     pod: Option<Quote>,
@@ -32,16 +32,16 @@ pub struct Mentions {
     pub data_root: Option<Untrusted>,
 }
 
-impl Mentions {
+impl PlatformHints {
     /// Counts a repeated line without scanning it.
-    pub fn pass(&mut self) {
+    pub fn skip_line(&mut self) {
         self.lines = self.lines.saturating_add(1);
     }
 
     /// Scans a line of any kind for hints.
     pub fn line(&mut self, line: Line<'_>) {
         self.lines = self.lines.saturating_add(1);
-        if self.lines > MOST_LINES {
+        if self.lines > MAX_SCANNED_LINES {
             return;
         }
         let text = line.text();
@@ -58,7 +58,7 @@ impl Mentions {
         if self.pod.is_none() && (Platform::names_member_pod(text) || self.lines == 1 && is_kept()) {
             self.pod = Some(line.quote());
         }
-        if self.unit.is_none() && Platform::is_unit_in(text) {
+        if self.unit.is_none() && Platform::mentions_etcd_unit(text) {
             self.unit = Some(line.quote());
         }
         let sign = Platform::by_sign(text).filter(|platform| !platform.is_plain());
@@ -88,9 +88,9 @@ impl Mentions {
     }
 
     /// Returns the platform, combining these hints with the one `known` from stronger evidence. An etcd under systemd can use certificates in kubeadm's directory; its journal shows this, and a kubeadm reset would not affect it.
-    pub fn settle(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
+    pub fn resolve(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
-        let settled = self.settle_pod(known);
+        let settled = self.resolve_preferring_pod(known);
         settled.map(|known| if is_service && known.value.id == "kubeadm" { Known { value: &PLAIN, ..known } } else { known })
     }
 
@@ -100,7 +100,7 @@ impl Mentions {
     }
 
     /// Resolves the platform. Evidence of a pod overrides a package directory or a plain service.
-    fn settle_pod(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
+    fn resolve_preferring_pod(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
         let is_sure =
             |known: &Known<&'static Platform>| !known.value.is_plain() && !known.value.is_package() && !known.value.is_any_pod();
         if known.as_ref().is_some_and(is_sure) {
@@ -153,16 +153,16 @@ mod tests {
 
     fn platform(text: &str, known: Option<&'static Platform>) -> Option<&'static str> {
         let source = Source::new("issue.txt");
-        let mut all = Mentions::default();
-        let mut mentions = Mentions::default();
+        let mut all = PlatformHints::default();
+        let mut mentions = PlatformHints::default();
         (1..).zip(text.lines()).for_each(|(number, text)| mentions.line(source.line(number, text)));
         all.add(mentions);
         let known = known.map(|value| Known { value, quote: source.line(1, "etcd").quote() });
-        all.settle(known).map(|known| known.value.id)
+        all.resolve(known).map(|known| known.value.id)
     }
 
     #[test]
-    fn a_mark_goes_before_a_name_and_two_names_say_nothing() {
+    fn a_marker_beats_a_name_and_two_names_cancel_out() {
         assert_eq!(platform("Verifying binary download\nStarting k3s\n", None), Some("k3s"));
         assert_eq!(platform("we moved from kubeadm to k3s", None), None);
         assert_eq!(platform("we moved from kubeadm to k3s\nk3s-1   Ready   v1.32.4+k3s1", None), Some("k3s"));
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_may_not_run_is_told_by_its_path() {
+    fn the_path_of_a_non_executable_binary_is_extracted() {
         assert_eq!(
             refused_program("Failed to start: fork/exec /opt/bin/etcd: permission denied  component=etcd"),
             Some("/opt/bin/etcd")
@@ -204,14 +204,14 @@ mod tests {
     }
 
     #[test]
-    fn a_data_directory_of_ones_own_is_told_by_the_paths_in_it() {
+    fn a_custom_data_root_is_extracted_from_paths() {
         assert_eq!(moved_root("open /opt/rke2/server/db/etcd/.touch: permission denied"), Some("/opt/rke2"));
         assert_eq!(moved_root("\"data-dir\":\"/var/lib/rancher/k3s/server/db/etcd\""), None);
         assert_eq!(moved_root("cd server/db/etcd"), None);
     }
 
     #[test]
-    fn a_pod_goes_before_a_package_and_a_plain_service_and_a_name_does_not() {
+    fn a_pod_overrides_a_package_or_service_but_a_name_does_not() {
         let pod = "kube-system   etcd-master-1   0/1   CrashLoopBackOff";
         let package = Platform::of_id("systemd-fedora");
         assert_eq!(platform(pod, package), Some("kubeadm"));

@@ -9,8 +9,8 @@ use crate::{
         host::services::Service,
         log::When,
         tool_output::{
-            Certificate, Clock, Connected, Container, CpuShares, Listener, Load, OpenFiles, PerfCheck, Restart, Screen, SyncTail,
-            Usage,
+            Certificate, Clock, Connected, Container, CpuShares, Listener, Load, OpenFiles, PerfCheck, Restart, SyncLatency,
+            ToolOutput, Usage,
         },
     },
     text::Untrusted,
@@ -18,7 +18,7 @@ use crate::{
 
 /// One parsed item of a tool's output, with its origin.
 #[derive(Clone, Debug)]
-pub struct Shown {
+pub struct HostToolOutput {
     /// The host on which the tool ran, or which the output describes.
     pub host: Option<Untrusted>,
     /// The command, where it is known.
@@ -26,7 +26,7 @@ pub struct Shown {
     /// When the command ran, if a table of commands records it.
     pub asked: Option<When>,
     /// The parsed output.
-    pub screen: Screen,
+    pub screen: ToolOutput,
     /// The line.
     pub quote: Quote,
 }
@@ -37,9 +37,9 @@ macro_rules! kinds {
         impl Facts {
             $(
                 $(#[$doc])*
-                pub fn $name(&self) -> impl Iterator<Item = (&Shown, &$what)> {
-                    self.screens.iter().filter_map(|shown| match &shown.screen {
-                        Screen::$kind(what) => Some((shown, what)),
+                pub fn $name(&self) -> impl Iterator<Item = (&HostToolOutput, &$what)> {
+                    self.tool_outputs.iter().filter_map(|shown| match &shown.screen {
+                        ToolOutput::$kind(what) => Some((shown, what)),
                         _ => None,
                     })
                 }
@@ -60,7 +60,7 @@ kinds! {
     /// Resource usage of etcd processes.
     usages: Usage => Usage;
     /// Tail latencies of fsync, measured by fio.
-    sync_tails: Sync => SyncTail;
+    sync_tails: Sync => SyncLatency;
     /// The checks that failed in `etcdctl check perf`.
     perf_failures: Perf => PerfCheck;
     /// Listening sockets.
@@ -82,7 +82,7 @@ kinds! {
     /// Service states reported by service managers.
     services: Service => Service;
     /// Whether data of API v2 are left.
-    old_data_checks: OldData => bool;
+    old_data_checks: V2Data => bool;
     /// Whether authentication is enabled.
     auth_statuses: AuthStatus => bool;
 }
@@ -91,7 +91,7 @@ impl Facts {
     /// Returns the latest time in the evidence. The evidence was gathered then or later.
     pub fn latest_instant(&self) -> Option<Timestamp> {
         let logged = self.logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten().filter_map(|mark| mark.when);
-        let asked = self.screens.iter().filter_map(|shown| shown.asked).chain(self.dates().map(|(_, when)| *when));
+        let asked = self.tool_outputs.iter().filter_map(|shown| shown.asked).chain(self.dates().map(|(_, when)| *when));
         let answered = self.health.iter().filter_map(|answer| answer.when);
         let collected = self.collected.iter().map(|(when, _)| *when);
         logged.chain(asked).chain(answered).chain(collected).filter_map(|when| when.instant()).max()

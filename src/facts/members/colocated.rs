@@ -2,13 +2,13 @@
 
 use crate::{
     bundle::Quote,
-    facts::{Facts, MemberAt, MemberSetup},
+    facts::{Facts, MemberIndex, MemberSetup},
 };
 
 impl Facts {
     /// Excludes the members of smaller colocated clusters from the diagnosed cluster.
-    pub(in crate::facts) fn part_neighbours(&mut self) {
-        let beside: Vec<MemberAt> = (0..self.members.len()).filter(|at| self.larger_beside(*at).is_some()).collect();
+    pub(in crate::facts) fn exclude_colocated(&mut self) {
+        let beside: Vec<MemberIndex> = (0..self.members.len()).filter(|at| self.colocated_main_member(*at).is_some()).collect();
         for at in &beside {
             if let Some(member) = self.members.get_mut(*at) {
                 member.expected = false;
@@ -20,7 +20,7 @@ impl Facts {
     }
 
     /// Returns the member on the same host that belongs to a different, larger cluster.
-    pub fn larger_beside(&self, at: MemberAt) -> Option<MemberAt> {
+    pub fn colocated_main_member(&self, at: MemberIndex) -> Option<MemberIndex> {
         let host = self.member(at)?.host.as_ref()?;
         let own = self.setup_of(at)?;
         self.setups.iter().find_map(|other| {
@@ -32,14 +32,14 @@ impl Facts {
     }
 
     /// Returns evidence that a colocated etcd of another cluster is running on a member's host.
-    pub fn runs_instead_of(&self, at: MemberAt) -> Option<&Quote> {
+    pub fn runs_instead_of(&self, at: MemberIndex) -> Option<&Quote> {
         // A process configured by a file cannot be identified from its command line.
         let is_named = self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
-        let beside = (0..self.members.len()).filter(|other| self.larger_beside(*other) == Some(at));
+        let beside = (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
         beside.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
     }
 
-    fn setup_of(&self, at: MemberAt) -> Option<&MemberSetup> {
+    fn setup_of(&self, at: MemberIndex) -> Option<&MemberSetup> {
         self.setups.iter().find(|setup| setup.member == Some(at))
     }
 }

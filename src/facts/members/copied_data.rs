@@ -1,34 +1,34 @@
 //! Detects members that run with another member's identity because the data directory was copied, as on a cloned machine.
 
-use super::identity::is_home;
+use super::identity::is_member_host;
 use crate::{
     catalog::{MessageId, msg},
-    facts::{Facts, Member, MemberAt, MemberLog},
+    facts::{Facts, Member, MemberIndex, MemberLog},
     parse::logbook::{Log, Sighting, is_etcd},
     text::Untrusted,
 };
 
 /// The message logged when peers address a member by an id other than its own.
-const MEANT: MessageId = msg::PEER_ID_MISMATCH;
+const ID_MISMATCH: MessageId = msg::PEER_ID_MISMATCH;
 /// An error about `--initial-cluster`, which etcd only reads if it has no data.
 const WITHOUT_DATA: MessageId = msg::START_NAME_UNKNOWN;
 
 /// Whether a log shows that peers expect a different id than `id`.
-pub(in crate::facts) fn is_meant_otherwise(log: &Log, id: &Untrusted) -> bool {
-    let meant = log.sightings().filter(|s| s.message.id == MEANT);
-    meant.flat_map(|s| &s.unequal).any(|(own, meant)| own == id && meant != id)
+pub(in crate::facts) fn peers_expect_other_id(log: &Log, id: &Untrusted) -> bool {
+    let meant = log.sightings().filter(|s| s.message.id == ID_MISMATCH);
+    meant.flat_map(|s| &s.mismatched_ids).any(|(own, meant)| own == id && meant != id)
 }
 
 /// Reassigns a log to its own host if it uses the name of a member known to run elsewhere. This happens when a machine is cloned with its data or the configuration is copied.
-pub(in crate::facts) fn part_clones(facts: &mut Facts) {
+pub(in crate::facts) fn separate_clones(facts: &mut Facts) {
     let is_at_home = |log: &MemberLog| {
         let member = log.member.and_then(|at| facts.members.get(at));
         log.writer.host.as_ref().zip(member).is_some_and(|(host, member)| {
             let urls: Vec<Untrusted> = member.endpoints.iter().chain(&member.peers).cloned().collect();
-            is_home(host, member.name.as_ref(), &urls)
+            is_member_host(host, member.name.as_ref(), &urls)
         })
     };
-    let homes: Vec<MemberAt> =
+    let homes: Vec<MemberIndex> =
         facts.logs.iter().filter(|log| is_etcd(&log.writer) && is_at_home(log)).filter_map(|log| log.member).collect();
     // A host can be collected under two names, which yields the same log twice.
     let is_seen_at_home =
@@ -40,7 +40,7 @@ pub(in crate::facts) fn part_clones(facts: &mut Facts) {
         }
         Some((log.writer.host.clone()?, of))
     };
-    let clones: Vec<(usize, (Untrusted, MemberAt))> =
+    let clones: Vec<(usize, (Untrusted, MemberIndex))> =
         facts.logs.iter().enumerate().filter_map(|(at, log)| Some((at, clone(log)?))).collect();
     for (log, (host, of)) in clones {
         let has_data =
@@ -67,9 +67,9 @@ fn begins_alike(a: &MemberLog, b: &MemberLog) -> bool {
 #[derive(Clone, Copy, Debug)]
 pub struct CopiedData<'a> {
     /// The member that runs on copied data.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The member whose data was copied.
-    pub of: MemberAt,
+    pub original: MemberIndex,
     /// The log that shows it.
     pub log: &'a MemberLog,
     /// The message.
@@ -81,15 +81,15 @@ impl Facts {
     pub fn copied_data(&self) -> impl Iterator<Item = CopiedData<'_>> {
         let clones = self.logs.iter().filter_map(|log| {
             let last = log.log.sightings().reduce(|a, b| if a.last.is_before(&b.last) || b.message.fatal { b } else { a })?;
-            Some(CopiedData { member: log.member?, of: log.copy_of?, log, sighting: last })
+            Some(CopiedData { member: log.member?, original: log.copy_of?, log, sighting: last })
         });
-        clones.chain(self.sightings(MEANT).filter_map(|(log, sighting)| {
+        clones.chain(self.sightings(ID_MISMATCH).filter_map(|(log, sighting)| {
             let member = log.member?;
-            let of = sighting.unequal.iter().find_map(|(own, meant)| {
+            let of = sighting.mismatched_ids.iter().find_map(|(own, meant)| {
                 let (own, meant) = (self.member_of_id(own.raw())?, self.member_of_id(meant.raw())?);
                 (own != member && meant == member).then_some(own)
             })?;
-            Some(CopiedData { member, of, log, sighting })
+            Some(CopiedData { member, original: of, log, sighting })
         }))
     }
 }

@@ -42,11 +42,11 @@ pub(in crate::facts) struct Identity {
 }
 
 /// Maximum number of members, hosts and peers tracked. etcd recommends at most seven members, but a wrong file can name thousands.
-const MOST_MEMBERS: usize = 256;
+const MAX_MEMBERS: usize = 256;
 
 /// A handle to a registry entry, valid until the registry is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::facts) struct Ref(usize);
+pub(in crate::facts) struct MemberRef(usize);
 
 /// All identities, joined as far as the evidence allows.
 #[derive(Clone, Debug, Default)]
@@ -63,13 +63,13 @@ pub(in crate::facts) struct Registry {
 
 impl Registry {
     /// Records a claim and merges the rows that it connects. Returns `None` if the claim is empty or the registry is full.
-    pub(in crate::facts) fn claim(&mut self, claim: Claim) -> Option<Ref> {
+    pub(in crate::facts) fn claim(&mut self, claim: Claim) -> Option<MemberRef> {
         let new = Identity {
             name: claim.name.filter(|n| !n.is_empty() && *n != "default"),
             ids: claim.id.into_iter().filter(|id| *id != 0).collect(),
             host: claim.host.filter(|h| !is_local(h.raw())),
-            endpoints: claim.endpoints.into_iter().filter(|url| self.is_place(url.raw())).collect(),
-            peers: claim.peers.into_iter().filter(|url| self.is_place(url.raw())).collect(),
+            endpoints: claim.endpoints.into_iter().filter(|url| self.identifies_member(url.raw())).collect(),
+            peers: claim.peers.into_iter().filter(|url| self.identifies_member(url.raw())).collect(),
             listed: claim.listed,
         };
         if new.name.is_none() && new.ids.is_empty() && new.host.is_none() && new.endpoints.is_empty() && new.peers.is_empty() {
@@ -84,7 +84,7 @@ impl Registry {
                 self.rows.get_mut(at).into_iter().for_each(|row| merge(row, new.clone()));
                 at
             }
-            None if self.live.len() >= MOST_MEMBERS => {
+            None if self.live.len() >= MAX_MEMBERS => {
                 self.dropped += 1;
                 return None;
             }
@@ -96,11 +96,11 @@ impl Registry {
             }
         };
         self.join_with(at);
-        Some(Ref(at))
+        Some(MemberRef(at))
     }
 
     /// Merges two members known to be the same from other evidence, unless their names or hosts differ.
-    pub(in crate::facts) fn join(&mut self, a: Ref, b: Ref) {
+    pub(in crate::facts) fn join(&mut self, a: MemberRef, b: MemberRef) {
         let (a, b) = (self.root(a.0), self.root(b.0));
         let rows = || Some((self.rows.get(a)?, self.rows.get(b)?));
         let differ = |of: fn(&Identity) -> &Option<Untrusted>| {
@@ -114,68 +114,68 @@ impl Registry {
     /// Allows these loopback URLs to identify members. `127.0.0.1:22379` only does so if all members share one machine.
     pub(in crate::facts) fn allow_local<'a>(&mut self, urls: impl IntoIterator<Item = &'a Untrusted>) {
         let local = urls.into_iter().map(|url| address_of(url.raw())).filter(|address| is_local(address));
-        self.local.extend(local.take(MOST_MEMBERS).map(Untrusted::from));
+        self.local.extend(local.take(MAX_MEMBERS).map(Untrusted::from));
     }
 
     /// Whether a URL identifies a single member. OpenShift's socket URLs (`unixs://10.0.0.1:0`) and masked addresses (`10.0.x.x`) do not.
-    pub(in crate::facts) fn is_place(&self, url: &str) -> bool {
+    pub(in crate::facts) fn identifies_member(&self, url: &str) -> bool {
         let address = address_of(url);
         let is_hidden = || is_masked(address) && !host_of(address).ends_with(|c: char| c.is_ascii_digit());
         !address.ends_with(":0") && !is_hidden() && (!is_local(address) || self.local.contains(&Untrusted::from(address)))
     }
 
     /// Whether a member's name, host or address is known.
-    pub(in crate::facts) fn has_place(&self, member: Ref) -> bool {
+    pub(in crate::facts) fn has_name_or_address(&self, member: MemberRef) -> bool {
         let row = self.rows.get(self.root(member.0));
         row.is_some_and(|row| row.name.is_some() || row.host.is_some() || !row.endpoints.is_empty() || !row.peers.is_empty())
     }
 
     /// Counts the distinct members after merging.
-    pub(in crate::facts) fn distinct<T>(&self, members: &[(Ref, T)]) -> usize {
+    pub(in crate::facts) fn distinct<T>(&self, members: &[(MemberRef, T)]) -> usize {
         members.iter().map(|(member, _)| self.root(member.0)).collect::<BTreeSet<_>>().len()
     }
 
     /// Whether only a member's host is known.
-    pub(in crate::facts) fn is_bare_host(&self, member: Ref) -> bool {
+    pub(in crate::facts) fn is_bare_host(&self, member: MemberRef) -> bool {
         let is_bare = |row: &Identity| row.host.is_some() && row.name.is_none() && row.ids.is_empty() && row.endpoints.is_empty();
         self.rows.get(self.root(member.0)).is_some_and(is_bare)
     }
 
     /// Whether both handles refer to the same member.
-    pub(in crate::facts) fn is_same(&self, a: Ref, b: Ref) -> bool {
+    pub(in crate::facts) fn is_same(&self, a: MemberRef, b: MemberRef) -> bool {
         self.root(a.0) == self.root(b.0)
     }
 
     /// The member that serves clients at an address: `10.0.0.1:2379`.
-    pub(in crate::facts) fn serving_at(&self, address: &str) -> Option<Ref> {
+    pub(in crate::facts) fn serving_at(&self, address: &str) -> Option<MemberRef> {
         let is_it = |row: &Identity| row.endpoints.iter().any(|url| address_of(url.raw()) == address);
-        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(is_it)).map(Ref)
+        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(is_it)).map(MemberRef)
     }
 
     /// The member with an id.
-    pub(in crate::facts) fn of_id(&self, id: u64) -> Option<Ref> {
-        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| row.ids.contains(&id))).map(Ref)
+    pub(in crate::facts) fn of_id(&self, id: u64) -> Option<MemberRef> {
+        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| row.ids.contains(&id))).map(MemberRef)
     }
 
     /// The ID that a member list has for a member.
-    pub(in crate::facts) fn listed_id(&self, member: Ref) -> Option<u64> {
+    pub(in crate::facts) fn listed_id(&self, member: MemberRef) -> Option<u64> {
         self.rows.get(self.root(member.0)).filter(|row| row.listed)?.ids.first().copied()
     }
 
     /// The only listed member on the host of an etcd that no list has.
-    pub(in crate::facts) fn listed_on_host_of(&self, unlisted: Ref) -> Option<Ref> {
+    pub(in crate::facts) fn listed_on_host_of(&self, unlisted: MemberRef) -> Option<MemberRef> {
         let own = self.rows.get(self.root(unlisted.0)).filter(|row| !row.listed && row.host.is_some())?;
         let is_there = |row: &Identity| row.listed && (row.host == own.host || is_same_machine(row, own));
         let mut found = self.live.iter().copied().filter(|at| self.rows.get(*at).is_some_and(is_there));
-        found.next().filter(|_| found.next().is_none()).map(Ref)
+        found.next().filter(|_| found.next().is_none()).map(MemberRef)
     }
 
     /// Returns the only member whose id is not in `ids`, and whether a member list confirms that there are no others.
-    pub(in crate::facts) fn only_other(&self, ids: &BTreeSet<u64>) -> Option<(Ref, bool)> {
+    pub(in crate::facts) fn only_other(&self, ids: &BTreeSet<u64>) -> Option<(MemberRef, bool)> {
         let known = self.live.iter().filter_map(|at| Some((*at, self.rows.get(*at)?))).filter(|(_, row)| !row.ids.is_empty());
         let (others, named): (Vec<_>, Vec<_>) = known.partition(|(_, row)| !row.ids.iter().any(|id| ids.contains(id)));
         let [(at, row)] = others.as_slice() else { return None };
-        (named.len() > 1).then(|| (Ref(*at), row.listed && named.iter().all(|(_, row)| row.listed)))
+        (named.len() > 1).then(|| (MemberRef(*at), row.listed && named.iter().all(|(_, row)| row.listed)))
     }
 
     /// Returns the number of claims dropped because of `MAX_MEMBERS`.
@@ -189,9 +189,9 @@ impl Registry {
     }
 
     /// The row of a host, if there is one already.
-    pub(in crate::facts) fn find_host(&self, host: &Untrusted) -> Option<Ref> {
+    pub(in crate::facts) fn find_host(&self, host: &Untrusted) -> Option<MemberRef> {
         let wanted = Identity { host: Some(host.clone()), ..Identity::default() };
-        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| matches(row, &wanted))).map(Ref)
+        self.live.iter().copied().find(|at| self.rows.get(*at).is_some_and(|row| matches(row, &wanted))).map(MemberRef)
     }
 
     /// Merges a row with matching rows until none is left. A merged row can match rows that its parts did not.
@@ -229,13 +229,13 @@ impl Registry {
     }
 
     /// Returns the members sorted by key, and a function that maps a handle to its index in that list.
-    pub(in crate::facts) fn close(self) -> (Vec<Identity>, impl Fn(Ref) -> usize) {
+    pub(in crate::facts) fn close(self) -> (Vec<Identity>, impl Fn(MemberRef) -> usize) {
         let mut roots = self.live.clone();
         roots.sort_by_key(|at| self.rows.get(*at).map(|row| (row.key(), row.ids.clone())));
         let place: Vec<usize> =
             (0..self.rows.len()).map(|at| roots.iter().position(|root| *root == self.root(at)).unwrap_or_default()).collect();
         let rows = roots.iter().filter_map(|at| self.rows.get(*at).cloned()).collect();
-        (rows, move |r: Ref| place.get(r.0).copied().unwrap_or_default())
+        (rows, move |r: MemberRef| place.get(r.0).copied().unwrap_or_default())
     }
 }
 
@@ -282,7 +282,7 @@ fn has_usual_ports(endpoints: &BTreeSet<Untrusted>, peers: &BTreeSet<Untrusted>)
 }
 
 /// Whether `host` matches a member's name or the host in its URLs.
-pub(in crate::facts) fn is_home(host: &Untrusted, name: Option<&Untrusted>, urls: &[Untrusted]) -> bool {
+pub(in crate::facts) fn is_member_host(host: &Untrusted, name: Option<&Untrusted>, urls: &[Untrusted]) -> bool {
     let named = Identity { name: name.cloned(), endpoints: urls.iter().cloned().collect(), ..Identity::default() };
     is_same_machine(&named, &Identity { host: Some(host.clone()), ..Identity::default() })
 }
@@ -416,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn who_logs_in_at_an_address_is_no_part_of_it() {
+    fn credentials_are_not_part_of_an_address() {
         assert_eq!(address_of("http://kube:[password removed]@10.0.0.2:2379/health"), "10.0.0.2:2379");
     }
 

@@ -7,9 +7,9 @@ use jiff::SignedDuration;
 use crate::{
     bundle::Quote,
     catalog::msg,
-    facts::{Facts, Member, MemberAt, address_of, host_of, is_local},
+    facts::{Facts, Member, MemberIndex, address_of, host_of, is_local},
     parse::{
-        etcdctl::{Answer, Said, hex_id},
+        etcdctl::{Answer, Quoted, hex_id},
         log::When,
     },
     text::Untrusted,
@@ -38,14 +38,14 @@ struct Row {
 }
 
 /// Maximum time between two lists that should agree. Lists further apart may both have been correct.
-const TOGETHER: SignedDuration = SignedDuration::from_mins(10);
+const MAX_LIST_GAP: SignedDuration = SignedDuration::from_mins(10);
 
 impl MemberList {
     /// The list among the answers of one command, if there is one.
-    pub(in crate::facts) fn of(answers: &[Said<Answer>], when: Option<When>) -> Option<Self> {
+    pub(in crate::facts) fn of(answers: &[Quoted<Answer>], when: Option<When>) -> Option<Self> {
         let rows: Vec<Row> = answers
             .iter()
-            .filter_map(|said| match &said.what {
+            .filter_map(|said| match &said.value {
                 Answer::Member { id, name, peer_urls, client_urls, is_learner, .. } => Some(Row {
                     id: *id,
                     name: name.clone(),
@@ -58,7 +58,7 @@ impl MemberList {
             })
             .collect();
         let quote = rows.first()?.quote.clone();
-        let urls = answers.iter().filter_map(|said| match &said.what {
+        let urls = answers.iter().filter_map(|said| match &said.value {
             Answer::Member { client_urls, .. } => Some(client_urls),
             _ => None,
         });
@@ -99,7 +99,7 @@ impl MemberList {
     }
 
     /// Returns the name or peer URL shared by two rows with different ids, and the second row. This happens if a member is re-added without removing the old entry.
-    fn twin(&self) -> Option<(&Untrusted, &Quote)> {
+    fn duplicate(&self) -> Option<(&Untrusted, &Quote)> {
         self.rows.iter().enumerate().find_map(|(at, row)| {
             let earlier = self.rows.iter().take(at).filter(|other| other.id != row.id);
             let shared = |other: &Row| {
@@ -137,7 +137,7 @@ impl Facts {
     ///
     /// A member that was started for another cluster has another ID in its own log and its own list, so the lists of healthy members decide.
     /// There is no ID if those lists do not have the member, or if lists of two clusters disagree and neither is known to be the healthy one.
-    pub fn id_among_others(&self, at: MemberAt) -> Option<u64> {
+    pub fn id_among_others(&self, at: MemberIndex) -> Option<u64> {
         let member = self.member(at)?;
         if self.lists.is_empty() {
             return member.id.filter(|id| self.listed && member.expected || !self.is_only_own_id(at, *id));
@@ -161,15 +161,15 @@ impl Facts {
     }
 
     /// The IDs that healthy members other than this one give as their own, in a status or in their logs.
-    fn ids_of_healthy(&self, but: MemberAt) -> BTreeSet<u64> {
-        let is_healthy = |at: MemberAt| at != but && self.healthy_answer(at).is_some();
+    fn ids_of_healthy(&self, but: MemberIndex) -> BTreeSet<u64> {
+        let is_healthy = |at: MemberIndex| at != but && self.healthy_answer(at).is_some();
         let answered = self.statuses.iter().filter(|(at, _)| is_healthy(*at)).filter_map(|(_, status)| status.value.member_id);
         let logs = self.logs.iter().filter(|log| log.member.is_some_and(is_healthy));
         answered.chain(logs.flat_map(|log| &log.log.ids).filter_map(|id| hex_id(id.raw()))).collect()
     }
 
     /// Whether a member is refused as one of another cluster, and no other member uses this ID for it.
-    fn is_only_own_id(&self, at: MemberAt, id: u64) -> bool {
+    fn is_only_own_id(&self, at: MemberIndex, id: u64) -> bool {
         let others = self.logs.iter().filter(|log| log.member != Some(at));
         self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).any(|(log, _)| log.member == Some(at))
             && !others.flat_map(|log| log.log.sightings()).any(|seen| seen.peer_id() == Some(id))
@@ -198,7 +198,7 @@ impl Facts {
         }
         let is_of_one_time = |a: &MemberList, b: &MemberList| {
             let apart = a.when.zip(b.when).and_then(|(a, b)| a.difference(&b));
-            apart.is_none_or(|apart| apart.abs() <= TOGETHER)
+            apart.is_none_or(|apart| apart.abs() <= MAX_LIST_GAP)
         };
         let lists: Vec<_> = newest.into_values().collect();
         let pairs = lists.iter().enumerate().flat_map(|(at, a)| lists.iter().skip(at + 1).map(move |b| (*a, *b)));
@@ -226,7 +226,7 @@ impl Facts {
     }
 
     /// Returns the members that are the only entry of a list, by id.
-    pub fn alone(&self) -> BTreeMap<u64, &Quote> {
+    pub fn sole_members(&self) -> BTreeMap<u64, &Quote> {
         let rows = self.lists.iter().filter_map(|list| match &*list.rows {
             [row] => Some((row.id, &row.quote)),
             _ => None,
@@ -235,7 +235,7 @@ impl Facts {
     }
 
     /// Returns two lists with no member in common, which therefore belong to different clusters.
-    pub fn lists_of_strangers(&self) -> Option<(&MemberList, &MemberList)> {
+    pub fn disjoint_lists(&self) -> Option<(&MemberList, &MemberList)> {
         let pairs = self.lists.iter().enumerate().flat_map(|(at, a)| self.lists.iter().skip(at + 1).map(move |b| (a, b)));
         let is_whole = |list: &MemberList| list.rows.iter().all(|row| !row.peers.is_empty());
         pairs.into_iter().find(|(a, b)| is_whole(a) && is_whole(b) && a.ids().is_disjoint(&b.ids()))
@@ -243,7 +243,7 @@ impl Facts {
 
     /// Returns a name or peer URL that two members of the newest list share, although it must be unique.
     pub fn doubled_member(&self) -> Option<(&Untrusted, &Quote)> {
-        self.lists.last().and_then(MemberList::twin)
+        self.lists.last().and_then(MemberList::duplicate)
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     bundle::Quote,
     catalog::{MessageId, msg},
-    facts::{Facts, MemberAt, address_of, host_of},
+    facts::{Facts, MemberIndex, address_of, host_of},
     parse::config::setup::Setup,
     text::Untrusted,
 };
@@ -17,13 +17,13 @@ const DEFAULT_TOKEN: &str = "etcd-cluster";
 #[derive(Clone, Debug)]
 pub struct MemberSetup {
     /// The member's index, if known.
-    pub member: Option<MemberAt>,
+    pub member: Option<MemberIndex>,
     /// Its host.
     pub host: Option<Untrusted>,
     /// Whether the configuration comes from the member's log and was therefore actually used. Files may have changed since.
     pub is_logged: bool,
     /// The configured values.
-    pub told: Setup,
+    pub config: Setup,
 }
 
 impl MemberSetup {
@@ -36,7 +36,7 @@ impl MemberSetup {
                 Some(other) => {
                     other.member = other.member.or(setup.member);
                     other.host = other.host.take().or(setup.host);
-                    other.told = std::mem::take(&mut other.told).or(setup.told);
+                    other.config = std::mem::take(&mut other.config).or(setup.config);
                 }
                 None => joined.push(setup),
             }
@@ -49,27 +49,27 @@ impl MemberSetup {
         let differ = |a: Option<&str>, b: Option<&str>| a.zip(b).is_some_and(|(a, b)| a != b);
         let host = |setup: &Self| setup.host.as_ref().map(|host| host.raw().to_owned());
         let are_apart = differ(host(self).as_deref(), host(other).as_deref())
-            || differ(self.told.value("name"), other.told.value("name"))
-            || differ(self.told.value("initial-advertise-peer-urls"), other.told.value("initial-advertise-peer-urls"));
+            || differ(self.config.value("name"), other.config.value("name"))
+            || differ(self.config.value("initial-advertise-peer-urls"), other.config.value("initial-advertise-peer-urls"));
         let is_known = |a: Option<&str>, b: Option<&str>| a.is_some() && a == b;
         let are_one = is_known(host(self).as_deref(), host(other).as_deref())
-            || is_known(self.told.value("name"), other.told.value("name"))
+            || is_known(self.config.value("name"), other.config.value("name"))
             || self.member.is_some() && self.member == other.member;
         are_one && !are_apart
     }
 
     /// Returns the value of a flag, unless it contains a variable or template placeholder.
     pub fn value(&self, flag: &str) -> Option<&str> {
-        self.told.value(flag).filter(|value| !value.contains(['$', '{', '<', '%']))
+        self.config.value(flag).filter(|value| !value.contains(['$', '{', '<', '%']))
     }
 
     /// The line with a flag.
     pub fn quote(&self, flag: &str) -> Option<&Quote> {
-        self.told.0.get(flag).map(|said| &said.quote)
+        self.config.0.get(flag).map(|said| &said.quote)
     }
 
     /// Returns a display name: the host, otherwise the member name. If `is_twin` (two members share the name), the address is used instead of the name.
-    pub fn called(&self, is_twin: bool) -> Option<Untrusted> {
+    pub fn display_name(&self, is_twin: bool) -> Option<Untrusted> {
         let place = || Some(host_of(address_of(self.advertised()?.into_iter().next()?)).into());
         let by_name = || self.value("name").map(Untrusted::from);
         self.host.clone().or_else(|| if is_twin { place() } else { None }).or_else(by_name)
@@ -122,8 +122,8 @@ const NAMED: [MessageId; 2] = [msg::IDENTITY_PEER_TLS, msg::IDENTITY_CLIENT_TLS]
 
 impl Facts {
     /// Returns the key pair that a member (any member if `at` is `None`) last logged, or all its configured pairs if it logged none.
-    pub fn key_pairs_of(&self, at: Option<MemberAt>) -> Vec<KeyPair> {
-        let is_its = |of: Option<MemberAt>| at.is_none() || of == at;
+    pub fn key_pairs_of(&self, at: Option<MemberIndex>) -> Vec<KeyPair> {
+        let is_its = |of: Option<MemberIndex>| at.is_none() || of == at;
         let own = self.logs.iter().filter(|log| is_its(log.member)).flat_map(|log| log.log.sightings());
         let named = own.filter_map(|seen| {
             let (_, flags) = NAMED.iter().zip(PAIRS).find(|(id, _)| **id == seen.message.id)?;
@@ -134,9 +134,9 @@ impl Facts {
             return vec![pair];
         }
         let of_flags =
-            self.flags.iter().rev().filter(|(of, _)| is_its(*of)).map(|(_, flags)| Setup::of(&flags.value, &flags.quote));
-        let told = of_flags.chain(self.setups.iter().filter(|setup| is_its(setup.member)).map(|setup| setup.told.clone()));
-        let pairs = told.flat_map(|told| PAIRS.map(|flags| KeyPair::told(&told, flags)));
+            self.flags.iter().rev().filter(|(of, _)| is_its(*of)).map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
+        let told = of_flags.chain(self.setups.iter().filter(|setup| is_its(setup.member)).map(|setup| setup.config.clone()));
+        let pairs = told.flat_map(|told| PAIRS.map(|flags| KeyPair::from_setup(&told, flags)));
         let mut found: Vec<KeyPair> = Vec::new();
         for pair in pairs.flatten() {
             if !found.iter().any(|known| (&known.cert, &known.key) == (&pair.cert, &pair.key)) {
@@ -157,9 +157,9 @@ impl KeyPair {
         Some(Self { cert: file("cert = ")?, key: file(", key = ")?, flags, quote: quote.clone() })
     }
 
-    fn told(told: &Setup, flags: [&'static str; 2]) -> Option<Self> {
+    fn from_setup(told: &Setup, flags: [&'static str; 2]) -> Option<Self> {
         let [cert, key] = flags.map(|flag| told.0.get(flag));
         let (cert, key) = cert.zip(key)?;
-        Some(Self { cert: cert.what.clone(), key: key.what.clone(), flags, quote: key.quote.clone() })
+        Some(Self { cert: cert.value.clone(), key: key.value.clone(), flags, quote: key.quote.clone() })
     }
 }

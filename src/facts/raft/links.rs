@@ -9,7 +9,7 @@ use crate::{
         messages::{Class, Reason},
         msg,
     },
-    facts::{Facts, Member, MemberAt, MemberLog},
+    facts::{Facts, Member, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
 
@@ -17,9 +17,9 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct LostLink {
     /// The member that logged the errors.
-    pub from: MemberAt,
+    pub from: MemberIndex,
     /// The unreachable peer.
-    pub to: MemberAt,
+    pub to: MemberIndex,
     /// The reasons given in the lines.
     pub reasons: BTreeSet<Reason>,
     /// The number of lines.
@@ -49,7 +49,7 @@ impl LostLink {
 }
 
 /// Minimum gap after the last probe failure for a clock warning to prove that the peer answered. The prober also repeats the old clock difference together with each failure.
-const NEXT_LOOK: SignedDuration = SignedDuration::from_secs(1);
+const MIN_GAP_AFTER_FAILURE: SignedDuration = SignedDuration::from_secs(1);
 
 /// Returns the last line of `sighting` if it shows that the peer was reachable after the error `last`.
 pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) -> Option<&'a Mark> {
@@ -58,7 +58,7 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
         Class::PeerUp => true,
         _ if sighting.message.id == msg::PEER_CLOCK_DIFFERENCE => {
             let complaints = log.log.sightings().filter(|s| s.message.id == msg::PEER_UNREACHABLE && s.peer == sighting.peer);
-            complaints.map(|s| &s.last).all(|complaint| mark.since(complaint).is_some_and(|gap| gap >= NEXT_LOOK))
+            complaints.map(|s| &s.last).all(|complaint| mark.since(complaint).is_some_and(|gap| gap >= MIN_GAP_AFTER_FAILURE))
         }
         _ => false,
     };
@@ -67,21 +67,21 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
 }
 
 /// Maximum age of the prober's result: it probes every 4 s and reports every 5 s (`proberInterval` and `statusErrorInterval`, 3.1 to 3.6).
-const PROBED_BEFORE: SignedDuration = SignedDuration::from_secs(5);
+const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_secs(5);
 
 /// Whether an error reports a probe from before the peer came up, and only the prober has logged errors since.
 fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
     let of_peer = || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
     let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
     probes.iter().any(|s| s.last.quote == complaint.quote)
-        && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= PROBED_BEFORE)
+        && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= MAX_PROBE_AGE)
         && !others.iter().any(|s| sign.is_before(&s.last))
 }
 
 impl Facts {
     /// The links that were lost at some time, sorted by the two members.
     pub fn lost_links(&self) -> Vec<LostLink> {
-        let mut links: BTreeMap<(MemberAt, MemberAt), LostLink> = BTreeMap::new();
+        let mut links: BTreeMap<(MemberIndex, MemberIndex), LostLink> = BTreeMap::new();
         for log in &self.logs {
             for sighting in log.log.sightings().filter(|s| s.message.class == Class::PeerDown) {
                 let Some(link) = self.lost_link(log, sighting) else { continue };

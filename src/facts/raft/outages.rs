@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use crate::{
     catalog::messages::Class,
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
         logbook::{Mark, leaderless::Leaderless},
@@ -23,27 +23,29 @@ pub struct WithoutLeader<'a> {
     /// How many elections were called.
     pub elections: u64,
     /// Whether the other members had no leader either. Otherwise this member may have been isolated.
-    pub of_all: bool,
+    pub is_cluster_wide: bool,
     /// The lines that show the outage for the other members.
     pub shown: Vec<(&'a MemberLog, &'a Mark)>,
 }
 
 /// Minimum length of an outage. A shorter period is just a leader change that took several attempts.
-const SHORTEST: SignedDuration = SignedDuration::from_secs(10);
+const MIN_OUTAGE: SignedDuration = SignedDuration::from_secs(10);
 
 /// The entries written when a cluster is bootstrapped: one per member, plus settings. Before them there was no leader to lose.
 const FIRST_ENTRIES: u64 = 16;
 
 /// How far apart two members may notice the same change.
-const TOGETHER: SignedDuration = SignedDuration::from_secs(5);
+const MAX_NOTICE_DELAY: SignedDuration = SignedDuration::from_secs(5);
 
 impl Facts {
     /// Returns the past periods without a leader, in time order. Of overlapping periods from several logs, only the most informative is kept.
     pub fn times_without_leader(&self) -> Vec<WithoutLeader<'_>> {
-        let told = |log| self.told_by(log);
+        let told = |log| self.outages_in(log);
         let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(told).collect();
         // Put the most informative account of each outage first.
-        times.sort_by_key(|time| (std::cmp::Reverse(time.of_all), std::cmp::Reverse(time.elections), time.from.quote.clone()));
+        times.sort_by_key(|time| {
+            (std::cmp::Reverse(time.is_cluster_wide), std::cmp::Reverse(time.elections), time.from.quote.clone())
+        });
         let mut kept: Vec<WithoutLeader<'_>> = Vec::new();
         for time in times {
             if !kept.iter().any(|other| overlap((time.from, time.until), (other.from, other.until))) {
@@ -55,19 +57,20 @@ impl Facts {
         kept
     }
 
-    fn told_by<'a>(&'a self, log: &'a MemberLog) -> Vec<WithoutLeader<'a>> {
+    fn outages_in<'a>(&'a self, log: &'a MemberLog) -> Vec<WithoutLeader<'a>> {
         let of_log = log.log.elections.leaderless();
-        of_log.filter(|time| is_after_a_leader(log, time)).filter_map(|time| self.judged(log, time)).collect()
+        of_log.filter(|time| is_after_a_leader(log, time)).filter_map(|time| self.classify_outage(log, time)).collect()
     }
 
-    fn judged<'a>(&'a self, log: &'a MemberLog, time: &'a Leaderless) -> Option<WithoutLeader<'a>> {
+    fn classify_outage<'a>(&'a self, log: &'a MemberLog, time: &'a Leaderless) -> Option<WithoutLeader<'a>> {
         let (from, until) = (&time.from, time.until.as_ref()?);
-        if until.since(from).is_none_or(|lasted| lasted < SHORTEST) {
+        if until.since(from).is_none_or(|lasted| lasted < MIN_OUTAGE) {
             return None;
         }
         let others = || self.logs.iter().filter(|other| other.member.is_some() && other.member != log.member);
         // All members see the election that ends the period, some slightly earlier.
-        let is_within = |mark: &Mark| between(mark, from, until) && until.since(mark).is_some_and(|left| left >= TOGETHER);
+        let is_within =
+            |mark: &Mark| between(mark, from, until) && until.since(mark).is_some_and(|left| left >= MAX_NOTICE_DELAY);
         let has_leader = others().any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
         let shown: Vec<(&MemberLog, &Mark)> = others()
             .filter_map(|other| Some((other, sign_of_outage(other, from, until)?)))
@@ -89,13 +92,13 @@ impl Facts {
             from,
             until,
             elections: time.elections,
-            of_all,
+            is_cluster_wide: of_all,
             shown: if of_all { shown } else { Vec::new() },
         })
     }
 
     /// Returns the members that refused connections during the period.
-    fn refusals<'a>(&self, log: &'a MemberLog, from: &Mark, until: &Mark) -> Vec<(Option<MemberAt>, &'a Mark)> {
+    fn refusals<'a>(&self, log: &'a MemberLog, from: &Mark, until: &Mark) -> Vec<(Option<MemberIndex>, &'a Mark)> {
         let down = log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let met = down.filter_map(|s| {
             let mark = [&s.first, &s.last].into_iter().find(|mark| between(mark, from, until))?;
@@ -122,7 +125,8 @@ fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&
 
 /// Whether a line was written within a period, excluding its first seconds.
 fn between(mark: &Mark, from: &Mark, until: &Mark) -> bool {
-    mark.since(from).is_some_and(|since| since >= TOGETHER) && until.since(mark).is_some_and(|left| left >= SignedDuration::ZERO)
+    mark.since(from).is_some_and(|since| since >= MAX_NOTICE_DELAY)
+        && until.since(mark).is_some_and(|left| left >= SignedDuration::ZERO)
 }
 
 fn overlap((from, until): (&Mark, &Mark), (other_from, other_until): (&Mark, &Mark)) -> bool {

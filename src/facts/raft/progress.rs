@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::{
     bundle::Quote,
     catalog::messages::Class,
-    facts::{Facts, MemberAt},
+    facts::{Facts, MemberIndex},
     parse::{
         host::listing::File,
         metrics::{Exposition, Metric},
@@ -14,7 +14,7 @@ use crate::{
 
 /// The source of a member's raft index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ToldBy {
+pub enum ProgressSource {
     /// The first index in the name of the newest write-ahead log: entries follow it.
     WalName,
     /// The index in the name of the newest snapshot: entries may follow it.
@@ -29,7 +29,7 @@ pub enum ToldBy {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Progress {
     /// The member.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The raft index.
     pub index: u64,
     /// The term of that entry, if known. This is not the term in `endpoint status`, which can rise on an isolated member without any new entry.
@@ -37,7 +37,7 @@ pub struct Progress {
     /// The member's revision, if the same answer includes it.
     pub revision: Option<i64>,
     /// The source of the index.
-    pub told_by: ToldBy,
+    pub source: ProgressSource,
     /// Whether the member appears to have written nothing later: the index is from its status answer, or from a start after which it never served.
     pub is_end: bool,
     /// The line.
@@ -48,7 +48,7 @@ pub struct Progress {
 #[derive(Clone, Debug, PartialEq)]
 pub struct RevisionAt {
     /// The member.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The applied raft index.
     pub index: u64,
     /// The revision at that index.
@@ -58,10 +58,10 @@ pub struct RevisionAt {
 }
 
 /// The allowed revision difference at one index under write load. A member reads its index and revision separately, and each entry applied in between adds one.
-const BETWEEN_TWO_READS: u64 = 10;
+const REVISION_TOLERANCE: u64 = 10;
 
 /// Maximum index distance for comparing two members' metrics. Beyond it, the samples are from different times or one member lags.
-const NEAR: f64 = 10_000.0;
+const MAX_INDEX_DISTANCE: f64 = 10_000.0;
 
 /// The bounds on a member's index and revision, from two metric samples.
 struct Span {
@@ -75,7 +75,8 @@ impl Span {
     fn outruns(&self, other: &Self) -> Option<f64> {
         let entries = self.index.1 - other.index.0;
         let revisions = self.revision.0 - other.revision.1;
-        (entries.abs() <= NEAR && revisions > entries.max(0.0) + BETWEEN_TWO_READS as f64).then_some(entries.max(0.0))
+        (entries.abs() <= MAX_INDEX_DISTANCE && revisions > entries.max(0.0) + REVISION_TOLERANCE as f64)
+            .then_some(entries.max(0.0))
     }
 }
 
@@ -95,7 +96,7 @@ impl Facts {
             }
         }
         let differ = |same: &Vec<RevisionAt>| {
-            same.iter().any(|a| same.iter().any(|b| a.revision.abs_diff(b.revision) > BETWEEN_TWO_READS))
+            same.iter().any(|a| same.iter().any(|b| a.revision.abs_diff(b.revision) > REVISION_TOLERANCE))
         };
         by_index.into_values().rev().find(differ).unwrap_or_default()
     }
@@ -109,7 +110,7 @@ impl Facts {
         Some((spans.into_iter().map(|span| span.at).collect(), entries as u64))
     }
 
-    fn span_of(&self, at: MemberAt) -> Option<Span> {
+    fn span_of(&self, at: MemberIndex) -> Option<Span> {
         let measured = self.measured.iter().find(|measured| measured.member == Some(at))?;
         let (first, last) = (measured.samples.first().filter(|_| measured.samples.len() > 1)?, measured.last()?);
         let start = |sample: &Exposition| sample.gauge(Metric::ProcessStartTime).map(|(value, _)| value);
@@ -127,25 +128,25 @@ impl Facts {
     }
 
     /// Returns how far a member's log reaches. Prefers a status answer, then raft's line at the latest start (earlier data may have been wiped), then file names.
-    pub fn progress_of(&self, at: MemberAt) -> Option<Progress> {
+    pub fn progress_of(&self, at: MemberIndex) -> Option<Progress> {
         let answered = self.statuses.iter().filter(|(of, _)| *of == at).filter_map(|(_, status)| {
             let value = &status.value;
             let (index, revision, quote) = (value.index?, value.revision, status.quote.clone());
-            Some(Progress { member: at, index, last_term: None, revision, told_by: ToldBy::Status, is_end: true, quote })
+            Some(Progress { member: at, index, last_term: None, revision, source: ProgressSource::Status, is_end: true, quote })
         });
         if let Some(progress) = answered.max_by_key(|progress| progress.index) {
             return Some(progress);
         }
         // Ignore index 0, whether from a start after which the member served or from the name of its first file.
         let says = |progress: &Progress| progress.is_end || progress.index > 0;
-        match (self.newest_start(at).filter(says), self.by_names(at).filter(says)) {
+        match (self.newest_start(at).filter(says), self.progress_from_file_names(at).filter(says)) {
             (Some(start), Some(name)) if name.index > start.index => Some(name),
             (start, name) => start.or(name),
         }
     }
 
     /// Returns the member whose log is provably ahead of all others in `among`. Compares by last term and index if all terms are known, otherwise by index alone.
-    pub fn furthest(&self, among: &[MemberAt]) -> Option<Progress> {
+    pub fn furthest(&self, among: &[MemberIndex]) -> Option<Progress> {
         let mut known: Vec<Progress> = among.iter().filter_map(|at| self.progress_of(*at)).collect();
         if known.len() < among.len() || known.len() < 2 {
             return None;
@@ -159,7 +160,7 @@ impl Facts {
     }
 
     /// Returns the end of the raft log at the member's latest start.
-    fn newest_start(&self, at: MemberAt) -> Option<Progress> {
+    fn newest_start(&self, at: MemberIndex) -> Option<Progress> {
         let own = || self.logs.iter().filter(|log| log.member == Some(at));
         let ends = own().filter_map(|log| log.log.raft.newest_end());
         let end = ends.reduce(|a, b| if a.mark.is_before(&b.mark) { b } else { a })?;
@@ -168,24 +169,24 @@ impl Facts {
             serving.into_iter().any(|s| end.mark.is_before(&s.last))
         });
         let (index, last_term, quote) = (end.index, end.term, end.mark.quote.clone());
-        Some(Progress { member: at, index, last_term, revision: None, told_by: ToldBy::Start, is_end: !served, quote })
+        Some(Progress { member: at, index, last_term, revision: None, source: ProgressSource::Start, is_end: !served, quote })
     }
 
     /// Returns the progress shown by the newest file name in the member's data directory.
-    fn by_names(&self, at: MemberAt) -> Option<Progress> {
+    fn progress_from_file_names(&self, at: MemberIndex) -> Option<Progress> {
         let member = self.member(at)?;
         let is_its = |host: &Option<crate::text::Untrusted>| host.is_some() && (*host == member.host || *host == member.name);
         let files = self.listings.iter().filter(|(host, _)| is_its(host)).flat_map(|(_, listing)| listing.files());
         let reach = |(file, quote): &(File, Quote)| {
             let (index, last_term, told_by) = match file {
-                File::Snap { term, index } => (*index, Some(*term), ToldBy::SnapName),
-                File::SnapDb { index } => (*index, None, ToldBy::SnapName),
-                File::Wal { index, .. } => (*index, None, ToldBy::WalName),
+                File::Snap { term, index } => (*index, Some(*term), ProgressSource::SnapName),
+                File::SnapDb { index } => (*index, None, ProgressSource::SnapName),
+                File::Wal { index, .. } => (*index, None, ProgressSource::WalName),
                 // Files set aside as broken hold no usable entries.
                 File::Broken { .. } | File::Db => return None,
             };
-            Some(Progress { member: at, index, last_term, revision: None, told_by, is_end: false, quote: quote.clone() })
+            Some(Progress { member: at, index, last_term, revision: None, source: told_by, is_end: false, quote: quote.clone() })
         };
-        files.filter_map(reach).max_by_key(|progress| (progress.index, progress.told_by))
+        files.filter_map(reach).max_by_key(|progress| (progress.index, progress.source))
     }
 }

@@ -6,7 +6,7 @@ use jiff::SignedDuration;
 
 use crate::{
     catalog::msg,
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         etcdctl::hex_id,
         logbook::{Mark, Sighting},
@@ -22,7 +22,7 @@ pub struct Term {
     /// The leader's id, as printed.
     pub leader: Untrusted,
     /// The member of that id, where it is known.
-    pub member: Option<MemberAt>,
+    pub member: Option<MemberIndex>,
     /// The line that shows the election: the leader's own if available, otherwise the first found.
     pub mark: Mark,
 }
@@ -31,17 +31,17 @@ pub struct Term {
 #[derive(Clone, Debug)]
 pub struct ClockBehind {
     /// The member that measured the difference.
-    pub by: MemberAt,
+    pub observer: MemberIndex,
     /// The member whose clock is behind.
-    pub of: MemberAt,
+    pub peer: MemberIndex,
     /// The largest difference, in microseconds.
-    pub most_us: u64,
+    pub max_us: u64,
     /// The line.
     pub mark: Mark,
 }
 
 /// How often etcd reports what its probes of a peer found (`rafthttp/probing_status.go`).
-const REPORTED: SignedDuration = SignedDuration::from_secs(30);
+const PROBE_REPORT_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
 
 impl MemberLog {
     /// Whether a peer failed every probe between the first and last clock warning. A failed probe measures nothing: etcd repeats the difference from the last answer, which may have been delayed.
@@ -50,7 +50,7 @@ impl MemberLog {
             |later: &Mark, earlier: &Mark| later.when.zip(earlier.when).and_then(|(later, earlier)| later.difference(&earlier));
         self.log.sightings().any(|probe| {
             // Refused connections produce no delayed answers, and a new process's first answer is measured afresh.
-            let told_for = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { REPORTED };
+            let told_for = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { PROBE_REPORT_INTERVAL };
             probe.message.id == msg::PEER_UNREACHABLE
                 && probe.peer.as_ref() == peer
                 && since(first, &probe.first).is_some_and(|time| time > -SignedDuration::from_secs(1))
@@ -85,20 +85,20 @@ impl Facts {
             let of = |s: &Sighting| self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id());
             let (difference, mark) = sighting.longest.as_ref()?;
             let most_us = u64::try_from(difference.as_micros()).ok()?;
-            Some(ClockBehind { by: log.member?, of: of(sighting)?, most_us, mark: mark.clone() })
+            Some(ClockBehind { observer: log.member?, peer: of(sighting)?, max_us: most_us, mark: mark.clone() })
         });
         let mut told: Vec<ClockBehind> = told.collect();
-        told.sort_by_key(|clock| (clock.by, clock.of));
+        told.sort_by_key(|clock| (clock.observer, clock.peer));
         told
     }
 
     /// Returns the clock offset in microseconds (positive if ahead) of the one member, of three or more, that is part of every measured difference. With two members either clock could be right, so nothing is corrected.
-    pub fn clock_offsets(&self) -> BTreeMap<MemberAt, i64> {
+    pub fn clock_offsets(&self) -> BTreeMap<MemberIndex, i64> {
         let told = self.clocks_behind();
-        let is_in_all = |at: &MemberAt| told.iter().all(|clock| clock.by == *at || clock.of == *at);
-        let odd: Vec<MemberAt> = (0..self.members.len()).filter(is_in_all).collect();
+        let is_in_all = |at: &MemberIndex| told.iter().all(|clock| clock.observer == *at || clock.peer == *at);
+        let odd: Vec<MemberIndex> = (0..self.members.len()).filter(is_in_all).collect();
         let ([at], true) = (odd.as_slice(), told.len() > 1 && self.members.len() > 2) else { return BTreeMap::new() };
-        let signed = |clock: &ClockBehind| i64::try_from(clock.most_us).ok().map(|us| if clock.of == *at { -us } else { us });
+        let signed = |clock: &ClockBehind| i64::try_from(clock.max_us).ok().map(|us| if clock.peer == *at { -us } else { us });
         let offsets: Option<Vec<i64>> = told.iter().map(signed).collect();
         let Some(offsets) = offsets else { return BTreeMap::new() };
         // Mixed signs mean that the clock was adjusted in between.

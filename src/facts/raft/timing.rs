@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use crate::{
     bundle::Quote,
-    facts::{Facts, Known, MemberAt, members::identity::Ref},
+    facts::{Facts, Known, MemberIndex, members::identity::MemberRef},
 };
 
 /// etcd's defaults (`embed/config.go` of all versions since 2.1: TickMs 100, ElectionMs 1000).
@@ -38,15 +38,15 @@ impl Timing {
 /// Collects timings. The first source for a member wins, and its running process takes precedence over its log.
 #[derive(Debug, Default)]
 pub(in crate::facts) struct Timings {
-    by_flags: BTreeMap<Option<Ref>, Timing>,
+    by_flags: BTreeMap<Option<MemberRef>, Timing>,
     /// The timings from command lines logged at startup, with the log's path.
-    by_starts: BTreeMap<Option<Ref>, (String, Timing)>,
+    by_starts: BTreeMap<Option<MemberRef>, (String, Timing)>,
 }
 
 impl Timings {
     pub(in crate::facts) fn enter(
         &mut self,
-        member: Option<Ref>,
+        member: Option<MemberRef>,
         heartbeat: Option<Duration>,
         election: Option<Duration>,
         quote: &Quote,
@@ -61,7 +61,7 @@ impl Timings {
     /// Records the timing of a logged start. Flags can change between starts, so the last start in a log wins. The newest log must be entered first.
     pub(in crate::facts) fn enter_start(
         &mut self,
-        member: Option<Ref>,
+        member: Option<MemberRef>,
         heartbeat: Option<Duration>,
         election: Option<Duration>,
         quote: &Quote,
@@ -76,8 +76,12 @@ impl Timings {
     }
 
     /// Returns the timings by member, falling back to logs where flags are missing.
-    pub(in crate::facts) fn close(self, facts: &Facts, place: impl Fn(Ref) -> MemberAt) -> BTreeMap<Option<MemberAt>, Timing> {
-        let mut all: BTreeMap<Option<MemberAt>, Timing> = BTreeMap::new();
+    pub(in crate::facts) fn close(
+        self,
+        facts: &Facts,
+        place: impl Fn(MemberRef) -> MemberIndex,
+    ) -> BTreeMap<Option<MemberIndex>, Timing> {
+        let mut all: BTreeMap<Option<MemberIndex>, Timing> = BTreeMap::new();
         let both = |known: Option<Known<Duration>>| known.map(|known| (known.value, known.quote));
         for (member, timing) in self.by_flags {
             all.entry(member.map(&place)).or_default().fill(both(timing.heartbeat), both(timing.election));
@@ -96,12 +100,12 @@ impl Timings {
 
 impl Facts {
     /// Returns a member's timing, or `None` if the evidence lacks its flags, configuration and startup lines.
-    pub fn timing_of(&self, member: Option<MemberAt>) -> Option<&Timing> {
+    pub fn timing_of(&self, member: Option<MemberIndex>) -> Option<&Timing> {
         self.timings.get(&member)
     }
 
     /// Returns a member's election timeout, or the default if it is unknown.
-    pub fn election_of(&self, member: Option<MemberAt>) -> Duration {
+    pub fn election_of(&self, member: Option<MemberIndex>) -> Duration {
         self.timing_of(member).and_then(|timing| timing.election.as_ref()).map_or(DEFAULT_ELECTION, |known| known.value)
     }
 }

@@ -11,42 +11,42 @@ use crate::{
 };
 
 /// The flags for the CA, certificate and key: of etcdctl API 3, of etcdctl API 2, and of etcd itself.
-const FILES: [[&str; 3]; 3] =
+const TLS_FLAGS: [[&str; 3]; 3] =
     [["cacert", "cert", "key"], ["ca-file", "cert-file", "key-file"], ["trusted-ca-file", "cert-file", "key-file"]];
 
 /// Programs that run etcdctl in a container or on another host, where its options may differ.
-const ELSEWHERE: &[&str] = &["exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter", "chroot"];
+const WRAPPERS: &[&str] = &["exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter", "chroot"];
 
 /// Directories in every login shell's `PATH`.
-const SEARCHED: &[&str] = &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+const DEFAULT_PATH: &[&str] = &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /// Maximum number of etcdctl directories kept. Hosts of one cluster are usually alike, except during an upgrade.
-const MOST_FOLDERS: usize = 3;
+const MAX_FOLDERS: usize = 3;
 
 /// Listen URLs that etcdctl reaches without `--endpoints`.
 const LOCAL: &[&str] = &["//127.0.0.1:2379", "//localhost:2379", "//0.0.0.0:2379", "//[::]:2379"];
 
 /// The manifest's placeholder for the URLs of members that could not be listed.
-const NOBODY: &str = "//MEMBERS";
+const MEMBERS_PLACEHOLDER: &str = "//MEMBERS";
 
 /// The source of a connection option, most reliable first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Way {
+pub enum OptionSource {
     /// The option was passed to etcdctl, which got an answer.
     Answered,
     /// The option was passed to etcdctl.
     Tried,
     /// The option is etcd's own, which clients may be able to use too.
-    OfServer,
+    ServerFlag,
 }
 
 /// The etcdctl options for this cluster, as far as the evidence shows them.
 #[derive(Clone, Debug, Default)]
-pub struct Asked {
+pub struct ConnectionOptions {
     /// The CA, certificate and key files.
-    files: Option<(Way, [Option<String>; 3])>,
+    files: Option<(OptionSource, [Option<String>; 3])>,
     /// The URLs.
-    endpoints: Option<(Way, String)>,
+    endpoints: Option<(OptionSource, String)>,
     /// The alphabetically first advertised client URL that uses TLS.
     with_tls: Option<String>,
     /// Whether etcd also listens on etcdctl's default endpoint.
@@ -54,15 +54,15 @@ pub struct Asked {
     /// The directories of etcdctl that are not in the default `PATH`.
     folders: BTreeSet<String>,
     /// Ports on which nothing listens.
-    wrong: Vec<u16>,
+    wrong_ports: Vec<u16>,
     /// The command that runs etcdctl in a container, with its options.
-    elsewhere: Option<(Way, String)>,
+    container_command: Option<(OptionSource, String)>,
 }
 
-impl Asked {
+impl ConnectionOptions {
     /// Ignores URLs with any of these ports.
-    pub(in crate::facts) fn leave_out(&mut self, ports: impl Iterator<Item = u16>) {
-        self.wrong.extend(ports);
+    pub(in crate::facts) fn ignore_ports(&mut self, ports: impl Iterator<Item = u16>) {
+        self.wrong_ports.extend(ports);
     }
 
     /// Returns the paths of the CA, certificate and key.
@@ -74,7 +74,7 @@ impl Asked {
     pub fn endpoints(&self) -> Option<&str> {
         let (way, urls) = self.endpoints.as_ref().map(|(way, urls)| (*way, urls.as_str()))?;
         // A plaintext URL got no answer, so prefer the TLS URL that etcd advertises.
-        let is_in_vain = way != Way::Answered && urls.starts_with("http://");
+        let is_in_vain = way != OptionSource::Answered && urls.starts_with("http://");
         let urls = self.with_tls.as_deref().filter(|_| is_in_vain).unwrap_or(urls);
         let has_tls = urls.contains("https://") || self.files.is_some();
         let is_default = urls.split("//").last() == Some("127.0.0.1:2379") || self.is_local;
@@ -87,14 +87,14 @@ impl Asked {
     }
 
     /// Returns the command that runs etcdctl in etcd's container.
-    pub fn elsewhere(&self) -> Option<&str> {
-        self.elsewhere.as_ref().map(|(_, command)| command.as_str())
+    pub fn container_command(&self) -> Option<&str> {
+        self.container_command.as_ref().map(|(_, command)| command.as_str())
     }
 
     /// Whether etcdctl got an answer on the host itself.
     pub fn is_answered(&self) -> bool {
-        let by_files = self.files.as_ref().is_some_and(|(way, _)| *way == Way::Answered);
-        by_files || self.endpoints.as_ref().is_some_and(|(way, _)| *way == Way::Answered)
+        let by_files = self.files.as_ref().is_some_and(|(way, _)| *way == OptionSource::Answered);
+        by_files || self.endpoints.as_ref().is_some_and(|(way, _)| *way == OptionSource::Answered)
     }
 
     /// Whether etcd is known to serve its clients without TLS.
@@ -103,15 +103,15 @@ impl Asked {
     }
 
     /// Records the options of a command line, if it runs etcdctl.
-    pub(in crate::facts) fn take_command(&mut self, command: &Untrusted, way: Way) {
+    pub(in crate::facts) fn take_command(&mut self, command: &Untrusted, way: OptionSource) {
         let words = words(command);
         let Some(at) = etcdctl(&words) else {
-            return if let Some(command) = run_elsewhere(&words) {
-                take_better(&mut self.elsewhere, (way, command));
+            return if let Some(command) = container_prefix(&words) {
+                take_better(&mut self.container_command, (way, command));
             };
         };
-        let value = |name: &str| told(&words, at, name);
-        for names in FILES.iter().take(2) {
+        let value = |name: &str| option_value(&words, at, name);
+        for names in TLS_FLAGS.iter().take(2) {
             self.take_files(way, names.map(value));
         }
         self.take_endpoints(way, value("endpoints"));
@@ -125,10 +125,10 @@ impl Asked {
         let Some((folder, _)) = program.and_then(|program| program.rsplit_once('/')).filter(|(it, _)| it.starts_with('/')) else {
             return;
         };
-        if is_plain(folder, "/._@+-") && !SEARCHED.contains(&folder) {
+        if is_shell_safe(folder, "/._@+-") && !DEFAULT_PATH.contains(&folder) {
             self.folders.insert(folder.to_owned());
             // Drop by alphabetical order, so that the result does not depend on input order.
-            if self.folders.len() > MOST_FOLDERS {
+            if self.folders.len() > MAX_FOLDERS {
                 self.folders.pop_last();
             }
         }
@@ -141,20 +141,20 @@ impl Asked {
         self.is_local |= listens.split(',').any(|url| LOCAL.iter().any(|local| url.trim_end_matches('/').ends_with(local)));
         let urls = value("advertise-client-urls");
         if urls.is_some_and(|urls| urls.starts_with("https://")) {
-            self.take_files(Way::OfServer, FILES[2].map(value));
+            self.take_files(OptionSource::ServerFlag, TLS_FLAGS[2].map(value));
             let first = urls.and_then(|urls| urls.split(',').next()).filter(|url| self.is_good(url));
             self.with_tls = self.with_tls.take().into_iter().chain(first.map(str::to_owned)).min();
         }
-        self.take_endpoints(Way::OfServer, urls);
+        self.take_endpoints(OptionSource::ServerFlag, urls);
     }
 
-    fn take_files(&mut self, way: Way, files: [Option<&str>; 3]) {
-        if files.iter().any(Option::is_some) && files.iter().flatten().all(|file| is_plain(file, "/._@+-")) {
+    fn take_files(&mut self, way: OptionSource, files: [Option<&str>; 3]) {
+        if files.iter().any(Option::is_some) && files.iter().flatten().all(|file| is_shell_safe(file, "/._@+-")) {
             take_better(&mut self.files, (way, files.map(|file| file.map(str::to_owned))));
         }
     }
 
-    fn take_endpoints(&mut self, way: Way, urls: Option<&str>) {
+    fn take_endpoints(&mut self, way: OptionSource, urls: Option<&str>) {
         if let Some(urls) = urls.filter(|urls| urls.split(',').all(|url| self.is_good(url))) {
             take_better(&mut self.endpoints, (way, urls.to_owned()));
         }
@@ -162,13 +162,13 @@ impl Asked {
 
     /// Whether the URL is suitable for a suggested command.
     fn is_good(&self, url: &str) -> bool {
-        let is_wrong = host_port(url).is_some_and(|(_, port)| self.wrong.contains(&port));
-        is_plain(url, ":/._-") && !is_masked(url) && !is_wrong && !url.ends_with(NOBODY)
+        let is_wrong = host_port(url).is_some_and(|(_, port)| self.wrong_ports.contains(&port));
+        is_shell_safe(url, ":/._-") && !is_masked(url) && !is_wrong && !url.ends_with(MEMBERS_PLACEHOLDER)
     }
 }
 
 /// Returns an option of the etcdctl at `words[at]`, from its flag or environment variable.
-fn told<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
+fn option_value<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
     let (before, behind) = words.split_at_checked(at)?;
     // Another command may follow.
     let behind = || behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"));
@@ -184,8 +184,8 @@ pub(in crate::facts) fn asked_endpoints(command: &Untrusted) -> Vec<Untrusted> {
     let words = words(command);
     let is_question = words.windows(2).any(|pair| matches!(pair, [a, b] if a == "endpoint" && (b == "status" || b == "health")));
     let at = place_of_etcdctl(&words).filter(|_| is_question);
-    let all = at.and_then(|at| told(&words, at, "endpoints")).unwrap_or_default();
-    let is_one = |url: &&str| is_plain(url, ":/._-") && host_port(url).is_some() && !url.ends_with(NOBODY);
+    let all = at.and_then(|at| option_value(&words, at, "endpoints")).unwrap_or_default();
+    let is_one = |url: &&str| is_shell_safe(url, ":/._-") && host_port(url).is_some() && !url.ends_with(MEMBERS_PLACEHOLDER);
     all.split(',').filter(is_one).map(Untrusted::from).collect()
 }
 
@@ -202,39 +202,39 @@ fn place_of_etcdctl(words: &[String]) -> Option<usize> {
 /// Returns the index of the word that runs etcdctl directly on the host.
 fn etcdctl(words: &[String]) -> Option<usize> {
     let at = place_of_etcdctl(words)?;
-    (!words.iter().take(at).any(|word| ELSEWHERE.contains(&word.as_str()))).then_some(at)
+    (!words.iter().take(at).any(|word| WRAPPERS.contains(&word.as_str()))).then_some(at)
 }
 
 /// Terminal flags of wrappers such as `kubectl exec`. Scripts have no terminal.
-const OF_TERMINAL: &[&str] = &["-i", "-t", "-it", "-ti", "--stdin", "--tty", "--interactive"];
+const TERMINAL_FLAGS: &[&str] = &["-i", "-t", "-it", "-ti", "--stdin", "--tty", "--interactive"];
 
 /// Strips the terminal flags and subcommand from a command such as `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list`.
-fn run_elsewhere(words: &[String]) -> Option<String> {
+fn container_prefix(words: &[String]) -> Option<String> {
     const RUN: &[&str] = &["kubectl", "oc", "docker", "podman", "nerdctl", "crictl"];
     let at = place_of_etcdctl(words)?;
     let before = words.get(..at)?;
     let is_run =
         before.first().is_some_and(|program| RUN.contains(&program.as_str())) && before.iter().any(|word| word == "exec");
-    let names = ["endpoints"].iter().chain(&FILES[0]);
+    let names = ["endpoints"].iter().chain(&TLS_FLAGS[0]);
     // Omit etcdctl's default endpoint.
     let is_usual = |value: &&str| matches!(value.trim_start_matches("http://"), "127.0.0.1:2379" | "localhost:2379");
-    let value = |name: &str| told(words, at, name).filter(|value| !is_usual(value));
+    let value = |name: &str| option_value(words, at, name).filter(|value| !is_usual(value));
     let flags: Vec<String> = names.filter_map(|name| Some(format!("--{name}={}", value(name)?))).collect();
-    let kept = before.iter().filter(|word| !OF_TERMINAL.contains(&word.as_str())).chain(words.get(at)).chain(&flags);
+    let kept = before.iter().filter(|word| !TERMINAL_FLAGS.contains(&word.as_str())).chain(words.get(at)).chain(&flags);
     let kept: Vec<&str> = kept.map(String::as_str).collect();
     let is_safe = |word: &&str| word.chars().all(|c| c.is_ascii_alphanumeric() || "/._@+-:=,".contains(c)) && !is_masked(word);
     (is_run && kept.iter().all(is_safe)).then(|| kept.join(" "))
 }
 
 /// Keeps the value from the more reliable source. Ties are broken alphabetically, so that input order does not matter.
-fn take_better<T: Ord>(known: &mut Option<(Way, T)>, new: (Way, T)) {
+fn take_better<T: Ord>(known: &mut Option<(OptionSource, T)>, new: (OptionSource, T)) {
     if known.as_ref().is_none_or(|known| new < *known) {
         *known = Some(new);
     }
 }
 
 /// Whether a word is safe to pass to a shell unquoted.
-fn is_plain(word: &str, marks: &str) -> bool {
+fn is_shell_safe(word: &str, marks: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || marks.contains(c);
     !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain)
 }
@@ -244,29 +244,29 @@ mod tests {
     use super::*;
     use crate::parse::config::cmdline::etcd_flags;
 
-    fn asked(commands: &[(&str, Way)]) -> Asked {
-        let mut asked = Asked::default();
+    fn asked(commands: &[(&str, OptionSource)]) -> ConnectionOptions {
+        let mut asked = ConnectionOptions::default();
         commands.iter().for_each(|(command, way)| asked.take_command(&Untrusted::from(*command), *way));
         asked
     }
 
     #[test]
-    fn what_etcdctl_was_given_when_it_got_an_answer_is_the_way() {
+    fn options_that_got_an_answer_are_preferred() {
         let asked = asked(&[
-            ("etcdctl --endpoints=https://10.0.0.2:2379 --cacert=/old/ca.crt member list", Way::Tried),
+            ("etcdctl --endpoints=https://10.0.0.2:2379 --cacert=/old/ca.crt member list", OptionSource::Tried),
             (
                 "sudo ETCDCTL_API=3 /opt/etcdctl --endpoints https://10.0.0.1:2379 --cacert /pki/ca.crt --cert=/pki/a.crt --key=/pki/a.key member list | cat",
-                Way::Answered,
+                OptionSource::Answered,
             ),
-            ("docker exec x etcdctl --cacert=/inside/ca.crt member list", Way::Answered),
+            ("docker exec x etcdctl --cacert=/inside/ca.crt member list", OptionSource::Answered),
         ]);
         assert_eq!(asked.files(), [Some("/pki/ca.crt"), Some("/pki/a.crt"), Some("/pki/a.key")]);
         assert_eq!(asked.endpoints(), Some("https://10.0.0.1:2379"));
     }
 
     #[test]
-    fn how_another_program_ran_etcdctl_is_kept_without_its_terminal_and_its_question() {
-        let of = |command| asked(&[(command, Way::Tried)]).elsewhere().map(str::to_owned);
+    fn container_commands_lose_terminal_flags_and_subcommand() {
+        let of = |command| asked(&[(command, OptionSource::Tried)]).container_command().map(str::to_owned);
         let typed =
             "kubectl exec -it -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert /ca.crt alarm disarm";
         let kept = "kubectl exec -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert=/ca.crt";
@@ -278,9 +278,9 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_kept_where_a_shell_does_not_look_by_itself() {
+    fn only_folders_outside_the_default_path_are_kept() {
         let folders = |commands: &[&str]| {
-            let mut asked = Asked::default();
+            let mut asked = ConnectionOptions::default();
             commands.iter().for_each(|command| asked.take_program(&Untrusted::from(*command)));
             asked.folders().collect::<Vec<_>>().join(" ")
         };
@@ -294,31 +294,31 @@ mod tests {
     }
 
     #[test]
-    fn variables_and_the_flags_of_api_2_tell_it_as_well() {
-        let by_variable = asked(&[("ETCDCTL_CACERT=/ca.pem etcdctl endpoint health", Way::Tried)]);
+    fn variables_and_api_2_flags_are_read() {
+        let by_variable = asked(&[("ETCDCTL_CACERT=/ca.pem etcdctl endpoint health", OptionSource::Tried)]);
         assert_eq!(by_variable.files(), [Some("/ca.pem"), None, None]);
         let by_api_2 =
-            asked(&[("etcdctl --ca-file=/ca.pem --cert-file=/a.pem --key-file=/a-key.pem cluster-health", Way::Tried)]);
+            asked(&[("etcdctl --ca-file=/ca.pem --cert-file=/a.pem --key-file=/a-key.pem cluster-health", OptionSource::Tried)]);
         assert_eq!(by_api_2.files(), [Some("/ca.pem"), Some("/a.pem"), Some("/a-key.pem")]);
     }
 
     #[test]
-    fn etcds_own_arguments_are_the_last_resort_and_its_default_needs_no_word() {
-        let mut secure = Asked::default();
+    fn etcd_flags_are_the_fallback_and_defaults_are_omitted() {
+        let mut secure = ConnectionOptions::default();
         let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
         secure.take_flags(&etcd_flags(line).unwrap());
         assert_eq!((secure.files()[2], secure.endpoints()), (Some("/key"), Some("https://10.0.0.1:2379")));
-        let mut plain = Asked::default();
+        let mut plain = ConnectionOptions::default();
         let line = "etcd --advertise-client-urls=http://10.0.0.1:2379 --listen-client-urls=http://0.0.0.0:2379";
         plain.take_flags(&etcd_flags(line).unwrap());
         assert_eq!((plain.files(), plain.endpoints()), ([None; 3], None));
     }
 
     #[test]
-    fn a_url_that_was_asked_in_vain_without_tls_is_not_passed_on_where_etcd_speaks_tls() {
+    fn a_failed_plaintext_url_is_replaced_by_the_tls_url() {
         let mut asked = asked(&[
-            ("etcdctl --endpoints=http://127.0.0.1:2379 x", Way::Tried),
-            ("etcdctl --endpoints=http://MEMBERS x", Way::Tried),
+            ("etcdctl --endpoints=http://127.0.0.1:2379 x", OptionSource::Tried),
+            ("etcdctl --endpoints=http://MEMBERS x", OptionSource::Tried),
         ]);
         assert_eq!(asked.endpoints.as_ref().map(|(_, urls)| &**urls), Some("http://127.0.0.1:2379"));
         let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
@@ -327,10 +327,10 @@ mod tests {
     }
 
     #[test]
-    fn what_a_shell_would_not_take_as_it_stands_is_not_passed_on() {
+    fn shell_unsafe_values_are_dropped() {
         let asked = asked(&[
-            ("etcdctl '--cacert=/a;reboot' '--endpoints=http://$(reboot)' member list", Way::Answered),
-            ("etcdctl --endpoints=http://root:secret@10.0.0.1:2379 member list", Way::Answered),
+            ("etcdctl '--cacert=/a;reboot' '--endpoints=http://$(reboot)' member list", OptionSource::Answered),
+            ("etcdctl --endpoints=http://root:secret@10.0.0.1:2379 member list", OptionSource::Answered),
         ]);
         assert_eq!((asked.files(), asked.endpoints()), ([None; 3], None));
     }

@@ -7,7 +7,7 @@ use crate::{
         messages::{Reason, reason_of},
         msg,
     },
-    facts::{Facts, Health, HealthAnswer, MemberAt, MemberLog},
+    facts::{Facts, Health, HealthAnswer, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
     text::Untrusted,
 };
@@ -20,7 +20,7 @@ pub struct Failure<'a> {
     /// The error message.
     pub words: &'a Untrusted,
     /// The queried member.
-    pub asked: Option<MemberAt>,
+    pub asked: Option<MemberIndex>,
     /// Whether it is the answer to a health check.
     pub is_health: bool,
     /// The number of occurrences.
@@ -42,7 +42,7 @@ impl Failure<'_> {
 const CLIENT_MESSAGES: &[MessageId] = &[msg::CLIENT_RETRY_FAILED, msg::GRPC_RECONNECT, msg::CLIENT_TLS_FAILED];
 
 /// Returns the failure for a line that consists of the error alone.
-fn bare<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
+fn standalone_failure<'a>(log: &'a MemberLog, sighting: &'a Sighting) -> Option<Failure<'a>> {
     let mark = &sighting.last;
     let words = mark.quote.excerpt();
     let reason = reason_of(words.raw()).filter(|_| sighting.message.id == msg::CLIENT_TLS_FAILED)?;
@@ -65,28 +65,28 @@ impl HealthAnswer {
 }
 
 /// etcd's error for an anonymous request when authentication is enabled (`ErrUserEmpty`, 3.0 to 3.7).
-const NO_NAME: &str = "user name is empty";
+const USER_EMPTY_ERROR: &str = "user name is empty";
 
 impl Facts {
     /// Whether etcdctl needs a user: a request without one was rejected, or a log shows that authentication is enabled.
-    pub fn asks_for_login(&self) -> bool {
+    pub fn requires_login(&self) -> bool {
         let said = |id| self.sightings(id).map(|(_, seen)| &seen.last);
         let is_on = said(msg::AUTH_ENABLED).any(|on| !said(msg::AUTH_DISABLED).any(|off| on.is_before(off)));
-        is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(NO_NAME))
+        is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(USER_EMPTY_ERROR))
     }
 
     /// Whether a member serves: it answered healthy, or rejected a health check for lack of a user. That rejection only happens after a quorum read (`Range`, `v3_server.go` of 3.1 to 3.7).
-    pub fn serves(&self, at: MemberAt) -> bool {
-        let asks = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|error| error.raw().contains(NO_NAME));
+    pub fn serves(&self, at: MemberIndex) -> bool {
+        let asks = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|error| error.raw().contains(USER_EMPTY_ERROR));
         self.healthy_answer(at).is_some() || self.answers_of(at).any(|answer| answer.health == Health::Unhealthy && asks(answer))
     }
 
     /// Returns the "too many requests" error of a member while others serve, which means it is far behind on applying (`maxGapBetweenApplyAndCommitIndex`, `v3_server.go` of 3.1 to 3.7: 5000 entries).
-    pub fn turns_away_alone(&self, at: MemberAt) -> Option<&Quote> {
-        let serves = |at: &MemberAt| self.healthy_answer(*at).is_some();
+    pub fn backlog_rejection(&self, at: MemberIndex) -> Option<&Quote> {
+        let serves = |at: &MemberIndex| self.healthy_answer(*at).is_some();
         let is_alone = !serves(&at) && self.expected().filter(|other| *other != at).all(|other| serves(&other));
         // If the host of the command is unknown, attribute the error to the only member that does not serve.
-        let is_its = |host: Option<MemberAt>| host == Some(at) || host.is_none() && is_alone;
+        let is_its = |host: Option<MemberIndex>| host == Some(at) || host.is_none() && is_alone;
         let refusals = self.errors.iter().filter(|error| error.text.raw().contains("etcdserver: too many requests"));
         let mut own = refusals.filter(|error| is_its(error.host)).map(|error| &error.quote);
         own.next().filter(|_| !serves(&at) && self.expected().any(|other| serves(&other)))
@@ -94,7 +94,7 @@ impl Facts {
 
     /// Returns the failures in command output: etcdctl, curl, health checks and client library warnings.
     pub fn answered_failures<'a>(&'a self) -> Vec<Failure<'a>> {
-        fn of<'a>(words: &'a Untrusted, asked: Option<MemberAt>, quote: &'a Quote) -> Failure<'a> {
+        fn of<'a>(words: &'a Untrusted, asked: Option<MemberIndex>, quote: &'a Quote) -> Failure<'a> {
             Failure { reason: reason_of(words.raw()), words, asked, is_health: false, count: 1, quote, log: None }
         }
         let mut out: Vec<Failure<'_>> = self.errors.iter().map(|error| of(&error.text, None, &error.quote)).collect();
@@ -113,7 +113,7 @@ impl Facts {
         for log in &self.logs {
             for sighting in log.log.sightings().filter(|s| CLIENT_MESSAGES.contains(&s.message.id)) {
                 if sighting.reasons.is_empty() {
-                    out.extend(bare(log, sighting));
+                    out.extend(standalone_failure(log, sighting));
                 }
                 let Some(words) = &sighting.error else { continue };
                 out.extend(sighting.reasons.iter().map(|(reason, seen)| Failure {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::{
     bundle::Quote,
     catalog::{messages::Class, msg},
-    facts::{Facts, Measured, MemberAt, host_of, is_local},
+    facts::{Facts, MemberIndex, SampledMetrics, host_of, is_local},
     parse::{log::When, logbook::Mark, metrics::Metric},
     text::Untrusted,
 };
@@ -25,13 +25,13 @@ pub enum Health {
 #[derive(Clone, Debug)]
 pub struct HealthAnswer {
     /// The checked member.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The result.
     pub health: Health,
     /// The error message.
     pub error: Option<Untrusted>,
     /// The member on whose host the command ran.
-    pub asked_by: Option<MemberAt>,
+    pub asked_by: Option<MemberIndex>,
     /// When it was asked, where that is known.
     pub when: Option<When>,
     /// The response time, if reported.
@@ -47,7 +47,7 @@ impl HealthAnswer {
     }
 
     /// Returns the port if a host name resolved to loopback and the connection was refused. This points to name resolution on the querying host, although a member's own name may resolve that way.
-    pub fn led_back_to(&self) -> Option<&str> {
+    pub fn refused_loopback_port(&self) -> Option<&str> {
         const HOME: &[&str] = &["dial tcp [::1]:", "dial tcp 127.0.0.1:"];
         let error = self.error.as_ref().filter(|_| self.is_refused())?.raw();
         let port = HOME.iter().find_map(|home| error.split_once(home))?.1.split(|c: char| !c.is_ascii_digit()).next()?;
@@ -86,12 +86,12 @@ impl HealthAnswer {
 
 impl Facts {
     /// Answers about one member.
-    pub fn answers_of(&self, at: MemberAt) -> impl Iterator<Item = &HealthAnswer> {
+    pub fn answers_of(&self, at: MemberIndex) -> impl Iterator<Item = &HealthAnswer> {
         self.health.iter().filter(move |answer| answer.member == at)
     }
 
     /// A healthy answer of a member, if there is one.
-    pub fn healthy_answer(&self, at: MemberAt) -> Option<&HealthAnswer> {
+    pub fn healthy_answer(&self, at: MemberIndex) -> Option<&HealthAnswer> {
         self.answers_of(at).find(|answer| answer.health == Health::Healthy)
     }
 
@@ -118,7 +118,7 @@ impl Facts {
 
     /// Whether any member gave a healthy answer or reported that it has a leader.
     pub fn is_served(&self) -> bool {
-        let leads = |measured: &Measured| measured.gauge(Metric::HasLeader).is_some_and(|leader| leader > 0.0);
+        let leads = |measured: &SampledMetrics| measured.gauge(Metric::HasLeader).is_some_and(|leader| leader > 0.0);
         self.health.iter().any(|answer| answer.health == Health::Healthy)
             || self.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
             || self.measured.iter().any(leads)
@@ -132,12 +132,12 @@ impl Facts {
 
     /// Whether any query to a member produced a result, so that the evidence is more than log lines.
     pub fn has_answers(&self) -> bool {
-        !self.health.is_empty() || !self.statuses.is_empty() || self.asked_bare.is_some()
+        !self.health.is_empty() || !self.statuses.is_empty() || self.asked_without_certs.is_some()
     }
 
     /// A healthy answer of every voting member, if all gave one.
     pub fn all_healthy(&self) -> Option<Vec<&HealthAnswer>> {
-        let is_voter = |at: &MemberAt| !self.member(*at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+        let is_voter = |at: &MemberIndex| !self.member(*at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
         // A learner answers no linearizable read, so it is never "healthy" when asked.
         let answers: Option<Vec<_>> = self.expected().filter(is_voter).map(|at| self.healthy_answer(at)).collect();
         answers.filter(|answers| !answers.is_empty())
@@ -145,6 +145,6 @@ impl Facts {
 
     /// Whether every voter answered healthy and no voters can be missing. Two queried endpoints could be two of five.
     pub fn is_all_healthy(&self) -> bool {
-        self.all_healthy().is_some() && !(self.membership_by_asking && self.expected().count() < 3)
+        self.all_healthy().is_some() && !(self.is_membership_inferred && self.expected().count() < 3)
     }
 }

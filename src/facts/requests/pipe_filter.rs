@@ -5,7 +5,7 @@ const FILTERS: &[&str] =
     &["grep", "egrep", "fgrep", "zgrep", "rg", "awk", "gawk", "sed", "head", "tail", "cut", "wc", "findstr", "Select-String"];
 
 /// Whether part of the command's output or errors may be hidden.
-pub(in crate::facts) fn hides(command: &str) -> bool {
+pub(in crate::facts) fn may_hide_output(command: &str) -> bool {
     let first_of = |part: &str| part.split_whitespace().find(|word| *word != "sudo").map(str::to_owned);
     let is_filtered = command
         .split('|')
@@ -33,10 +33,10 @@ mod tests {
             "etcdctl alarm list 2>/dev/null",
             "etcdctl alarm list > alarms.txt",
         ] {
-            assert!(hides(command), "{command}");
+            assert!(may_hide_output(command), "{command}");
         }
         for command in ["etcdctl alarm list", "etcdctl member list -w json | jq .", "etcdctl alarm list 2>&1 | tee -a x | sort"] {
-            assert!(!hides(command), "{command}");
+            assert!(!may_hide_output(command), "{command}");
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::{
         etcdctl::{Answer, host_port},
         extract::{Extract, Passage},
         http::Body,
-        tool_output::{Listener, Screen},
+        tool_output::{Listener, ToolOutput},
     },
     text::Untrusted,
 };
@@ -41,7 +41,7 @@ pub struct WrongUrl {
 
 impl WrongUrl {
     /// Whether a failed request from host `by` went to this URL's host name and, if given, its port.
-    pub fn is_it(&self, by: Option<&Untrusted>, (host, port): (&str, Option<u16>)) -> bool {
+    pub fn matches(&self, by: Option<&Untrusted>, (host, port): (&str, Option<u16>)) -> bool {
         let (name, at) = host_port(self.asked.raw()).unwrap_or_default();
         by == Some(&self.host) && name == host && port.is_none_or(|port| port == at)
     }
@@ -49,7 +49,7 @@ impl WrongUrl {
 
 impl Facts {
     /// Whether all requests went to addresses on which etcd does not listen.
-    pub fn has_asked_nobody(&self) -> bool {
+    pub fn only_asked_wrong_endpoints(&self) -> bool {
         let has_wrong_places = !self.wrong_ports.is_empty() || !self.wrong_urls.is_empty();
         has_wrong_places && !self.has_answers()
     }
@@ -63,7 +63,7 @@ pub(in crate::facts) fn wrong_urls(texts: &[Text]) -> Vec<WrongUrl> {
 
 fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
-    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|said| &said.what);
+    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|said| &said.value);
     let listens = || flags().filter_map(|flags| flags.value("listen-client-urls")).flat_map(|urls| urls.raw().split(','));
     // The URL goes into a command in the report, so it must not contain shell metacharacters.
     let is_plain_text = |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
@@ -72,10 +72,10 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
     };
     // curl exits with 6 if a name does not resolve. For a member's name that is a real fault.
     let is_members =
-        |name: &str| parts(texts).flat_map(|(_, passage)| told_urls(passage)).any(|url| host_of(address_of(url)) == name);
+        |name: &str| parts(texts).flat_map(|(_, passage)| advertised_urls(passage)).any(|url| host_of(address_of(url)) == name);
     let is_unknown = |name: &str| {
         let is_it = |body: &Body| matches!(body, Body::Curl { code: 6, host: Some(host), .. } if host.raw() == name);
-        own().flat_map(|passage| &passage.http).any(|said| is_it(&said.what)) && !is_members(name)
+        own().flat_map(|passage| &passage.http).any(|said| is_it(&said.value)) && !is_members(name)
     };
     let is_plain = |port: u16| {
         let at_port = || listens().filter(|url| host_port(url).is_some_and(|(_, at)| at == port));
@@ -85,7 +85,7 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
         host_port(url)
             .is_some_and(|(name, port)| is_unknown(name) || url.starts_with("https://") && is_local(name) && is_plain(port))
     };
-    let asked = own().flat_map(|passage| &passage.answers).filter_map(|said| match &said.what {
+    let asked = own().flat_map(|passage| &passage.answers).filter_map(|said| match &said.value {
         Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => Some(endpoint),
         _ => None,
     });
@@ -105,7 +105,7 @@ pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
         return Vec::new();
     }
     let extracts = || texts.iter().map(|(.., extract)| &**extract);
-    let mut told: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(told_ports).collect();
+    let mut told: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(configured_ports).collect();
     told.extend(extracts().flat_map(logged_ports).chain([CLIENT_PORT]));
     hosts.into_iter().flat_map(|host| on_host(texts, host, &told)).collect()
 }
@@ -118,8 +118,8 @@ fn parts(texts: &[Text]) -> impl Iterator<Item = (Option<&str>, &Passage)> {
 }
 
 fn listeners(passage: &Passage) -> impl Iterator<Item = &Listener> {
-    passage.screens.iter().filter_map(|said| match &said.what {
-        Screen::Listener(listener) => Some(listener),
+    passage.screens.iter().filter_map(|said| match &said.value {
+        ToolOutput::Listener(listener) => Some(listener),
         _ => None,
     })
 }
@@ -137,25 +137,25 @@ fn on_host(texts: &[Text], host: &str, told: &BTreeSet<u16>) -> Vec<WrongPort> {
     let is_here =
         |asked: &str| is_local(asked) || listeners.iter().any(|it| host_of(address_of(it.address.raw())) == host_of(asked));
     let is_wrong = |port: u16| !told.contains(&port) && listeners.iter().all(|it| it.port != port);
-    let asked = own().flat_map(asked_in_vain).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
+    let asked = own().flat_map(failed_addresses).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
     let ports: BTreeSet<u16> = asked.map(|(_, port)| port).collect();
     let wrong = |asked| WrongPort { host: host.into(), asked, serves: serving.port };
     ports.into_iter().map(wrong).collect()
 }
 
 /// Returns the client ports that members are configured with or advertise.
-fn told_ports(passage: &Passage) -> Vec<u16> {
-    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what);
+fn configured_ports(passage: &Passage) -> Vec<u16> {
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.value);
     let listens = flags.filter_map(|flags| flags.value("listen-client-urls")).map(Untrusted::raw);
     let set_up = passage.setups.iter().filter_map(|setup| setup.value("listen-client-urls"));
-    let urls = listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(told_urls(passage));
+    let urls = listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(advertised_urls(passage));
     urls.filter_map(|url| host_port(url.trim())).map(|(_, port)| port).collect()
 }
 
 /// Yields the advertised client URLs.
-fn told_urls(passage: &Passage) -> impl Iterator<Item = &str> {
-    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.what.client_urls);
-    let lists = passage.answers.iter().filter_map(|said| match &said.what {
+fn advertised_urls(passage: &Passage) -> impl Iterator<Item = &str> {
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.value.client_urls);
+    let lists = passage.answers.iter().filter_map(|said| match &said.value {
         Answer::Member { client_urls, .. } => Some(client_urls),
         _ => None,
     });
@@ -171,14 +171,14 @@ fn logged_ports(extract: &Extract) -> Vec<u16> {
 }
 
 /// Hosts and ports that gave no good answer.
-fn asked_in_vain(passage: &Passage) -> Vec<(String, u16)> {
-    let of_etcdctl = passage.answers.iter().filter_map(|said| match &said.what {
+fn failed_addresses(passage: &Passage) -> Vec<(String, u16)> {
+    let of_etcdctl = passage.answers.iter().filter_map(|said| match &said.value {
         Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => {
             host_port(endpoint.raw()).map(|(host, port)| (host.to_owned(), port))
         }
         _ => None,
     });
-    let of_curl = passage.http.iter().filter_map(|said| match &said.what {
+    let of_curl = passage.http.iter().filter_map(|said| match &said.value {
         Body::Curl { host: Some(host), port: Some(port), .. } => Some((host.raw().to_owned(), *port)),
         _ => None,
     });

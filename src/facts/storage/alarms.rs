@@ -2,7 +2,7 @@
 
 use crate::{
     bundle::Quote,
-    facts::{Facts, MemberAt},
+    facts::{Facts, MemberIndex},
     parse::etcdctl::AlarmKind,
 };
 
@@ -12,15 +12,15 @@ pub struct AlarmSeen {
     /// The type of alarm.
     pub kind: AlarmKind,
     /// The affected member, if the text names it.
-    pub member: Option<MemberAt>,
+    pub member: Option<MemberIndex>,
     /// The line.
     pub quote: Quote,
 }
 
 impl Facts {
     /// Returns the member that an alarm line refers to.
-    pub fn alarmed_by(&self, line: &Quote) -> Option<MemberAt> {
-        let id = alarmed_in(line.excerpt().raw())?;
+    pub fn alarmed_by(&self, line: &Quote) -> Option<MemberIndex> {
+        let id = alarm_member_id(line.excerpt().raw())?;
         self.members.iter().position(|member| member.id == Some(id))
     }
 }
@@ -37,7 +37,7 @@ pub(in crate::facts) fn alarm_in(text: &str) -> Option<AlarmKind> {
 }
 
 /// Parses the member id of an alarm. It is decimal in answers and in the logs of 3.0 to 3.2, and hexadecimal in later logs.
-pub(in crate::facts) fn alarmed_in(text: &str) -> Option<u64> {
+pub(in crate::facts) fn alarm_member_id(text: &str) -> Option<u64> {
     const BEFORE: [(&str, u32); 3] = [("memberID:", 10), ("raised by peer ", 16), ("\"from\":\"", 16)];
     BEFORE.iter().find_map(|(before, radix)| {
         let (_, behind) = text.split_once(before)?;
@@ -53,6 +53,6 @@ fn each_release_names_the_member_of_an_alarm_in_its_way() {
         (r#""msg":"alarm raised","alarm":"NOSPACE","from":"9847758477b242bf"}"#, Some(0x9847_7584_77b2_42bf)),
         ("alarm:NOSPACE", None),
     ] {
-        assert_eq!(alarmed_in(text), id, "{text}");
+        assert_eq!(alarm_member_id(text), id, "{text}");
     }
 }

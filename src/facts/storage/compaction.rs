@@ -3,7 +3,7 @@
 use crate::{catalog::msg, facts::Facts};
 
 /// The in-use share of the database file above which there is little to free.
-const MOST: f64 = 0.8;
+const HIGH_IN_USE_RATIO: f64 = 0.8;
 
 impl Facts {
     /// Whether members report that their history was never compacted (compact revision -1 or 0).
@@ -16,17 +16,23 @@ impl Facts {
     pub fn was_defragmented_in_vain(&self) -> bool {
         let lines =
             |id| self.sightings(id).flat_map(|(_, seen)| [&seen.last, &seen.first]).map(|mark| mark.quote.excerpt().raw());
-        let freed =
-            || lines(msg::DB_DEFRAG_FINISHED).find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - MOST)));
-        let had = || lines(msg::DB_DEFRAG_STARTED).find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * MOST));
+        let freed = || {
+            lines(msg::DB_DEFRAG_FINISHED)
+                .find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - HIGH_IN_USE_RATIO)))
+        };
+        let had =
+            || lines(msg::DB_DEFRAG_STARTED).find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * HIGH_IN_USE_RATIO));
         freed().or_else(had).unwrap_or_default()
     }
 }
 
 /// Parses a size field from a defragmentation log line.
-fn size(line: &str, of: &str) -> Option<f64> {
-    let name =
-        if of == "-in-use" { "\"current-db-size-in-use-bytes\":".to_owned() } else { format!("\"current-db-size-bytes{of}\":") };
+fn size(line: &str, suffix: &str) -> Option<f64> {
+    let name = if suffix == "-in-use" {
+        "\"current-db-size-in-use-bytes\":".to_owned()
+    } else {
+        format!("\"current-db-size-bytes{suffix}\":")
+    };
     let (_, behind) = line.split_once(&name)?;
     // The excerpt may be truncated in the middle of the number.
     let (number, _) = behind.split_once([',', '}'])?;

@@ -3,7 +3,7 @@
 use crate::{bundle::Quote, facts::Facts, parse::host::listing::Listing, text::Untrusted};
 
 /// The number of WAL files that a purge keeps by default (`--max-wals`, 5 since 2.0).
-const PURGE_LEAVES: usize = 5;
+const DEFAULT_MAX_WALS: usize = 5;
 
 impl Facts {
     /// Returns a listing of the host with purged WAL files but no snapshot; etcd only purges files that a snapshot covers. Fewer files than a purge keeps mean that they were deleted by hand instead.
@@ -11,7 +11,7 @@ impl Facts {
         let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
         let without = of_host.filter(|listing| listing.snap_folder.is_some() && !listing.has_snap());
         without
-            .filter(|listing| listing.wals() >= self.max_wals.unwrap_or(PURGE_LEAVES))
+            .filter(|listing| listing.wals() >= self.max_wals.unwrap_or(DEFAULT_MAX_WALS))
             .filter_map(Listing::first_wal)
             .find(|(index, _)| *index > 0)
             .map(|(_, quote)| quote)
@@ -26,7 +26,7 @@ impl Facts {
     pub fn lacks_first_wal(&self, host: &Untrusted) -> Option<&Quote> {
         let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
         let is_whole = |listing: &&Listing| listing.snap_folder.is_some() && !listing.has_snap();
-        let is_few = |listing: &&Listing| listing.wals() < self.max_wals.unwrap_or(PURGE_LEAVES);
+        let is_few = |listing: &&Listing| listing.wals() < self.max_wals.unwrap_or(DEFAULT_MAX_WALS);
         of_host
             .filter(is_whole)
             .filter(is_few)
@@ -37,17 +37,17 @@ impl Facts {
 
     /// Returns a listing of the host with a gap in the sequence of WAL files.
     pub fn lacks_wal(&self, host: &Untrusted) -> Option<&Quote> {
-        self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.behind_hole())
+        self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.first_wal_after_gap())
     }
 
     /// Returns the average entry size in bytes, estimated from a listing of WAL files, if it is large.
     pub fn large_entries(&self) -> Option<(u64, &Quote)> {
         /// The size at which etcd starts a new WAL file (`SegmentSizeBytes`, since 2.2).
-        const SEGMENT: u64 = 64_000_000;
+        const WAL_SEGMENT_BYTES: u64 = 64_000_000;
         /// The threshold for a large entry. A typical Kubernetes object has a few kilobytes.
-        const LARGE: u64 = 32_000;
+        const LARGE_ENTRY_BYTES: u64 = 32_000;
         let entries = self.listings.iter().filter_map(|(_, listing)| listing.entries_per_wal());
-        entries.map(|(entries, quote)| (SEGMENT / entries.max(1), quote)).find(|(size, _)| *size >= LARGE)
+        entries.map(|(entries, quote)| (WAL_SEGMENT_BYTES / entries.max(1), quote)).find(|(size, _)| *size >= LARGE_ENTRY_BYTES)
     }
 
     /// Returns a listing of the host whose WAL directory was emptied.

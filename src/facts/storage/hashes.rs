@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use crate::{
     bundle::Quote,
     catalog::msg,
-    facts::{Facts, HashOf, MemberAt},
+    facts::{Facts, KeyspaceHash, MemberIndex},
 };
 
 /// A hash whose revision appears in neither the answer nor the command.
 #[derive(Clone, Debug)]
 pub struct BareHash {
     /// The member that returned the hash.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// CRC-32 over the keys.
     pub hash: u32,
     /// The line.
@@ -21,9 +21,9 @@ pub struct BareHash {
 
 /// A member whose hash differs from the one that all others agree on.
 #[derive(Clone, Debug)]
-pub struct Dissent<'a> {
+pub struct HashOutlier<'a> {
     /// The member.
-    pub member: MemberAt,
+    pub member: MemberIndex,
     /// The hashes of all members, in query order.
     pub hashes: Vec<&'a BareHash>,
     /// Whether a concurrent write is ruled out: the members queried before and after agree, or this member differed twice.
@@ -34,9 +34,9 @@ impl Facts {
     /// Returns groups of hashes with the same revision and compact revision, newest first.
     ///
     /// If revisions are inexact and vary because of writes, a hash only counts if its member returned it twice. A group in which one member returned two different hashes is dropped. After a cluster id mismatch, hashes are only compared within each cluster.
-    pub fn comparable_hashes(&self) -> Vec<Vec<&HashOf>> {
+    pub fn comparable_hashes(&self) -> Vec<Vec<&KeyspaceHash>> {
         let is_split = self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).next().is_some();
-        let mut groups = BTreeMap::<_, Vec<&HashOf>>::new();
+        let mut groups = BTreeMap::<_, Vec<&KeyspaceHash>>::new();
         for hash in &self.hashes {
             let cluster = hash.cluster.filter(|_| is_split);
             groups.entry((hash.revision, hash.is_exact, hash.compact_revision, cluster)).or_default().push(hash);
@@ -45,8 +45,8 @@ impl Facts {
         let first = vague.next();
         let is_written = vague.any(|revision| Some(revision) != first);
         let is_unsteady =
-            |group: &[&HashOf]| group.iter().any(|a| group.iter().any(|b| a.member == b.member && a.hash != b.hash));
-        let counts = |group: &[&HashOf], hash: &HashOf| {
+            |group: &[&KeyspaceHash]| group.iter().any(|a| group.iter().any(|b| a.member == b.member && a.hash != b.hash));
+        let counts = |group: &[&KeyspaceHash], hash: &KeyspaceHash| {
             hash.is_exact || !is_written || group.iter().filter(|same| same.member == hash.member).count() > 1
         };
         let groups = groups.into_values().rev().filter(|group| !is_unsteady(group));
@@ -54,15 +54,15 @@ impl Facts {
     }
 
     /// Two members whose key spaces differ at one revision and one compact revision.
-    pub fn differing_hashes(&self) -> Option<(&HashOf, &HashOf)> {
-        let differ = |a: &HashOf, b: &HashOf| a.member != b.member && a.hash != b.hash;
+    pub fn differing_hashes(&self) -> Option<(&KeyspaceHash, &KeyspaceHash)> {
+        let differ = |a: &KeyspaceHash, b: &KeyspaceHash| a.member != b.member && a.hash != b.hash;
         self.comparable_hashes()
             .into_iter()
             .find_map(|group| group.iter().copied().find_map(|a| group.iter().copied().find(|b| differ(a, b)).map(|b| (a, b))))
     }
 
     /// Returns the one member whose hash differs in the last round of answers. If all hashes differ, writes happened in between.
-    pub fn dissent(&self) -> Option<Dissent<'_>> {
+    pub fn hash_outlier(&self) -> Option<HashOutlier<'_>> {
         let mut rounds: Vec<Vec<&BareHash>> = Vec::new();
         for hash in &self.bare_hashes {
             let path = |hash: &BareHash| hash.quote.citation().path().to_owned();
@@ -72,19 +72,19 @@ impl Facts {
                 None => rounds.push(vec![hash]),
             }
         }
-        let odd: Vec<Option<usize>> = rounds.iter().map(|round| alone(round)).collect();
+        let odd: Vec<Option<usize>> = rounds.iter().map(|round| outlier_index(round)).collect();
         let at = (*odd.last()?)?;
         let hashes = rounds.last()?.clone();
         let member = hashes.get(at)?.member;
         let member_of = |(round, at): (&Vec<&BareHash>, &Option<usize>)| round.get((*at)?).map(|hash| hash.member);
         let times = rounds.iter().zip(&odd).filter(|row| member_of(*row) == Some(member)).count();
         let is_between = at > 0 && at + 1 < hashes.len();
-        Some(Dissent { member, hashes, is_sure: is_between || times > 1 })
+        Some(HashOutlier { member, hashes, is_sure: is_between || times > 1 })
     }
 }
 
 /// Returns the index of the only hash that differs from the rest, given three or more.
-fn alone(round: &[&BareHash]) -> Option<usize> {
+fn outlier_index(round: &[&BareHash]) -> Option<usize> {
     let same = |hash: &BareHash| round.iter().filter(|other| other.hash == hash.hash).count();
     let odd = round.iter().position(|hash| same(hash) == 1)?;
     let agree = round.iter().filter(|hash| same(hash) == round.len() - 1).count();
@@ -96,9 +96,9 @@ mod tests {
     use super::*;
     use crate::bundle::Source;
 
-    fn facts(hashes: &[(MemberAt, u32)]) -> Facts {
+    fn facts(hashes: &[(MemberIndex, u32)]) -> Facts {
         let source = Source::new("hashkv.txt");
-        let bare = |(number, (member, hash)): (u64, &(MemberAt, u32))| BareHash {
+        let bare = |(number, (member, hash)): (u64, &(MemberIndex, u32))| BareHash {
             member: *member,
             hash: *hash,
             quote: source.line(number, "http://10.0.0.1:2379, 1").quote(),
@@ -106,8 +106,8 @@ mod tests {
         Facts { bare_hashes: (1..).zip(hashes).map(bare).collect(), ..Facts::default() }
     }
 
-    fn dissent(hashes: &[(MemberAt, u32)]) -> Option<(MemberAt, bool)> {
-        facts(hashes).dissent().map(|dissent| (dissent.member, dissent.is_sure))
+    fn dissent(hashes: &[(MemberIndex, u32)]) -> Option<(MemberIndex, bool)> {
+        facts(hashes).hash_outlier().map(|dissent| (dissent.member, dissent.is_sure))
     }
 
     #[test]

@@ -7,31 +7,31 @@ use std::{
 
 use crate::{
     bundle::{Line, Quote},
-    catalog::{Degree, SignAt, sign},
+    catalog::{SignId, Strength, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Impact},
     facts::Facts,
     heuristics::{
-        FeatureAt, Knowledge, Manner,
+        FeatureId, Knowledge, Manner,
         measured::measured,
-        scan::observed::{Heard, is_within},
+        scan::observed::{ObservedSigns, is_within},
         sentences,
-        signs::{MORE, Standing, signs},
+        signs::{SignState, UNEXPLAINED_SIGNS, signs},
     },
     rules::{RULES, Rule},
     words::Words,
 };
 
 /// Maximum number of lines shown in a finding.
-const MOST_LINES: usize = 3;
+const MAX_EVIDENCE_LINES: usize = 3;
 
 /// Maximum number of distinct lines in a report. A longer text is a log and contains the words of every cause.
-const MOST_SPOKEN: usize = 200;
+const MAX_REPORT_LINES: usize = 200;
 
 /// Maximum number of lines kept as evidence for the classifier's result.
-const MOST_TELLING: usize = 6;
+const MAX_INFORMATIVE_LINES: usize = 6;
 
 /// Signs of an etcd that ended, or does not start again.
-const ENDS: [SignAt; 6] =
+const EXIT_SIGNS: [SignId; 6] =
     [sign::PROCESS_ENDED, sign::HOLDER_ENDED, sign::START_FAILED, sign::START_HANGS, sign::START_BREAKS_OFF, sign::ENDS_AGAIN];
 
 /// Words and ideas that users and programs use to report a failure.
@@ -77,43 +77,43 @@ const TROUBLES: &[&str] = &[
 
 /// Buffers the distinct, normalized lines of a text while there are few of them. Long logs are not classified.
 #[derive(Debug, Default)]
-pub(crate) struct Draft {
-    lines: Vec<Kept>,
+pub(crate) struct ReportBuffer {
+    lines: Vec<ReportLine>,
     count: usize,
 }
 
 #[derive(Debug)]
-struct Kept {
+struct ReportLine {
     quote: Quote,
     words: String,
-    is_programs: bool,
+    is_program_output: bool,
 }
 
 /// The classifier features (words and ideas) found in texts.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Common {
-    features: BTreeSet<FeatureAt>,
+pub(crate) struct TextFeatures {
+    features: BTreeSet<FeatureId>,
     /// The features of the user's prose. "Should we worry?" is excluded: such reports are usually harmless, but that is no evidence about this one.
-    written: BTreeSet<FeatureAt>,
+    written: BTreeSet<FeatureId>,
     /// The number of distinct lines.
     lines: usize,
     /// The most informative lines.
-    telling: Vec<Telling>,
+    informative: Vec<ScoredLine>,
 }
 
 /// A line and its features.
 #[derive(Clone, Debug)]
-struct Telling {
+struct ScoredLine {
     quote: Quote,
-    features: BTreeSet<FeatureAt>,
-    loudness: f64,
+    features: BTreeSet<FeatureId>,
+    score: f64,
 }
 
-impl Draft {
+impl ReportBuffer {
     pub(crate) fn keep(&mut self, line: Line<'_>, words: impl FnOnce() -> String, is_programs: bool) {
         self.count += 1;
-        if self.count <= MOST_SPOKEN {
-            self.lines.push(Kept { quote: line.quote(), words: words(), is_programs });
+        if self.count <= MAX_REPORT_LINES {
+            self.lines.push(ReportLine { quote: line.quote(), words: words(), is_program_output: is_programs });
         } else {
             self.lines = Vec::new();
         }
@@ -130,8 +130,8 @@ impl Draft {
     }
 
     /// Returns the known questions that the user asks, in prose or through pasted commands and output.
-    pub(crate) fn questions(&self, knowledge: &Knowledge) -> Vec<(SignAt, Quote)> {
-        let own: Vec<&Kept> = self.lines.iter().filter(|line| !line.is_programs).collect();
+    pub(crate) fn questions(&self, knowledge: &Knowledge) -> Vec<(SignId, Quote)> {
+        let own: Vec<&ReportLine> = self.lines.iter().filter(|line| !line.is_program_output).collect();
         if own.is_empty() {
             return Vec::new();
         }
@@ -139,59 +139,59 @@ impl Draft {
         asked.into_iter().filter_map(|(sign, at)| Some((sign, own.get(at)?.quote.clone()))).collect()
     }
 
-    pub(crate) fn compared(self, knowledge: &Knowledge) -> Common {
-        let mut common = Common { lines: self.count, ..Common::default() };
-        let worry = knowledge.likeness.feature("<worry>");
-        for Kept { quote, words, is_programs } in self.lines {
-            let features: BTreeSet<FeatureAt> = knowledge.features(&words).collect();
+    pub(crate) fn into_features(self, knowledge: &Knowledge) -> TextFeatures {
+        let mut common = TextFeatures { lines: self.count, ..TextFeatures::default() };
+        let worry = knowledge.classifier.feature("<worry>");
+        for ReportLine { quote, words, is_program_output: is_programs } in self.lines {
+            let features: BTreeSet<FeatureId> = knowledge.features(&words).collect();
             common.features.extend(&features);
-            let is_spoken = !is_programs && is_spoken(&words, knowledge);
+            let is_spoken = !is_programs && is_prose(&words, knowledge);
             for sentence in sentences(&words).filter(|_| is_spoken) {
-                let its: Vec<FeatureAt> = knowledge.features(sentence).collect();
+                let its: Vec<FeatureId> = knowledge.features(sentence).collect();
                 if !sentence.ends_with('?') || worry.is_none_or(|worry| !its.contains(&worry)) {
                     common.written.extend(its);
                 }
             }
-            let loudness = features.iter().map(|feature| knowledge.likeness.loudness(*feature)).sum();
-            common.telling.push(Telling { quote, features, loudness });
+            let loudness = features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
+            common.informative.push(ScoredLine { quote, features, score: loudness });
         }
-        common.tell_most();
+        common.keep_most_informative();
         common
     }
 }
 
 /// Whether a person wrote the line. etcdctl output also contains a few function words, but next to a known pattern.
-fn is_spoken(words: &str, knowledge: &Knowledge) -> bool {
+fn is_prose(words: &str, knowledge: &Knowledge) -> bool {
     let sentence = knowledge.speech().sentence(words);
-    sentence.tells() || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
+    sentence.is_narrative() || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
 }
 
-impl Common {
+impl TextFeatures {
     pub(crate) fn add(&mut self, other: Self) {
         self.features.extend(other.features);
         self.written.extend(other.written);
         self.lines = self.lines.saturating_add(other.lines);
-        self.telling.extend(other.telling);
-        self.tell_most();
+        self.informative.extend(other.informative);
+        self.keep_most_informative();
     }
 
-    fn tell_most(&mut self) {
-        self.telling.sort_by(|a, b| b.loudness.total_cmp(&a.loudness).then_with(|| a.quote.citation().cmp(b.quote.citation())));
-        self.telling.truncate(MOST_TELLING);
+    fn keep_most_informative(&mut self) {
+        self.informative.sort_by(|a, b| b.score.total_cmp(&a.score).then_with(|| a.quote.citation().cmp(b.quote.citation())));
+        self.informative.truncate(MAX_INFORMATIVE_LINES);
     }
 }
 
 /// The features of a report, as input for the classifier.
 #[derive(Debug)]
-pub struct Similar<'k> {
+pub struct ReportFeatures<'k> {
     knowledge: &'k Knowledge,
-    features: BTreeSet<FeatureAt>,
+    features: BTreeSet<FeatureId>,
     /// The features of the user's prose, including the problem signs in it.
-    written: BTreeSet<FeatureAt>,
+    written: BTreeSet<FeatureId>,
     /// The informative lines, each with its features.
-    lines: Vec<(Quote, BTreeSet<FeatureAt>)>,
+    lines: Vec<(Quote, BTreeSet<FeatureId>)>,
     /// Whether the report has a line that is known to be harmless.
-    pub is_excused: bool,
+    pub has_harmless_line: bool,
     /// Whether all errors in the report are known to be harmless.
     pub is_explained: bool,
     /// Whether the user reports that everything works and only asks about harmless lines.
@@ -199,7 +199,7 @@ pub struct Similar<'k> {
     /// Whether the report asks a question with a known answer.
     pub is_answered: bool,
     /// Whether program output shows an ongoing problem, or the user reports that writes fail.
-    pub is_hurt: bool,
+    pub has_active_problem: bool,
     /// Whether program output shows a serving member with a leader, and no problem.
     pub is_serving: bool,
     /// Whether program output shows a serving member with a leader, and no exit.
@@ -210,33 +210,35 @@ pub struct Similar<'k> {
     refuted: BTreeSet<Code>,
 }
 
-impl<'k> Similar<'k> {
+impl<'k> ReportFeatures<'k> {
     /// Extracts the features. Returns `None` for a long log, which contains the words of every cause.
-    pub fn of(heard: &Heard, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
-        if heard.common.lines > MOST_SPOKEN {
+    pub fn extract(heard: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
+        if heard.text_features.lines > MAX_REPORT_LINES {
             return None;
         }
-        let (mut features, mut written) = (heard.common.features.clone(), heard.common.written.clone());
-        let mut lines: Vec<_> = heard.common.telling.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
+        let (mut features, mut written) = (heard.text_features.features.clone(), heard.text_features.written.clone());
+        let mut lines: Vec<_> =
+            heard.text_features.informative.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
         let signs = signs(heard, facts, knowledge);
         let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty());
-        let is_wrong = |(at, standing): (&SignAt, &Standing<'_>)| standing.is_bad && !standing.is_over || MORE.contains(at);
+        let is_wrong =
+            |(at, standing): (&SignId, &SignState<'_>)| standing.is_bad && !standing.is_over || UNEXPLAINED_SIGNS.contains(at);
         let is_explained = is_excused && !signs.iter().any(is_wrong);
         let is_answered = signs.values().any(|standing| standing.kind.is_question);
         let is_hurt = signs.values().any(|standing| {
-            standing.is_bad && !standing.is_over && !standing.sign.is_told && standing.sign.degree < Degree::Points
+            standing.is_bad && !standing.is_over && !standing.sign.is_from_prose && standing.sign.strength < Strength::Weak
         });
         let is_hurt = is_hurt || signs.contains_key(&sign::OUTAGE_TOLD);
-        let has = |at: SignAt| signs.contains_key(&at);
+        let has = |at: SignId| signs.contains_key(&at);
         let is_curious = is_explained && has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
         let serves = has(sign::MEMBER_SERVES) && has(sign::LEADER_THERE);
         let is_serving = serves && !signs.iter().any(is_wrong);
-        let is_running = serves && !ENDS.iter().any(|at| has(*at));
+        let is_running = serves && !EXIT_SIGNS.iter().any(|at| has(*at));
         let counted = [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
         // A composite sign is as firm as a recognized part of it.
-        let is_made = |standing: &Standing<'_>| standing.kind.all_of.iter().any(|part| heard.recognised.contains(part));
+        let is_made = |standing: &SignState<'_>| standing.kind.all_of.iter().any(|part| heard.recognised.contains(part));
         let made = signs.iter().filter(|(_, standing)| is_made(standing)).map(|(at, _)| *at);
-        let firm: BTreeSet<SignAt> =
+        let firm: BTreeSet<SignId> =
             counted.chain(made).chain(heard.recognised.iter().copied()).filter(|at| signs.contains_key(at)).collect();
         let firm = RULES.iter().filter(|rule| rule.signs.own().any(|at| firm.contains(at))).map(|rule| rule.code).collect();
         let is_refuted = |rule: &&Rule| rule.signs.against.iter().any(|at| signs.contains_key(at));
@@ -244,9 +246,9 @@ impl<'k> Similar<'k> {
         for standing in signs.values() {
             let name =
                 if standing.is_over { format!("[{} over]", standing.kind.name) } else { format!("[{}]", standing.kind.name) };
-            let Some(feature) = knowledge.likeness.feature(&name) else { continue };
+            let Some(feature) = knowledge.classifier.feature(&name) else { continue };
             features.insert(feature);
-            written.extend(Some(feature).filter(|_| standing.is_bad && standing.sign.is_told));
+            written.extend(Some(feature).filter(|_| standing.is_bad && standing.sign.is_from_prose));
             for quote in &standing.sign.quotes {
                 match lines.iter_mut().find(|(known, _)| known.citation() == quote.citation()) {
                     Some((_, features)) => features.extend([feature]),
@@ -259,11 +261,11 @@ impl<'k> Similar<'k> {
             features,
             written,
             lines,
-            is_excused,
+            has_harmless_line: is_excused,
             is_explained,
             is_curious,
             is_answered,
-            is_hurt,
+            has_active_problem: is_hurt,
             is_serving,
             is_running,
             firm,
@@ -272,40 +274,40 @@ impl<'k> Similar<'k> {
     }
 
     /// Returns the classifier features present in the report.
-    pub fn features(&self) -> &BTreeSet<FeatureAt> {
+    pub fn features(&self) -> &BTreeSet<FeatureId> {
         &self.features
     }
 
     /// Whether any line of the report mentions a failure.
     pub fn complains(&self) -> bool {
-        let is_in = |name: &&str| self.knowledge.likeness.feature(name).is_some_and(|feature| self.features.contains(&feature));
+        let is_in = |name: &&str| self.knowledge.classifier.feature(name).is_some_and(|feature| self.features.contains(&feature));
         COMPLAINTS.iter().any(is_in)
     }
 
     /// Whether the user's own prose mentions a problem.
     pub fn has_complaint(&self) -> bool {
-        let is_in = |name: &&str| self.knowledge.likeness.feature(name).is_some_and(|feature| self.written.contains(&feature));
+        let is_in = |name: &&str| self.knowledge.classifier.feature(name).is_some_and(|feature| self.written.contains(&feature));
         COMPLAINTS.iter().chain(TROUBLES).any(is_in)
     }
 
     /// Returns the probability of each diagnosis, most likely first.
-    pub fn chances(&self) -> Vec<(Code, f64)> {
-        self.chances_by(&self.features)
+    pub fn probabilities(&self) -> Vec<(Code, f64)> {
+        self.probabilities_for(&self.features)
     }
 
     /// Returns the probabilities based on the user's complaint alone, ignoring the harmless lines next to it.
-    pub fn chances_of_complaint(&self) -> Vec<(Code, f64)> {
-        self.chances_by(&self.written)
+    pub fn complaint_probabilities(&self) -> Vec<(Code, f64)> {
+        self.probabilities_for(&self.written)
     }
 
-    fn chances_by(&self, features: &BTreeSet<FeatureAt>) -> Vec<(Code, f64)> {
+    fn probabilities_for(&self, features: &BTreeSet<FeatureId>) -> Vec<(Code, f64)> {
         let codes: BTreeMap<&str, Code> = RULES
             .iter()
             .map(|rule| rule.code)
             .chain([Code::HEALTHY, Code::TRANSIENT])
             .map(|code| (code.as_str(), code))
             .collect();
-        let chances = self.knowledge.likeness.chances(features);
+        let chances = self.knowledge.classifier.probabilities(features);
         chances.into_iter().filter_map(|(code, chance)| Some((*codes.get(code)?, chance))).collect()
     }
 
@@ -321,12 +323,12 @@ impl<'k> Similar<'k> {
 
     /// Builds a finding for `code` from the lines that support it most.
     pub fn finding(&self, code: Code, facts: &Facts, words: &Words) -> Option<Finding> {
-        let weight = |features: &BTreeSet<FeatureAt>| -> f64 {
-            features.iter().map(|feature| self.knowledge.likeness.weight(*feature, code.as_str())).sum()
+        let weight = |features: &BTreeSet<FeatureId>| -> f64 {
+            features.iter().map(|feature| self.knowledge.classifier.weight(*feature, code.as_str())).sum()
         };
         let mut lines: Vec<(f64, &Quote)> = self.lines.iter().map(|(quote, features)| (weight(features), quote)).collect();
         lines.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| a.1.citation().cmp(b.1.citation())));
-        let speaking = lines.iter().filter(|(weight, _)| *weight > 0.0).take(MOST_LINES);
+        let speaking = lines.iter().filter(|(weight, _)| *weight > 0.0).take(MAX_EVIDENCE_LINES);
         // Always show at least one line, even if none has a positive weight.
         let shown = speaking.chain(lines.first().filter(|(weight, _)| *weight <= 0.0));
         let evidence = shown.map(|(_, quote)| Evidence::alike((*quote).clone())).collect();

@@ -8,7 +8,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use crate::catalog::table::{self, Mistake};
+use crate::catalog::table::{self, TableError};
 
 /// Whether `text` is a classifier table, judging by its first column name.
 pub(crate) fn is_table(text: &str) -> bool {
@@ -16,28 +16,28 @@ pub(crate) fn is_table(text: &str) -> bool {
 }
 
 /// The table index of a feature: a word, `<an idea>` in prose, `[a sign]` or `[a sign over]`.
-pub type FeatureAt = u16;
+pub type FeatureId = u16;
 
 /// The table index of a cause.
-type CauseAt = u8;
+type CauseId = u8;
 
 /// Minimum number of letters in a meaningful word.
-const SHORTEST: usize = 3;
+const MIN_WORD_LEN: usize = 3;
 
 /// Minimum number of known features needed to classify a report.
-const FEWEST: usize = 3;
+const MIN_FEATURES: usize = 3;
 
 /// The name of the row with the intercepts, which apply to every report.
-const ANY: &str = "*";
+const INTERCEPT_ROW: &str = "*";
 
 /// The weight of each feature for each cause, in hundredths. The build script compiles the built-in table into a constant.
 #[derive(Clone, Debug, Default)]
-pub struct Likeness {
+pub struct Classifier {
     /// The feature names, sorted and concatenated.
     pub(crate) names: Cow<'static, str>,
     pub(crate) features: Cow<'static, [Feature]>,
     /// The weights of the features, in the same order.
-    pub(crate) weights: Cow<'static, [(CauseAt, i16)]>,
+    pub(crate) weights: Cow<'static, [(CauseId, i16)]>,
     /// The causes, and how common each is.
     pub(crate) causes: Cow<'static, [(Cow<'static, str>, i16)]>,
 }
@@ -51,15 +51,15 @@ pub(crate) struct Feature {
     pub(crate) rarity: i16,
 }
 
-impl Likeness {
+impl Classifier {
     /// Parses a table. Each row has a feature, its rarity, and `CODE=WEIGHT` for each cause it affects. If a feature has several rows, the last one wins.
-    pub(crate) fn read(file: &str, text: &str) -> Result<Self, Mistake> {
+    pub(crate) fn read(file: &str, text: &str) -> Result<Self, TableError> {
         let columns = table::columns(text);
         let (mut causes, mut rows) = (Vec::<(Cow<'static, str>, i16)>::new(), BTreeMap::new());
         for row in table::rows(file, text, &columns) {
             let row = row?;
             let number = |cell: &str| cell.parse::<i16>().map_err(|_| row.place.mistake(format!("`{cell}` is no whole number")));
-            let is_any = row.get("feature") == ANY;
+            let is_any = row.get("feature") == INTERCEPT_ROW;
             let mut weights = Vec::new();
             for cell in row.get("causes").split(' ').filter(|cell| !cell.is_empty()) {
                 let (code, weight) =
@@ -67,7 +67,7 @@ impl Likeness {
                 let weight = number(weight)?;
                 let known = causes.iter().position(|(known, _)| known == code);
                 let at = known.unwrap_or(causes.len());
-                let cause = CauseAt::try_from(at).map_err(|_| row.place.mistake("there are too many causes"))?;
+                let cause = CauseId::try_from(at).map_err(|_| row.place.mistake("there are too many causes"))?;
                 if known.is_none() {
                     causes.push((code.to_owned().into(), 0));
                 }
@@ -79,7 +79,7 @@ impl Likeness {
             if !is_any {
                 rows.insert(row.get("feature"), (number(row.get("rarity"))?, weights));
             }
-            if rows.len() > usize::from(FeatureAt::MAX) {
+            if rows.len() > usize::from(FeatureId::MAX) {
                 return Err(row.place.mistake("there are too many features"));
             }
         }
@@ -106,7 +106,7 @@ impl Likeness {
     }
 
     /// Returns a feature's weights and rarity.
-    fn weights(&self, feature: FeatureAt) -> (&[(CauseAt, i16)], f64) {
+    fn weights(&self, feature: FeatureId) -> (&[(CauseId, i16)], f64) {
         let row = self.row(feature.into());
         let known = row.and_then(|(feature, _, begin)| {
             Some((self.weights.get(begin..feature.weights_end as usize)?, hundredths(feature.rarity)))
@@ -115,7 +115,7 @@ impl Likeness {
     }
 
     /// Looks up a feature by name.
-    pub fn feature(&self, name: &str) -> Option<FeatureAt> {
+    pub fn feature(&self, name: &str) -> Option<FeatureId> {
         let (mut from, mut to) = (0, self.features.len());
         while from < to {
             let middle = from.midpoint(to);
@@ -129,24 +129,24 @@ impl Likeness {
     }
 
     /// Returns a feature's largest absolute weight over all causes.
-    pub fn loudness(&self, feature: FeatureAt) -> f64 {
+    pub fn max_weight(&self, feature: FeatureId) -> f64 {
         let (weights, _) = self.weights(feature);
         weights.iter().map(|(_, weight)| hundredths(*weight).abs()).fold(0.0, f64::max)
     }
 
     /// Returns a feature's weight for a cause.
-    pub fn weight(&self, feature: FeatureAt, code: &str) -> f64 {
+    pub fn weight(&self, feature: FeatureId, code: &str) -> f64 {
         let (weights, _) = self.weights(feature);
-        let is_it = |at: CauseAt| self.causes.get(usize::from(at)).is_some_and(|(known, _)| known == code);
+        let is_it = |at: CauseId| self.causes.get(usize::from(at)).is_some_and(|(known, _)| known == code);
         weights.iter().filter(|(at, _)| is_it(*at)).map(|(_, weight)| hundredths(*weight)).sum()
     }
 
     /// Returns the probability of each cause, most likely first, or nothing if there are too few features.
-    pub fn chances(&self, seen: &BTreeSet<FeatureAt>) -> Vec<(&str, f64)> {
-        if seen.len() < FEWEST {
+    pub fn probabilities(&self, features: &BTreeSet<FeatureId>) -> Vec<(&str, f64)> {
+        if features.len() < MIN_FEATURES {
             return Vec::new();
         }
-        let rows: Vec<_> = seen.iter().map(|feature| self.weights(*feature)).collect();
+        let rows: Vec<_> = features.iter().map(|feature| self.weights(*feature)).collect();
         // Normalize, so that a long report is not more certain just because it has more features.
         let length = rows.iter().map(|(_, rarity)| rarity * rarity).sum::<f64>().sqrt().max(f64::MIN_POSITIVE);
         let mut all: Vec<(&str, f64)> = self.causes.iter().map(|(code, common)| (&**code, hundredths(*common))).collect();
@@ -154,7 +154,7 @@ impl Likeness {
             all.get_mut(usize::from(*cause)).into_iter().for_each(|(_, sum)| *sum += hundredths(*weight) / length);
         }
         let most = all.iter().map(|(_, sum)| *sum).fold(f64::MIN, f64::max);
-        all.iter_mut().for_each(|(_, sum)| *sum = power(*sum - most));
+        all.iter_mut().for_each(|(_, sum)| *sum = portable_exp(*sum - most));
         let whole: f64 = all.iter().map(|(_, power)| power).sum();
         all.iter_mut().for_each(|(_, chance)| *chance /= whole);
         all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(b.0)));
@@ -167,7 +167,7 @@ fn hundredths(number: i16) -> f64 {
 }
 
 /// Approximates e to the power of a non-positive number. Unlike `f64::exp`, multiplication gives the same last digit on every machine.
-fn power(exponent: f64) -> f64 {
+fn portable_exp(exponent: f64) -> f64 {
     const HALVINGS: i32 = 12;
     let mut out = (1.0 + exponent / f64::from(1 << HALVINGS)).max(0.0);
     for _ in 0..HALVINGS {
@@ -182,23 +182,23 @@ const ENDINGS: [&str; 13] = ["ization", "ations", "ation", "ingly", "ings", "ing
 /// Removes a word's suffix, so that "expires" and "expired" match.
 fn stem(word: &str) -> &str {
     let mut stems = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending));
-    stems.find(|stem| stem.len() >= SHORTEST).unwrap_or(word)
+    stems.find(|stem| stem.len() >= MIN_WORD_LEN).unwrap_or(word)
 }
 
 /// Splits a line into stemmed words (runs of letters). In scripts without spaces, each pair of adjacent characters is a word.
 pub fn words(line: &str) -> impl Iterator<Item = &str> {
     let is_border = |c: char| !c.is_alphabetic();
     line.split(is_border).flat_map(|run| {
-        let is_dense = run.chars().next().is_some_and(is_dense);
+        let is_dense = run.chars().next().is_some_and(is_cjk);
         let pairs = run.char_indices().zip(run.char_indices().skip(1)).filter(move |_| is_dense);
         let pair = |((start, _), (second, c)): ((usize, char), (usize, char))| run.get(start..second + c.len_utf8());
-        let whole = Some(run).filter(|run| !is_dense && run.chars().count() >= SHORTEST);
+        let whole = Some(run).filter(|run| !is_dense && run.chars().count() >= MIN_WORD_LEN);
         pairs.filter_map(pair).chain(whole.map(stem))
     })
 }
 
 /// Whether `c` belongs to a script that is split into character pairs: Chinese, Japanese or Korean.
-fn is_dense(c: char) -> bool {
+fn is_cjk(c: char) -> bool {
     matches!(c, '\u{3040}'..='\u{30ff}' | '\u{4e00}'..='\u{9fff}' | '\u{ac00}'..='\u{d7af}')
 }
 
@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_split_into_words_without_digits_and_into_pairs_where_nothing_is_between_them() {
+    fn lines_are_split_into_stems_and_cjk_pairs() {
         let of = |line: &'static str| words(line).collect::<Vec<_>>();
         assert_eq!(of("member-3 is a learner, v3.5.1"), ["member", "learner"]);
         assert_eq!(of("it expires, it expired: a used key"), ["expir", "expir", "used", "key"]);
@@ -215,16 +215,16 @@ mod tests {
     }
 
     #[test]
-    fn features_speak_for_the_cause_whose_reports_have_them_and_few_features_for_none() {
+    fn weights_select_the_cause_and_too_few_features_select_none() {
         let words = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta"];
         let rows = words.map(|word| format!("{word}\t100\tdisk.full=90 tls.expired=-10\n")).concat();
         let head = "feature\trarity\tcauses\n*\t0\tdisk.full=0 tls.expired=50\n";
-        let table = Likeness::read("t", &format!("{head}{rows}")).expect("a table");
-        let seen: BTreeSet<FeatureAt> = words.iter().filter_map(|word| table.feature(word)).collect();
-        let first = table.chances(&seen).first().map(|(code, chance)| ((*code).to_owned(), (chance * 100.0).round()));
+        let table = Classifier::read("t", &format!("{head}{rows}")).expect("a table");
+        let seen: BTreeSet<FeatureId> = words.iter().filter_map(|word| table.feature(word)).collect();
+        let first = table.probabilities(&seen).first().map(|(code, chance)| ((*code).to_owned(), (chance * 100.0).round()));
         // e^(8 × 0.9 / √8) beside e^(0.5 - 8 × 0.1 / √8).
         assert_eq!(first, Some(("disk.full".to_owned(), 91.0)));
-        assert_eq!(table.chances(&BTreeSet::from([1, 2])), []);
-        assert_eq!(Likeness::read("t", "feature\trarity\tcauses\nalpha\t1\tdisk.full\n").expect_err("a mistake").line, 2);
+        assert_eq!(table.probabilities(&BTreeSet::from([1, 2])), []);
+        assert_eq!(Classifier::read("t", "feature\trarity\tcauses\nalpha\t1\tdisk.full\n").expect_err("a mistake").line, 2);
     }
 }

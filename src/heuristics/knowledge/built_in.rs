@@ -5,9 +5,9 @@ use std::borrow::Cow;
 use crate::{
     catalog::signs::{
         index::FoundBy,
-        pattern::{Degree, Limit, Piece, Text},
+        pattern::{Limit, Piece, Strength, Text},
     },
-    heuristics::classifier::model::{Feature, Likeness},
+    heuristics::classifier::model::{Classifier, Feature},
 };
 
 /// The sign definitions, followed by the generated ones for patterns that belong to a single rule.
@@ -16,4 +16,4 @@ pub(crate) const SIGNS: &str =
 
 pub(crate) static TEXTS: &[Text] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
 
-pub(crate) const LIKENESS: Likeness = include!(concat!(env!("OUT_DIR"), "/likeness.rs"));
+pub(crate) const CLASSIFIER: Classifier = include!(concat!(env!("OUT_DIR"), "/likeness.rs"));

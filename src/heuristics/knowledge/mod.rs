@@ -8,12 +8,12 @@ mod built_in;
 use std::sync::{Arc, LazyLock, OnceLock};
 
 use super::{
-    FeatureAt, Likeness, Speech,
+    Classifier, FeatureId, Speech,
     classifier::model::{self, words},
     prose::grammar,
 };
 use crate::catalog::{
-    Defect, Degree, Kind, Mistake, SignAt, Text, TextAt,
+    Defect, Kind, SignId, Strength, TableError, Text, TextId,
     signs::{definition, pattern},
     table,
 };
@@ -30,27 +30,27 @@ pub struct Knowledge {
     /// The known bugs. Each has one sign, numbered after those in `kinds`.
     pub defects: Arc<[Defect]>,
     /// The classifier trained on earlier reports.
-    pub likeness: Arc<Likeness>,
+    pub classifier: Arc<Classifier>,
     /// The classifier feature of each idea in the phrase table, computed on first use.
-    ideas: OnceLock<Arc<[Option<FeatureAt>]>>,
+    ideas: OnceLock<Arc<[Option<FeatureId>]>>,
     /// The patterns of known bugs and site tables, numbered after the built-in ones.
     added: Vec<Text>,
     index: Index,
 }
 
-static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::nothing())));
+static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::empty())));
 
 /// Loads the built-in tables.
-fn read() -> Result<Knowledge, Mistake> {
+fn read() -> Result<Knowledge, TableError> {
     let kinds = definition::read("signs.toml", built_in::SIGNS)?;
-    let mut known = Knowledge { kinds, ..Knowledge::nothing() };
-    known.likeness = Arc::new(built_in::LIKENESS);
+    let mut known = Knowledge { kinds, ..Knowledge::empty() };
+    known.classifier = Arc::new(built_in::CLASSIFIER);
     known.add_defects("defects.tsv", include_str!("../../catalog/defects.tsv"))?;
-    known.index = Index::of(known.texts());
+    known.index = Index::new(known.texts());
     Ok(known)
 }
 
-fn read_speech(kinds: &[Kind]) -> Result<Speech, Mistake> {
+fn read_speech(kinds: &[Kind]) -> Result<Speech, TableError> {
     grammar::read("phrases.toml", include_str!("../prose/phrases.toml"), &definition::names(kinds))
 }
 
@@ -60,31 +60,31 @@ impl Knowledge {
         BUILT_IN.clone()
     }
 
-    fn nothing() -> Self {
+    fn empty() -> Self {
         Self {
             kinds: Vec::new(),
             speech: OnceLock::new(),
             defects: Arc::default(),
-            likeness: Arc::default(),
+            classifier: Arc::default(),
             ideas: OnceLock::new(),
             added: Vec::new(),
-            index: Index::of(Texts(&[], &[])),
+            index: Index::new(Texts(&[], &[])),
         }
     }
 
     /// Returns the phrase table.
     pub fn speech(&self) -> &Speech {
-        self.speech.get_or_init(|| read_speech(&self.kinds).unwrap_or_else(|_| Speech::silent()))
+        self.speech.get_or_init(|| read_speech(&self.kinds).unwrap_or_else(|_| Speech::empty()))
     }
 
     /// Returns a copy extended with a site-specific table. The columns determine its type: `sign`, `degree` and `text` for patterns, those of `defects.tsv` for bugs, or those of `classifier.tsv` for classifier weights.
     ///
     /// # Errors
     /// Returns the line of the first invalid row.
-    pub fn with(&self, file: &str, table: &str) -> Result<Self, Mistake> {
+    pub fn with(&self, file: &str, table: &str) -> Result<Self, TableError> {
         let mut known = self.clone();
         if model::is_table(table) {
-            (known.likeness, known.ideas) = (Likeness::read(file, table)?.into(), OnceLock::new());
+            (known.classifier, known.ideas) = (Classifier::read(file, table)?.into(), OnceLock::new());
             return Ok(known);
         }
         if crate::catalog::defects::is_table(table) {
@@ -92,20 +92,22 @@ impl Knowledge {
         } else {
             known.added.extend(pattern::read(file, table, &definition::names(&self.kinds))?);
         }
-        known.index = Index::of(known.texts());
+        known.index = Index::new(known.texts());
         Ok(known)
     }
 
     /// Adds bugs and their patterns without updating the index. A bug with an existing id replaces the old one.
-    fn add_defects(&mut self, file: &str, table: &str) -> Result<(), Mistake> {
+    fn add_defects(&mut self, file: &str, table: &str) -> Result<(), TableError> {
         let (mut defects, mut texts) = (self.defects.to_vec(), Vec::new());
         let (first, columns) = (self.kinds.len(), table::columns(table));
-        for crate::catalog::defects::Read { defect, said, place } in crate::catalog::defects::read(file, table, &columns)? {
-            if let Some(unknown) = defect.told.as_deref().filter(|name| self.sign(name).is_none()) {
+        for crate::catalog::defects::DefectRow { defect, texts: said, place } in
+            crate::catalog::defects::read(file, table, &columns)?
+        {
+            if let Some(unknown) = defect.reported_sign.as_deref().filter(|name| self.sign(name).is_none()) {
                 return Err(place.mistake(format!("no sign is called `{unknown}`")));
             }
             let at = defects.iter().position(|known| known.id == defect.id).unwrap_or(defects.len());
-            let sign = SignAt::try_from(first + at).map_err(|_| place.mistake("there are too many defects"))?;
+            let sign = SignId::try_from(first + at).map_err(|_| place.mistake("there are too many defects"))?;
             match defects.get_mut(at) {
                 Some(known) => {
                     *known = defect;
@@ -115,7 +117,7 @@ impl Knowledge {
                 None => defects.push(defect),
             }
             for said in said {
-                let degree = if said.is_its_own { Degree::Proves } else { Degree::Suggests };
+                let degree = if said.is_unique { Strength::Proves } else { Strength::Suggests };
                 texts.push(Text::read(sign, degree, said.text, place)?);
             }
         }
@@ -126,10 +128,10 @@ impl Knowledge {
     }
 
     /// Yields the classifier features (words and ideas) of a normalized line.
-    pub fn features<'a>(&'a self, line: &'a str) -> impl Iterator<Item = FeatureAt> + 'a {
-        let known = self.ideas.get_or_init(|| self.ideas().map(|name| self.likeness.feature(&name)).collect());
+    pub fn features<'a>(&'a self, line: &'a str) -> impl Iterator<Item = FeatureId> + 'a {
+        let known = self.ideas.get_or_init(|| self.ideas().map(|name| self.classifier.feature(&name)).collect());
         let ideas = self.speech().ideas_in(line).filter_map(|at| known.get(at).copied().flatten());
-        words(line).filter_map(|word| self.likeness.feature(word)).chain(ideas)
+        words(line).filter_map(|word| self.classifier.feature(word)).chain(ideas)
     }
 
     /// Yields the names of all ideas as they appear in the classifier table.
@@ -138,18 +140,18 @@ impl Knowledge {
     }
 
     /// Returns the index of the bug that a sign belongs to.
-    pub fn defect_of(&self, sign: SignAt) -> Option<usize> {
+    pub fn defect_of(&self, sign: SignId) -> Option<usize> {
         usize::from(sign).checked_sub(self.kinds.len()).filter(|at| *at < self.defects.len())
     }
 
     /// Looks up a sign by name.
-    pub fn sign(&self, name: &str) -> Option<SignAt> {
+    pub fn sign(&self, name: &str) -> Option<SignId> {
         let at = self.kinds.iter().position(|kind| &*kind.name == name);
-        at.and_then(|at| SignAt::try_from(at).ok())
+        at.and_then(|at| SignId::try_from(at).ok())
     }
 
     /// Returns the definition of a sign.
-    pub fn kind(&self, sign: SignAt) -> Option<&Kind> {
+    pub fn kind(&self, sign: SignId) -> Option<&Kind> {
         self.kinds.get(usize::from(sign))
     }
 
@@ -158,22 +160,22 @@ impl Knowledge {
     }
 
     /// Returns a pattern by its index.
-    pub fn text(&self, at: TextAt) -> Option<&Text> {
+    pub fn text(&self, at: TextId) -> Option<&Text> {
         self.texts().get(at)
     }
 
     /// Returns the patterns in a normalized line, and whether a line that differs only in digits could match others.
-    pub fn find(&self, line: &str) -> (Vec<TextAt>, bool) {
+    pub fn find(&self, line: &str) -> (Vec<TextId>, bool) {
         let (mut found, mut varies) = (Vec::new(), false);
-        self.index.near(line, |at, near| {
+        self.index.for_each_candidate(line, |at, near| {
             let Some(text) = self.text(at) else { return };
-            if text.is_in(line, near) {
+            if text.is_match(line, near) {
                 if !found.contains(&at) {
                     found.push(at);
                 }
                 varies |= !text.is_fixed;
             } else if !varies && !text.is_fixed {
-                varies = text.could_be_in(line);
+                varies = text.could_match(line);
             }
         });
         found.sort_unstable();
@@ -181,11 +183,11 @@ impl Knowledge {
     }
 
     /// Returns the patterns cut off by the end of `line`, provided they all belong to the same sign.
-    pub fn broken_off(&self, line: &str) -> Vec<TextAt> {
-        let found = self.index.broken_off(line, self.texts());
+    pub fn truncated_matches(&self, line: &str) -> Vec<TextId> {
+        let found = self.index.truncated_matches(line, self.texts());
         let is_one = found.iter().all(|(_, text)| Some(text.sign) == found.first().map(|(_, first)| first.sign));
         if is_one {
-            found.into_iter().filter(|(_, text)| text.degree < Degree::Harmless).map(|(at, _)| at).collect()
+            found.into_iter().filter(|(_, text)| text.degree < Strength::Harmless).map(|(at, _)| at).collect()
         } else {
             Vec::new()
         }
@@ -195,7 +197,7 @@ impl Knowledge {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalog::plain;
+    use crate::catalog::normalize_line;
 
     #[test]
     fn the_tables_can_be_read() {
@@ -205,10 +207,10 @@ mod tests {
     }
 
     #[test]
-    fn a_text_is_found_wherever_it_stands() {
+    fn a_pattern_is_found_anywhere_in_a_line() {
         let knowledge = Knowledge::built_in();
         let sign = |line: &str| {
-            let (found, _) = knowledge.find(&plain(line));
+            let (found, _) = knowledge.find(&normalize_line(line));
             found
                 .iter()
                 .filter_map(|at| knowledge.kind(knowledge.text(*at)?.sign))

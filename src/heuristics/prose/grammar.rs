@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::phrases::{Found, Phrases};
+use super::phrases::{PhraseMatch, Phrases};
 use crate::catalog::{
-    SignAt,
-    signs::pattern::Degree,
-    table::{Entry, Mistake, Value, entries},
+    SignId,
+    signs::pattern::Strength,
+    table::{Entry, TableError, Value, entries},
 };
 
 /// The way a statement is made. The order matches `MANNERS`.
@@ -55,21 +55,21 @@ const MANNERS: [&str; 12] = [
 ];
 
 /// Maximum number of ideas, including manners. Each also has a negated form.
-const MOST_IDEAS: usize = 640;
+const MAX_IDEAS: usize = 640;
 
 /// A bit set of ideas, affirmed and negated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Ideas([u64; 2 * MOST_IDEAS / 64]);
+struct Ideas([u64; 2 * MAX_IDEAS / 64]);
 
 impl Ideas {
     fn add(&mut self, idea: u16, is_denied: bool) {
-        let at = usize::from(idea) + if is_denied { MOST_IDEAS } else { 0 };
+        let at = usize::from(idea) + if is_denied { MAX_IDEAS } else { 0 };
         if let Some(bits) = self.0.get_mut(at / 64) {
             *bits |= 1 << (at % 64);
         }
     }
 
-    fn and(mut self, other: &Self) -> Self {
+    fn union(mut self, other: &Self) -> Self {
         self.0.iter_mut().zip(other.0).for_each(|(own, other)| *own |= other);
         self
     }
@@ -79,24 +79,24 @@ impl Ideas {
         self.0.iter().zip(other.0).map(|(own, other)| (own & other).count_ones()).sum()
     }
 
-    fn holds(&self, other: &Self) -> bool {
+    fn contains_all(&self, other: &Self) -> bool {
         self.0.iter().zip(other.0).all(|(own, other)| own & other == other)
     }
 }
 
 /// A combination of ideas that indicates a sign.
 #[derive(Clone, Copy, Debug)]
-struct Way {
-    together: Ideas,
+struct IdeaPattern {
+    required: Ideas,
     /// The ideas that must be absent.
-    without: Ideas,
-    sign: SignAt,
-    degree: Degree,
+    excluded: Ideas,
+    sign: SignId,
+    degree: Strength,
 }
 
-impl Way {
+impl IdeaPattern {
     fn is_in(&self, ideas: &Ideas) -> bool {
-        ideas.holds(&self.together) && ideas.shared(&self.without) == 0
+        ideas.contains_all(&self.required) && ideas.shared(&self.excluded) == 0
     }
 }
 
@@ -109,13 +109,13 @@ pub struct Speech {
     /// The indexes of the ideas that are states and can therefore be negated.
     states: std::ops::Range<u16>,
     worry: u16,
-    told: Vec<Way>,
+    statement_patterns: Vec<IdeaPattern>,
     /// The patterns that identify known questions.
-    asked: Vec<Way>,
+    question_patterns: Vec<IdeaPattern>,
 }
 
 /// Reads the table.
-pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str, SignAt>) -> Result<Speech, Mistake> {
+pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str, SignId>) -> Result<Speech, TableError> {
     let all = entries(file, text).collect::<Result<Vec<_>, _>>()?;
     let mut names: BTreeMap<&str, u16> = (0..).zip(MANNERS).map(|(at, name)| (name, at)).collect();
     let mut phrases = Vec::new();
@@ -136,7 +136,7 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
     states.end = u16::try_from(names.len()).unwrap_or(u16::MAX);
     let shown = |section: &str| {
         let entries = all.iter().filter(|entry| entry.section == section && !entry.key.is_empty());
-        entries.map(|entry| ways(entry, &names, signs)).collect::<Result<Vec<_>, _>>().map(|ways| ways.concat())
+        entries.map(|entry| parse_patterns(entry, &names, signs)).collect::<Result<Vec<_>, _>>().map(|ways| ways.concat())
     };
     let (told, asked) = (shown("told")?, shown("asked")?);
     let worry = names.get("worry").copied().unwrap_or(u16::MAX);
@@ -144,21 +144,32 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
     for (name, at) in &names {
         ideas.get_mut(usize::from(*at)).into_iter().for_each(|idea| *idea = (*name).into());
     }
-    Ok(Speech { phrases: Phrases::of(phrases.into_iter()), ideas, states, worry, told, asked })
+    Ok(Speech {
+        phrases: Phrases::new(phrases.into_iter()),
+        ideas,
+        states,
+        worry,
+        statement_patterns: told,
+        question_patterns: asked,
+    })
 }
 
 /// Parses the idea patterns of one sign.
-fn ways(entry: &Entry<'_>, names: &BTreeMap<&str, u16>, signs: &BTreeMap<&str, SignAt>) -> Result<Vec<Way>, Mistake> {
+fn parse_patterns(
+    entry: &Entry<'_>,
+    names: &BTreeMap<&str, u16>,
+    signs: &BTreeMap<&str, SignId>,
+) -> Result<Vec<IdeaPattern>, TableError> {
     let sign = *signs.get(entry.key).ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
     let Value::List(ways) = &entry.value else { return Err(entry.place.mistake("no list of ideas")) };
     let way = |together: &&str| {
         let (ideas, degree) = match together.strip_suffix(" ?") {
-            Some(ideas) => (ideas, Degree::Points),
-            None => (*together, Degree::Suggests),
+            Some(ideas) => (ideas, Strength::Weak),
+            None => (*together, Strength::Suggests),
         };
-        let mut way = Way { together: Ideas::default(), without: Ideas::default(), sign, degree };
+        let mut way = IdeaPattern { required: Ideas::default(), excluded: Ideas::default(), sign, degree };
         for name in ideas.split(' ') {
-            let (name, set) = name.strip_prefix('!').map_or((name, &mut way.together), |name| (name, &mut way.without));
+            let (name, set) = name.strip_prefix('!').map_or((name, &mut way.required), |name| (name, &mut way.excluded));
             let (idea, is_denied) = name.strip_prefix('-').map_or((name, false), |idea| (idea, true));
             set.add(*names.get(idea).ok_or_else(|| entry.place.mistake(format!("no idea is called `{idea}`")))?, is_denied);
         }
@@ -171,40 +182,41 @@ fn ways(entry: &Entry<'_>, names: &BTreeMap<&str, u16>, signs: &BTreeMap<&str, S
 pub struct Sentence<'s> {
     /// The normalized text.
     pub words: &'s str,
-    found: Vec<Found>,
+    found: Vec<PhraseMatch>,
 }
 
 impl Sentence<'_> {
-    fn said(&self, manner: Manner) -> impl Iterator<Item = &Found> {
-        self.found.iter().filter(move |found| found.what == manner as u16)
+    fn matches_of(&self, manner: Manner) -> impl Iterator<Item = &PhraseMatch> {
+        self.found.iter().filter(move |found| found.idea == manner as u16)
     }
 
     /// Whether the sentence has a phrase of this manner.
     pub fn has(&self, manner: Manner) -> bool {
-        self.said(manner).next().is_some()
+        self.matches_of(manner).next().is_some()
     }
 
     /// Whether the sentence mentions an error. A file name such as `error.log` does not count.
     pub fn complains(&self) -> bool {
-        self.said(Manner::Complains).any(|found| !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log")))
+        self.matches_of(Manner::Complains)
+            .any(|found| !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log")))
     }
 
     /// Whether the sentence has enough function words to be the user's account of events. Error messages have only one or two, and documentation does not count.
-    pub fn tells(&self) -> bool {
-        const FEWEST: usize = 4;
+    pub fn is_narrative(&self) -> bool {
+        const MIN_FUNCTION_WORDS: usize = 4;
         // In Chinese, one character is a word.
         let wide = self.words.chars().filter(|c| !c.is_ascii() && c.is_alphabetic()).count();
         // Programs do not ask questions in Chinese.
-        let fewest_wide = if self.words.trim_end().ends_with('?') { FEWEST } else { 4 * FEWEST };
-        (self.said(Manner::Person).count() >= FEWEST || wide >= fewest_wide) && !self.has(Manner::Manual)
+        let fewest_wide = if self.words.trim_end().ends_with('?') { MIN_FUNCTION_WORDS } else { 4 * MIN_FUNCTION_WORDS };
+        (self.matches_of(Manner::Person).count() >= MIN_FUNCTION_WORDS || wide >= fewest_wide) && !self.has(Manner::Manual)
     }
 
     /// Whether a phrase of this manner occurs before byte offset `at`.
     pub fn has_before(&self, manner: Manner, at: usize) -> bool {
-        let is_as_if = |found: &Found| self.words.get(..found.from).is_some_and(|before| before.ends_with("as "));
+        let is_as_if = |found: &PhraseMatch| self.words.get(..found.from).is_some_and(|before| before.ends_with("as "));
         let is_left =
-            |found: &Found| manner == Manner::Supposed && found.from == 0 && self.result().is_some_and(|from| from <= at);
-        self.said(manner).any(|found| found.to <= at && !is_as_if(found) && !is_left(found))
+            |found: &PhraseMatch| manner == Manner::Supposed && found.from == 0 && self.result().is_some_and(|from| from <= at);
+        self.matches_of(manner).any(|found| found.to <= at && !is_as_if(found) && !is_left(found))
     }
 
     /// Returns the offset where the user starts to describe an observed result: "if I get the key again, I receive another value".
@@ -233,7 +245,7 @@ impl Sentence<'_> {
     pub fn denies(&self, at: usize, within: usize) -> bool {
         /// Words that introduce the actual event after "fails": "the start fails with a time-out".
         const REASONS: [&str; 4] = [" with ", " because ", " due to ", " as "];
-        let is_near = |found: &Found| {
+        let is_near = |found: &PhraseMatch| {
             let between = self.words.get(found.to..at);
             let fails = self.words.get(found.from..found.to).is_some_and(|word| word.starts_with("fail"));
             between.is_some_and(|words| {
@@ -241,16 +253,16 @@ impl Sentence<'_> {
                 words.chars().count() <= within && !words.contains([',', ':']) && !is_reason
             })
         };
-        self.said(Manner::Denied).any(is_near)
+        self.matches_of(Manner::Denied).any(is_near)
     }
 
     /// Whether the phrase ending at `end` is immediately ruled out as the cause.
     pub fn rules_out(&self, end: usize) -> bool {
         const NEAR: usize = 12;
-        let near = |found: &Found| {
+        let near = |found: &PhraseMatch| {
             self.words.get(end..found.from).is_some_and(|words| words.len() <= NEAR && !words.contains([',', ':']))
         };
-        self.said(Manner::RuledOut).any(near)
+        self.matches_of(Manner::RuledOut).any(near)
     }
 
     /// Whether the end of the sentence negates everything it lists: "…, and none of these shows up".
@@ -264,10 +276,12 @@ impl Sentence<'_> {
 
     /// Whether the sentence is a yes/no question.
     pub fn asks(&self) -> bool {
-        let is_first = |found: &Found| !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric);
-        let is_wide = |found: &Found| self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii());
+        let is_first = |found: &PhraseMatch| !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric);
+        let is_wide = |found: &PhraseMatch| self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii());
         let is_polar = self.words.contains('吗');
-        is_polar || self.words.trim_end().ends_with('?') && self.said(Manner::Asks).any(|found| is_first(found) || is_wide(found))
+        is_polar
+            || self.words.trim_end().ends_with('?')
+                && self.matches_of(Manner::Asks).any(|found| is_first(found) || is_wide(found))
     }
 
     /// Whether the sentence asks about the subject of a line: "who is refused there?".
@@ -308,33 +322,33 @@ impl Sentence<'_> {
     }
 
     /// Whether the sentence quotes documentation or describes another program.
-    pub fn is_of_others(&self) -> bool {
+    pub fn is_secondhand(&self) -> bool {
         let is_of_etcd = || ["etcd", "kube", "k3s", "rke"].iter().any(|name| self.words.contains(name));
         // "I restored it as the documentation says, and …" describes the user's own action.
-        let is_followed = |found: &Found| {
+        let is_followed = |found: &PhraseMatch| {
             let before = self.words.get(..found.from).and_then(|before| before.strip_suffix("as the ")).unwrap_or_default();
             before.trim_end().ends_with(|c: char| c.is_alphanumeric() || c == '`')
         };
-        self.said(Manner::Manual).any(|found| !is_followed(found)) || self.has(Manner::Elsewhere) && !is_of_etcd()
+        self.matches_of(Manner::Manual).any(|found| !is_followed(found)) || self.has(Manner::Elsewhere) && !is_of_etcd()
     }
 }
 
 impl Speech {
     /// Returns a table without any phrases.
-    pub(crate) fn silent() -> Self {
+    pub(crate) fn empty() -> Self {
         Self {
-            phrases: Phrases::of(std::iter::empty()),
+            phrases: Phrases::new(std::iter::empty()),
             ideas: Vec::new(),
             states: 0..0,
             worry: u16::MAX,
-            told: Vec::new(),
-            asked: Vec::new(),
+            statement_patterns: Vec::new(),
+            question_patterns: Vec::new(),
         }
     }
 
     /// Yields the indexes of the ideas in `words`, regardless of manner.
     pub(crate) fn ideas_in(&self, words: &str) -> impl Iterator<Item = usize> {
-        self.phrases.find(words).into_iter().map(|found| usize::from(found.what))
+        self.phrases.find(words).into_iter().map(|found| usize::from(found.idea))
     }
 
     /// Finds the known phrases in a sentence.
@@ -343,44 +357,45 @@ impl Speech {
     }
 
     /// Returns the known questions in `lines`, each with the index of the best-matching line. The lines may include commands and names. A question's ideas may span several lines, in any manner.
-    pub fn questions<'s>(&self, lines: impl Iterator<Item = &'s str>) -> Vec<(SignAt, usize)> {
+    pub fn questions<'s>(&self, lines: impl Iterator<Item = &'s str>) -> Vec<(SignId, usize)> {
         const NEAR: usize = 16;
         /// Maximum number of lines that one question can span.
-        const TOGETHER: usize = 40;
+        const MAX_QUESTION_LINES: usize = 40;
         let ideas = |line: &str| {
             let (sentence, mut ideas) = (self.sentence(line), Ideas::default());
-            let own = sentence.found.iter().filter(|found| usize::from(found.what) >= MANNERS.len());
-            own.for_each(|found| ideas.add(found.what, self.states.contains(&found.what) && sentence.denies(found.from, NEAR)));
+            let own = sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len());
+            own.for_each(|found| ideas.add(found.idea, self.states.contains(&found.idea) && sentence.denies(found.from, NEAR)));
             ideas
         };
         let lines: Vec<Ideas> = lines.map(ideas).collect();
-        let of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.and(line));
+        let of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.union(line));
         // Ideas far apart in a long report do not belong to the same question.
-        let parts: Vec<Ideas> = lines.windows(TOGETHER.min(lines.len()).max(1)).map(of).collect();
+        let parts: Vec<Ideas> = lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(of).collect();
         let all = of(&lines);
-        let most = |way: &Way| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.together)));
-        let is_asked = |way: &&Way| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
-        self.asked.iter().filter(is_asked).filter_map(|way| Some((way.sign, most(way)?))).collect()
+        let most =
+            |way: &IdeaPattern| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.required)));
+        let is_asked = |way: &&IdeaPattern| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
+        self.question_patterns.iter().filter(is_asked).filter_map(|way| Some((way.sign, most(way)?))).collect()
     }
 
     /// Returns the signs that a sentence states as fact, ignoring questions, hypotheticals and quoted documentation.
-    pub fn signs(&self, sentence: &Sentence<'_>) -> Vec<(SignAt, Degree)> {
+    pub fn signs(&self, sentence: &Sentence<'_>) -> Vec<(SignId, Strength)> {
         const NEAR: usize = 16;
-        if sentence.is_of_others() || sentence.has(Manner::InVain) {
+        if sentence.is_secondhand() || sentence.has(Manner::InVain) {
             return Vec::new();
         }
         let asked_from = sentence.asked_from();
         let mut ideas = Ideas::default();
-        for found in sentence.found.iter().filter(|found| usize::from(found.what) >= MANNERS.len()) {
+        for found in sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len()) {
             let is_fact = !sentence.has_before(Manner::Supposed, found.from) && !sentence.has_before(Manner::Planned, found.from);
-            if is_fact && (found.from < asked_from || found.what == self.worry) {
-                ideas.add(found.what, self.states.contains(&found.what) && sentence.denies(found.from, NEAR));
+            if is_fact && (found.from < asked_from || found.idea == self.worry) {
+                ideas.add(found.idea, self.states.contains(&found.idea) && sentence.denies(found.from, NEAR));
             }
         }
         if sentence.doubts() {
             ideas.add(self.worry, false);
         }
-        self.told.iter().filter(|way| way.is_in(&ideas)).map(|way| (way.sign, way.degree)).collect()
+        self.statement_patterns.iter().filter(|way| way.is_in(&ideas)).map(|way| (way.sign, way.degree)).collect()
     }
 }
 
@@ -407,11 +422,11 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::heuristics::prose::phrases::can_stand;
+    use crate::heuristics::prose::phrases::can_match;
 
     #[test]
     fn the_end_of_a_list_can_deny_all_of_it() {
-        let denies = |words: &str| Speech::silent().sentence(words).denies_all();
+        let denies = |words: &str| Speech::empty().sentence(words).denies_all();
         assert!(denies("we looked for crc mismatch and no space left, and found none of these."));
         assert!(denies("日志里 crc mismatch, no space left 都没有。"));
         assert!(!denies("none of these members starts: crc mismatch"));
@@ -428,7 +443,7 @@ mod tests {
         for entry in entries("phrases.toml", include_str!("phrases.toml")).flatten() {
             if let Value::Text(words) = entry.value {
                 assert_eq!(twice(words), None, "{}", entry.key);
-                assert_eq!(words.split('|').find(|phrase| !can_stand(phrase)), None, "phrases.toml:{}", entry.place.line);
+                assert_eq!(words.split('|').find(|phrase| !can_match(phrase)), None, "phrases.toml:{}", entry.place.line);
             }
         }
     }

@@ -65,7 +65,7 @@ const NOT: &[&str] =
     &["not", "cannot", "can't", "couldn't", "don't", "doesn't", "didn't", "aren't", "isn't", "weren't", "wasn't", "never", "no"];
 const AUXILIARIES: &[&str] =
     &["are", "is", "were", "was", "be", "could", "can", "do", "does", "did", "have", "has", "been", "longer"];
-const THERE: &[&str] =
+const REACHABLE: &[&str] =
     &["reached", "reachable", "answer", "answers", "answering", "answered", "respond", "responding", "available", "running"];
 
 /// Words allowed between "stopped" and the count, including service names.
@@ -76,13 +76,13 @@ const BETWEEN: &[&str] =
     &["are", "were", "is", "was", "went", "has", "had", "have", "got", "get", "being", "been", "go", "goes", "of", "them"];
 
 /// Words that make the following statement hypothetical.
-const SUPPOSED: &[&str] = &["if", "when", "whether", "until", "unless", "ensure", "may", "might", "can", "could", "would"];
+const HYPOTHETICAL: &[&str] = &["if", "when", "whether", "until", "unless", "ensure", "may", "might", "can", "could", "would"];
 
 /// Words after which a number is a name, not a count: "node 2 is down" is about one node.
 const NAMED: &[&str] = &["node", "master", "server", "member", "host", "etcd", "version"];
 
 /// Returns the number of members and the number that are down, each 0 if not mentioned.
-pub(crate) fn members_told(words: &str) -> (u8, u8) {
+pub(crate) fn member_counts(words: &str) -> (u8, u8) {
     let tokens: Vec<&str> = tokens(words).collect();
     let text = Tokens(&tokens);
     let at = 0..tokens.len();
@@ -110,7 +110,7 @@ pub(crate) fn are_stopped(words: &str) -> bool {
 }
 
 /// Counts the hosts in `names` that are described as down: "once db-2 goes down". A host that "lost its connection" is still running.
-pub(crate) fn named_gone(words: &str, names: &BTreeSet<String>) -> u8 {
+pub(crate) fn count_named_down(words: &str, names: &BTreeSet<String>) -> u8 {
     const AWAY: &[&str] = &["down", "off", "offline", "dead", "died", "gone", "stopped", "crashed", "unreachable", "destroyed"];
     const ENDED: &[&str] = &["stop", "stopped", "stopping", "kill", "killed"];
     let tokens: Vec<&str> =
@@ -125,7 +125,7 @@ pub(crate) fn named_gone(words: &str, names: &BTreeSet<String>) -> u8 {
             || before(1).is_some_and(|at| ENDED.contains(&text.get(at)))
             || before(2).is_some_and(is_turned)
     };
-    let is_supposed = |at: usize| (at.saturating_sub(6)..at).any(|at| SUPPOSED.contains(&text.get(at)));
+    let is_supposed = |at: usize| (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&text.get(at)));
     let gone = (0..tokens.len()).filter(|at| names.contains(text.get(*at)) && is_away(*at) && !is_supposed(*at));
     u8::try_from(gone.map(|at| text.get(at)).collect::<BTreeSet<_>>().len()).unwrap_or(u8::MAX)
 }
@@ -176,9 +176,9 @@ impl Tokens<'_> {
 
     /// `could not be reached`
     fn is_missed(&self, at: usize) -> bool {
-        const LONGEST: usize = 5;
-        let end = (at..at + LONGEST).find(|at| !NOT.contains(&self.get(*at)) && !AUXILIARIES.contains(&self.get(*at)));
-        end.is_some_and(|end| THERE.contains(&self.get(end)) && (at..end).any(|at| NOT.contains(&self.get(at))))
+        const MAX_PHRASE_WORDS: usize = 5;
+        let end = (at..at + MAX_PHRASE_WORDS).find(|at| !NOT.contains(&self.get(*at)) && !AUXILIARIES.contains(&self.get(*at)));
+        end.is_some_and(|end| REACHABLE.contains(&self.get(end)) && (at..end).any(|at| NOT.contains(&self.get(at))))
     }
 
     /// `one of three is left`
@@ -200,7 +200,7 @@ impl Tokens<'_> {
         let alive = number(self.get(at)).filter(|_| self.get(at + 1) == "of" && self.get(at + 2) == "them")?;
         let behind = self.skip(at + 3, &["is", "are", "was", "were", "still"], 2);
         let is_on = at.checked_sub(2).is_some_and(|verb| self.get(verb + 1) == "on" && ALIVE.contains(&self.get(verb)));
-        let is_supposed = (at.saturating_sub(6)..at).any(|at| SUPPOSED.contains(&self.get(at)));
+        let is_supposed = (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&self.get(at)));
         (!is_supposed && (is_on || ALIVE.contains(&self.get(behind)))).then_some(alive)
     }
 
@@ -226,12 +226,12 @@ impl Tokens<'_> {
         is_stopped
             && is_the
             && NODES.contains(&self.get(next))
-            && !(at.saturating_sub(6)..at).any(|at| SUPPOSED.contains(&self.get(at)))
+            && !(at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&self.get(at)))
     }
 
     /// `two of the nodes are down`, `we stopped two of them`
     fn gone(&self, at: usize) -> Option<u8> {
-        let is_supposed = (at.saturating_sub(6)..at).any(|at| SUPPOSED.contains(&self.get(at)));
+        let is_supposed = (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&self.get(at)));
         if is_supposed {
             return None;
         }
@@ -284,7 +284,7 @@ const GONE_IN_CHINESE: &[&str] = &[
 ];
 
 /// Yields each number before `台` or `个`, with the text before and after it.
-fn chinese(words: &str) -> impl Iterator<Item = (&str, u8, &str)> {
+fn chinese_counts(words: &str) -> impl Iterator<Item = (&str, u8, &str)> {
     words.match_indices(['台', '个']).filter_map(|(at, sign)| {
         let (before, behind) = (words.get(..at)?.trim_end(), words.get(at + sign.len()..)?);
         let last = before.chars().next_back()?;
@@ -296,7 +296,7 @@ fn chinese(words: &str) -> impl Iterator<Item = (&str, u8, &str)> {
 fn chinese_members(words: &str) -> u8 {
     const NODES: &[&str] = &["节点", "机器", "成员", "服务器", "主机", "master", "node", "etcd"];
     let is_nodes = |behind: &str| NODES.iter().any(|name| behind.chars().take(12).collect::<String>().contains(name));
-    chinese(words).filter(|(.., behind)| is_nodes(behind)).map(|(_, number, _)| number).max().unwrap_or(0)
+    chinese_counts(words).filter(|(.., behind)| is_nodes(behind)).map(|(_, number, _)| number).max().unwrap_or(0)
 }
 
 fn chinese_gone(words: &str) -> u8 {
@@ -309,7 +309,7 @@ fn chinese_gone(words: &str) -> u8 {
         }
         GONE_IN_CHINESE.iter().any(|word| before.ends_with(word) || behind.starts_with(word))
     };
-    chinese(words).filter(is_gone).map(|(_, number, _)| number).max().unwrap_or(0)
+    chinese_counts(words).filter(is_gone).map(|(_, number, _)| number).max().unwrap_or(0)
 }
 
 #[test]
@@ -339,12 +339,12 @@ fn members_are_counted_in_words() {
         ("three members are up and answer", (3, 0)),
         ("三台 etcd, 有两台失联", (3, 2)),
     ] {
-        assert_eq!(members_told(words), told, "{words}");
+        assert_eq!(member_counts(words), told, "{words}");
     }
 }
 
 #[test]
-fn who_stopped_members_is_told_from_who_lost_them() {
+fn stopped_members_are_distinguished_from_lost_ones() {
     for words in [
         "three nodes. two stopped: nothing answers any more",
         "i shut down two of the three nodes",
@@ -367,6 +367,6 @@ fn hosts_that_are_away_are_counted_by_their_names() {
         ("db-2 lost its connection", 0),
         ("db-3 is down", 0),
     ] {
-        assert_eq!(named_gone(words, &names), gone, "{words}");
+        assert_eq!(count_named_down(words, &names), gone, "{words}");
     }
 }

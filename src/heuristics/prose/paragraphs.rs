@@ -2,34 +2,34 @@
 
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
-use super::members_gone::{are_stopped, members_told, named_gone};
+use super::members_gone::{are_stopped, count_named_down, member_counts};
 use crate::{
     bundle::{Line, Quote},
-    catalog::Degree,
+    catalog::Strength,
     heuristics::{
         Knowledge, Manner,
-        scan::observed::{Heard, LAST, Sign, is_within},
+        scan::observed::{LAST, ObservedSigns, Sign, is_within},
         sentences,
     },
 };
 
 /// More hosts than any cluster has.
-const MOST_NODES: usize = 16;
+const MAX_NODES: usize = 16;
 /// Maximum number of prose lines; a longer text was not written by hand.
-const MOST_LINES: usize = 400;
+const MAX_PROSE_LINES: usize = 400;
 /// Maximum number of lines at the start or end of a log that can be the user's prose.
-const MOST_AROUND: u64 = 30;
+const MAX_SURROUNDING_LINES: u64 = 30;
 /// Maximum length of a paragraph, in bytes.
-const LONGEST: usize = 8000;
+const MAX_PARAGRAPH_LEN: usize = 8000;
 
 /// A paragraph, and where each of its lines begins.
 #[derive(Debug, Default)]
-struct Passage {
+struct Paragraph {
     words: String,
     lines: Vec<(usize, Quote)>,
 }
 
-impl Passage {
+impl Paragraph {
     fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
         let Self { words, lines } = std::mem::take(self);
         let ends = lines.iter().skip(1).map(|(from, _)| *from).chain([words.len()]).collect::<Vec<_>>();
@@ -43,8 +43,8 @@ impl Passage {
 /// The prose of a text.
 #[derive(Debug, Default)]
 pub(crate) struct Prose {
-    passages: Vec<Passage>,
-    is_within: bool,
+    passages: Vec<Paragraph>,
+    in_paragraph: bool,
     lines: usize,
     /// Hosts that run etcd, by `kubectl get nodes`.
     nodes: BTreeSet<String>,
@@ -54,21 +54,21 @@ impl Prose {
     /// Adds a line of prose. `words` is its normalized text.
     pub(crate) fn line(&mut self, line: Line<'_>, words: &str) {
         self.lines += 1;
-        if !self.is_open() {
+        if !self.is_within_limit() {
             self.passages.clear();
             return;
         }
         // Items of a list are sentences of their own.
-        let item = numbered(words);
+        let item = strip_list_number(words);
         if item.is_some() || ["- ", "* ", "• "].iter().any(|mark| line.text().trim_start().starts_with(mark)) {
-            self.edge();
+            self.end_paragraph();
         }
         let words = item.unwrap_or(words);
-        if !self.is_within {
-            self.passages.push(Passage::default());
-            self.is_within = true;
+        if !self.in_paragraph {
+            self.passages.push(Paragraph::default());
+            self.in_paragraph = true;
         }
-        if let Some(passage) = self.passages.last_mut().filter(|passage| passage.words.len() < LONGEST) {
+        if let Some(passage) = self.passages.last_mut().filter(|passage| passage.words.len() < MAX_PARAGRAPH_LEN) {
             if !passage.words.is_empty() {
                 passage.words.push(' ');
             }
@@ -82,19 +82,19 @@ impl Prose {
         let mut cells = words.split_whitespace();
         let (Some(name), Some(state), Some(roles)) = (cells.next(), cells.next(), cells.next()) else { return };
         let is_server = roles.split(',').any(|role| matches!(role, "etcd" | "control-plane" | "controlplane" | "master"));
-        if is_server && matches!(state, "ready" | "notready") && self.nodes.len() < MOST_NODES {
+        if is_server && matches!(state, "ready" | "notready") && self.nodes.len() < MAX_NODES {
             self.nodes.insert(name.to_owned());
         }
     }
 
     /// Ends the current paragraph.
-    pub(crate) fn edge(&mut self) {
-        self.is_within = false;
+    pub(crate) fn end_paragraph(&mut self) {
+        self.in_paragraph = false;
     }
 
     /// Whether the text is still short enough to be handwritten.
-    pub(crate) fn is_open(&self) -> bool {
-        self.lines <= MOST_LINES
+    pub(crate) fn is_within_limit(&self) -> bool {
+        self.lines <= MAX_PROSE_LINES
     }
 
     /// Removes the lines in these ranges.
@@ -108,16 +108,16 @@ impl Prose {
     }
 
     /// Records the signs in the prose. `whole` is the last line number if the text is a complete log. Then only paragraphs near the start or end count; the rest merely looks like prose, as file comments do.
-    pub(crate) fn tell(mut self, whole: Option<u64>, knowledge: &Knowledge, heard: &mut Heard) {
+    pub(crate) fn record_signs(mut self, whole: Option<u64>, knowledge: &Knowledge, heard: &mut ObservedSigns) {
         if let Some(last) = whole {
-            let is_around = |line: u64| line <= MOST_AROUND || line + MOST_AROUND > last;
+            let is_around = |line: u64| line <= MAX_SURROUNDING_LINES || line + MAX_SURROUNDING_LINES > last;
             self.passages.retain(|passage| passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line())));
         }
         let mut all = String::new();
         for passage in &self.passages {
             let speech = knowledge.speech();
             let is_speech = speech.sentence(&passage.words).has(Manner::Person) || !passage.words.is_ascii();
-            heard.has_speech |= speech.sentence(&passage.words).tells();
+            heard.has_prose |= speech.sentence(&passage.words).is_narrative();
             let mut at = 0;
             for words in sentences(&passage.words) {
                 at += passage.words.get(at..).and_then(|rest| rest.find(words)).unwrap_or(0);
@@ -132,39 +132,39 @@ impl Prose {
                     all.push(' ');
                 }
                 for (kind, degree) in speech.signs(&sentence) {
-                    heard.note(kind, told(degree, line.map(|(_, quote)| quote.clone())));
+                    heard.note(kind, reported_sign(degree, line.map(|(_, quote)| quote.clone())));
                 }
             }
         }
-        let (members, gone) = members_told(&all);
+        let (members, gone) = member_counts(&all);
         let listed = u8::try_from(self.nodes.len()).unwrap_or(u8::MAX);
-        heard.members = (if members > 1 { members } else { members.max(listed) }, gone.max(named_gone(&all, &self.nodes)));
+        heard.members = (if members > 1 { members } else { members.max(listed) }, gone.max(count_named_down(&all, &self.nodes)));
         heard.is_stopped = are_stopped(&all);
         // Each control plane node runs etcd, even if the user does not mention it.
         const PLANES: [&str; 3] = ["kubectl", "apiserver", "control plane"];
         let is_counted = heard.members.0 > 2 && heard.members.1 > 0;
         heard.is_about_etcd |= is_counted && PLANES.iter().any(|name| all.contains(name));
         let first = self.passages.first().and_then(|passage| passage.lines.first());
-        heard.said_gone = first.filter(|_| heard.members.1 > 0).map(|(_, quote)| quote.clone());
+        heard.members_down_quote = first.filter(|_| heard.members.1 > 0).map(|(_, quote)| quote.clone());
     }
 }
 
 /// Strips the number from a list item such as "3. start it again", so that it is not read as a count.
-fn numbered(words: &str) -> Option<&str> {
+fn strip_list_number(words: &str) -> Option<&str> {
     let digits = words.bytes().take_while(u8::is_ascii_digit).count();
     let item = words.get(digits..).filter(|_| matches!(digits, 1 | 2))?;
     [". ", ") "].iter().find_map(|mark| item.strip_prefix(mark))
 }
 
 /// Creates a sign reported by the user. Only another user-reported sign can end it.
-pub(crate) fn told(degree: Degree, quote: Option<Quote>) -> Sign {
+pub(crate) fn reported_sign(degree: Strength, quote: Option<Quote>) -> Sign {
     Sign {
-        degree: degree.max(Degree::Suggests),
+        strength: degree.max(Strength::Suggests),
         count: 99,
-        about: Default::default(),
+        hosts: Default::default(),
         quotes: quote.into_iter().collect(),
-        is_told: true,
-        is_others: false,
+        is_from_prose: true,
+        is_from_other_program: false,
         texts: Default::default(),
         first: LAST,
         last: LAST,

@@ -2,8 +2,8 @@
 
 /// A matched phrase: its idea and its byte range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Found {
-    pub(crate) what: u16,
+pub(crate) struct PhraseMatch {
+    pub(crate) idea: u16,
     pub(crate) from: usize,
     pub(crate) to: usize,
 }
@@ -24,9 +24,9 @@ struct Phrase {
     /// For a phrase that starts with a number, the letter or symbol after the digits.
     unit: Option<u8>,
     /// The leading literal bytes, with `mask` selecting them. Comparing these rejects most phrases quickly.
-    begins: u32,
+    prefix: u32,
     mask: u32,
-    what: u16,
+    idea: u16,
 }
 
 const PAIRS: usize = 1024;
@@ -46,8 +46,8 @@ fn beginning(text: &[u8]) -> u32 {
 
 /// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no letter can follow it. In a non-ASCII phrase, `*` is only valid at the end and `#` is not a wildcard.
 #[cfg(test)]
-pub(crate) fn can_stand(phrase: &str) -> bool {
-    let is_plain = !phrase.is_empty() && crate::catalog::signs::normalize::plain(phrase) == phrase;
+pub(crate) fn can_match(phrase: &str) -> bool {
+    let is_plain = !phrase.is_empty() && crate::catalog::signs::normalize::normalize_line(phrase) == phrase;
     let is_open = |words: &str| words.contains(['*', '#']);
     let swallows = |pair: &[u8]| matches!(pair, [b'*', next] if next.is_ascii_lowercase() || *next == b'*');
     is_plain
@@ -55,7 +55,7 @@ pub(crate) fn can_stand(phrase: &str) -> bool {
 }
 
 impl Phrases {
-    pub(crate) fn of(all: impl Iterator<Item = (&'static str, u16)>) -> Self {
+    pub(crate) fn new(all: impl Iterator<Item = (&'static str, u16)>) -> Self {
         let (mut by_first, mut by_pair) = (vec![Vec::new(); 256], vec![Vec::new(); PAIRS]);
         for (phrase, what) in all.filter(|(phrase, _)| !phrase.is_empty()) {
             let phrase = if phrase.is_ascii() { phrase } else { phrase.trim_end_matches('*') };
@@ -68,11 +68,11 @@ impl Phrases {
             let mask = beginning([u8::MAX; 4].get(..fixed).unwrap_or_default());
             let begins = beginning(phrase.as_bytes()) & mask;
             let unit =
-                phrase.strip_prefix('#').and_then(|rest| behind_number(rest.as_bytes())).filter(|unit| !b"*#".contains(unit));
+                phrase.strip_prefix('#').and_then(|rest| byte_after_number(rest.as_bytes())).filter(|unit| !b"*#".contains(unit));
             for first in firsts {
                 let row = if fixed > 1 { by_pair.get_mut(pair_of(begins)) } else { by_first.get_mut(usize::from(first)) };
                 if let Some(row) = row {
-                    row.push(Phrase { text: phrase, is_latin: phrase.is_ascii(), unit, begins, mask, what });
+                    row.push(Phrase { text: phrase, is_latin: phrase.is_ascii(), unit, prefix: begins, mask, idea: what });
                 }
             }
         }
@@ -80,29 +80,29 @@ impl Phrases {
     }
 
     /// Returns all matches in a normalized sentence, in order of position.
-    pub(crate) fn find(&self, sentence: &str) -> Vec<Found> {
+    pub(crate) fn find(&self, sentence: &str) -> Vec<PhraseMatch> {
         let (bytes, is_latin) = (sentence.as_bytes(), sentence.is_ascii());
         let mut found = Vec::new();
         let mut before = b' ';
         for (from, first) in bytes.iter().enumerate() {
-            let begins = !is_of_word(before);
+            let begins = !is_word_byte(before);
             if begins || !is_latin {
                 let rest = bytes.get(from..).unwrap_or_default();
                 let next = beginning(rest);
-                let unit = first.is_ascii_digit().then(|| behind_number(rest)).flatten();
+                let unit = first.is_ascii_digit().then(|| byte_after_number(rest)).flatten();
                 for row in [self.by_first.get(usize::from(*first)), self.by_pair.get(pair_of(next))].into_iter().flatten() {
                     for phrase in row {
-                        if next & phrase.mask != phrase.begins {
+                        if next & phrase.mask != phrase.prefix {
                             continue;
                         }
                         let length = match phrase.is_latin {
                             true if begins && phrase.unit.is_none_or(|own| Some(own) == unit) => {
-                                length_of(phrase.text.as_bytes(), rest)
+                                match_len(phrase.text.as_bytes(), rest)
                             }
                             true => None,
                             false => rest.starts_with(phrase.text.as_bytes()).then_some(phrase.text.len()),
                         };
-                        found.extend(length.map(|length| Found { what: phrase.what, from, to: from + length }));
+                        found.extend(length.map(|length| PhraseMatch { idea: phrase.idea, from, to: from + length }));
                     }
                 }
             }
@@ -113,16 +113,16 @@ impl Phrases {
 }
 
 /// Returns the first byte after a leading number and any spaces or hyphens.
-fn behind_number(text: &[u8]) -> Option<u8> {
+fn byte_after_number(text: &[u8]) -> Option<u8> {
     text.iter().copied().find(|byte| !byte.is_ascii_digit() && !b" -".contains(byte))
 }
 
-fn is_of_word(byte: u8) -> bool {
+fn is_word_byte(byte: u8) -> bool {
     byte.is_ascii_lowercase() || byte.is_ascii_digit()
 }
 
 /// Returns the length of the match of `phrase` at the start of `text`.
-fn length_of(phrase: &[u8], text: &[u8]) -> Option<usize> {
+fn match_len(phrase: &[u8], text: &[u8]) -> Option<usize> {
     let run =
         |at: usize, is_it: fn(&u8) -> bool| text.get(at..).unwrap_or_default().iter().take_while(|byte| is_it(byte)).count();
     let mut at = 0;
@@ -148,11 +148,11 @@ mod tests {
     use super::*;
 
     fn found(phrase: &'static str, sentence: &str) -> Vec<(usize, usize)> {
-        Phrases::of([(phrase, 7)].into_iter()).find(sentence).into_iter().map(|found| (found.from, found.to)).collect()
+        Phrases::new([(phrase, 7)].into_iter()).find(sentence).into_iter().map(|found| (found.from, found.to)).collect()
     }
 
     #[test]
-    fn latin_phrases_are_whole_words_and_others_stand_anywhere() {
+    fn latin_phrases_match_whole_words_and_others_match_anywhere() {
         assert_eq!(found("disk*", "two disks, ramdisk"), [(4, 9)]);
         assert_eq!(found("no space", "no-space and no spacer"), [(0, 8)]);
         assert_eq!(found("#gb", "8gb of 16gb"), [(0, 3), (7, 11)]);
@@ -164,12 +164,12 @@ mod tests {
     }
 
     #[test]
-    fn a_phrase_that_nobody_can_say_is_told_from_others() {
+    fn phrases_that_can_never_match_are_detected() {
         for phrase in ["disk*", "at 9#%", "#00 ms*", "restart* it", "磁盘满*", "/registry*"] {
-            assert!(can_stand(phrase), "{phrase}");
+            assert!(can_match(phrase), "{phrase}");
         }
         for phrase in ["", "Disk", "restart*it", "a  b", " a", "移除*成员", "#% 的 cpu", "满了，"] {
-            assert!(!can_stand(phrase), "{phrase}");
+            assert!(!can_match(phrase), "{phrase}");
         }
     }
 }

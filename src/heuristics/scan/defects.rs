@@ -1,30 +1,30 @@
 //! Collects the lines that known etcd bugs print. A rule decides whether a bug is the cause, based on the releases in use.
 
-use super::observed::{Heard, Sign};
+use super::observed::{ObservedSigns, Sign};
 use crate::{
     bundle::Quote,
-    catalog::{Defect, Degree, SignAt, sign},
+    catalog::{Defect, SignId, Strength, sign},
     facts::{DefectLine, Defects},
     heuristics::Knowledge,
     rules::{RULES, Trait},
 };
 
-impl Heard {
+impl ObservedSigns {
     /// Returns the matching lines of each known bug, and all releases mentioned in the evidence.
     pub fn defects(&self, knowledge: &Knowledge) -> Defects {
-        let line = |(sign, heard): (&SignAt, &Sign)| {
-            let is_its_own = heard.degree == Degree::Proves;
+        let line = |(sign, heard): (&SignId, &Sign)| {
+            let is_its_own = heard.strength == Strength::Proves;
             // An ordinary error message can also have causes other than a bug.
             let first = heard.quotes.first()?;
             let is_panic = first.excerpt().raw().contains("panic");
             let is_unlike_others = is_its_own && is_panic && !self.shows_a_cause(first);
             let (defect, quotes) = (knowledge.defect_of(*sign)?, heard.quotes.clone());
-            Some(DefectLine { defect, is_its_own, is_unlike_others, is_told: false, quotes })
+            Some(DefectLine { defect, is_unique: is_its_own, is_unique_panic: is_unlike_others, is_from_prose: false, quotes })
         };
         let told = |(defect, known): (usize, &Defect)| {
-            let heard = self.signs.get(&knowledge.sign(known.told.as_deref()?)?)?;
+            let heard = self.signs.get(&knowledge.sign(known.reported_sign.as_deref()?)?)?;
             let quotes = heard.quotes.clone();
-            Some(DefectLine { defect, is_its_own: true, is_unlike_others: false, is_told: heard.is_told, quotes })
+            Some(DefectLine { defect, is_unique: true, is_unique_panic: false, is_from_prose: heard.is_from_prose, quotes })
         };
         let lines = self.signs.iter().filter_map(line).chain(knowledge.defects.iter().enumerate().filter_map(told)).collect();
         Defects { all: knowledge.defects.clone(), lines, releases: self.releases.iter().copied().collect() }
@@ -32,9 +32,10 @@ impl Heard {
 
     /// Whether a line shows a cause other than a bug. An exit or an unresponsive member is not a cause.
     fn shows_a_cause(&self, quote: &Quote) -> bool {
-        let is_cause = |sign: &SignAt| RULES.iter().any(|rule| !rule.is(Trait::State) && rule.signs.proved_by.contains(sign));
-        let is_it = |(sign, heard): (&SignAt, &Sign)| {
-            heard.degree <= Degree::Suggests
+        let is_cause =
+            |sign: &SignId| RULES.iter().any(|rule| !rule.has_trait(Trait::State) && rule.signs.proved_by.contains(sign));
+        let is_it = |(sign, heard): (&SignId, &Sign)| {
+            heard.strength <= Strength::Suggests
                 && heard.quotes.iter().any(|own| own.citation() == quote.citation())
                 && is_cause(sign)
         };
@@ -43,16 +44,16 @@ impl Heard {
 }
 
 /// Adds a weak sign for a line that a known bug prints, if the evidence mentions no release.
-pub(crate) fn unplaced(heard: &mut Heard, knowledge: &Knowledge) {
+pub(crate) fn add_sign_without_release(heard: &mut ObservedSigns, knowledge: &Knowledge) {
     // A line that is known to be harmless needs no bug to explain it.
     let is_harmless = |line: &Sign| {
         let same = |sign: &Sign| sign.quotes.first().zip(line.quotes.first()).is_some_and(|(a, b)| a.citation() == b.citation());
-        heard.signs.values().any(|sign| sign.degree == Degree::Harmless && !sign.is_told && same(sign))
+        heard.signs.values().any(|sign| sign.strength == Strength::Harmless && !sign.is_from_prose && same(sign))
     };
-    let is_its_own = |sign: &Sign| sign.degree == Degree::Proves && !is_harmless(sign);
+    let is_its_own = |sign: &Sign| sign.strength == Strength::Proves && !is_harmless(sign);
     let line = heard.signs.iter().find(|(sign, heard)| knowledge.defect_of(**sign).is_some() && is_its_own(heard));
     let found = line.map(|(_, heard)| heard.clone()).filter(|_| heard.releases.is_empty());
     if let Some(sign) = found {
-        heard.note(sign::DEFECT_KNOWN, Sign { degree: Degree::Points, ..sign });
+        heard.note(sign::DEFECT_KNOWN, Sign { strength: Strength::Weak, ..sign });
     }
 }

@@ -2,72 +2,72 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use super::scanner::Said;
+use super::scanner::LineSigns;
 
 /// Maximum number of cached lines.
-const MOST_SHAPES: usize = 4096;
+const MAX_CACHED_LINES: usize = 4096;
 
 /// The result of looking up a line in the cache.
-pub(crate) enum Known {
+pub(crate) enum CacheLookup {
     /// The line is not cached.
-    Not,
+    Miss,
     /// The line differs from a cached one only in digits that do not affect its signs.
-    Alike(Rc<Said>),
+    SameExceptDigits(Rc<LineSigns>),
     /// The line differs from a cached one only in its timestamp or process id.
-    Again(Rc<Said>),
+    SameExceptTime(Rc<LineSigns>),
 }
 
 /// A line without its digits, and the signs of all such lines (`None` if the digits matter).
-type Alike = (Box<[u8]>, Option<Rc<Said>>);
+type DigitlessEntry = (Box<[u8]>, Option<Rc<LineSigns>>);
 
 /// The signs of earlier lines, keyed by a hash of the stripped line.
 #[derive(Debug, Default)]
-pub(crate) struct Shapes {
-    alike: BTreeMap<u64, Alike>,
+pub(crate) struct LineCache {
+    without_digits: BTreeMap<u64, DigitlessEntry>,
     /// The lines whose digits matter, with only their timestamps stripped.
-    again: BTreeMap<u64, (Box<[u8]>, Rc<Said>)>,
+    without_times: BTreeMap<u64, (Box<[u8]>, Rc<LineSigns>)>,
     shape: Vec<u8>,
 }
 
-impl Shapes {
+impl LineCache {
     /// Looks up a line. Also returns a hash that is equal for lines that differ only in digits.
-    pub(crate) fn find(&mut self, line: &str) -> (u64, Known) {
-        but_for_figures(line, &mut self.shape);
-        let number = number_of(&self.shape);
-        let known = match self.alike.get(&number).filter(|(shape, _)| **shape == *self.shape) {
-            None => Known::Not,
-            Some((_, Some(said))) => Known::Alike(Rc::clone(said)),
+    pub(crate) fn find(&mut self, line: &str) -> (u64, CacheLookup) {
+        strip_digits(line, &mut self.shape);
+        let number = hash_shape(&self.shape);
+        let known = match self.without_digits.get(&number).filter(|(shape, _)| **shape == *self.shape) {
+            None => CacheLookup::Miss,
+            Some((_, Some(said))) => CacheLookup::SameExceptDigits(Rc::clone(said)),
             Some((_, None)) => {
-                but_for_times(line, &mut self.shape);
-                let known = self.again.get(&number_of(&self.shape)).filter(|(shape, _)| **shape == *self.shape);
-                known.map_or(Known::Not, |(_, said)| Known::Again(Rc::clone(said)))
+                strip_times(line, &mut self.shape);
+                let known = self.without_times.get(&hash_shape(&self.shape)).filter(|(shape, _)| **shape == *self.shape);
+                known.map_or(CacheLookup::Miss, |(_, said)| CacheLookup::SameExceptTime(Rc::clone(said)))
             }
         };
         (number, known)
     }
 
     /// Caches the signs of a line. `varies` is whether other digits could produce other signs.
-    pub(crate) fn keep(&mut self, line: &str, said: Said, varies: bool) -> Rc<Said> {
+    pub(crate) fn keep(&mut self, line: &str, said: LineSigns, varies: bool) -> Rc<LineSigns> {
         let said = Rc::new(said);
-        but_for_figures(line, &mut self.shape);
-        if self.alike.len() >= MOST_SHAPES {
-            self.alike.clear();
+        strip_digits(line, &mut self.shape);
+        if self.without_digits.len() >= MAX_CACHED_LINES {
+            self.without_digits.clear();
         }
         let of_alike = (!varies).then(|| Rc::clone(&said));
-        self.alike.insert(number_of(&self.shape), (self.shape.as_slice().into(), of_alike));
+        self.without_digits.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), of_alike));
         if varies {
-            but_for_times(line, &mut self.shape);
-            if self.again.len() >= MOST_SHAPES {
-                self.again.clear();
+            strip_times(line, &mut self.shape);
+            if self.without_times.len() >= MAX_CACHED_LINES {
+                self.without_times.clear();
             }
-            self.again.insert(number_of(&self.shape), (self.shape.as_slice().into(), Rc::clone(&said)));
+            self.without_times.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), Rc::clone(&said)));
         }
         said
     }
 }
 
 /// Writes the line to `shape` without its digits. A digit directly after a letter is kept as part of a name: `k3s`, `v2`, `x509`.
-fn but_for_figures(line: &str, shape: &mut Vec<u8>) {
+fn strip_digits(line: &str, shape: &mut Vec<u8>) {
     shape.clear();
     shape.resize(line.len() + size_of::<u64>(), 0);
     let (mut length, mut before) = (0, b' ');
@@ -102,7 +102,7 @@ fn has_digit(word: [u8; 8]) -> bool {
 }
 
 /// Writes the line to `shape` without its timestamps (`2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`, `E0828 09:36:01`, `2026/08/28 09:36:01`) and process id (`etcd[812]:`).
-fn but_for_times(line: &str, shape: &mut Vec<u8>) {
+fn strip_times(line: &str, shape: &mut Vec<u8>) {
     let is_of_time = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b':' | b'.' | b'-' | b'/' | b'+' | b'T' | b'Z' | b',');
     let line = line.as_bytes();
     shape.clear();
@@ -141,7 +141,7 @@ fn is_time(text: &[u8]) -> bool {
 }
 
 /// Hashes a stripped line.
-fn number_of(shape: &[u8]) -> u64 {
+fn hash_shape(shape: &[u8]) -> u64 {
     const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
     let (words, rest) = shape.as_chunks();
     let sum = words.iter().fold(0, |sum: u64, word| (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29));
@@ -161,7 +161,7 @@ mod tests {
     #[test]
     fn figures_are_left_out_and_names_stay() {
         let line = "Aug 28 09:36:01 k3s-1 etcd[812]: took 1.5s at 8e9e, x509";
-        assert_eq!(shape(line, but_for_figures), "Aug  :: k3s- etcd[]: took .s at e9e, x5");
+        assert_eq!(shape(line, strip_digits), "Aug  :: k3s- etcd[]: took .s at e9e, x5");
     }
 
     #[test]
@@ -172,7 +172,7 @@ mod tests {
             ("E0828 09:36:01.2   22 x.go:7] 10.0.0.1:2379", "E   22 x.go:7] 10.0.0.1:2379"),
             ("2026/08/28 09:36:01 etcd: [5]", " etcd: [5]"),
         ] {
-            assert_eq!(shape(line, but_for_times), left, "{line}");
+            assert_eq!(shape(line, strip_times), left, "{line}");
         }
     }
 }

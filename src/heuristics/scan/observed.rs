@@ -7,42 +7,42 @@ use std::{
 
 use crate::{
     bundle::Quote,
-    catalog::{Degree, SignAt, TextAt, sign},
+    catalog::{SignId, Strength, TextId, sign},
     diagnosis::Code,
-    heuristics::{Knowledge, classifier::features::Common, signs::fell_silent},
+    heuristics::{Knowledge, classifier::features::TextFeatures, signs::stopped_repeating},
     line::time::LineTime,
     rules::Rule,
 };
 
 /// The position of a line: its time and its line number.
-pub(crate) type Place = (LineTime, u64);
+pub(crate) type TimeAndLine = (LineTime, u64);
 
 /// The position after all lines, used for signs from prose and from measurements.
-pub(crate) const LAST: Place = (LineTime::NOW, u64::MAX);
+pub(crate) const LAST: TimeAndLine = (LineTime::NOW, u64::MAX);
 
 /// Maximum number of lines quoted for a sign.
-const MOST_QUOTES: usize = 4;
+const MAX_QUOTES: usize = 4;
 /// Maximum number of addresses kept for a sign.
-pub(crate) const MOST_ADDRESSES: usize = 20;
+pub(crate) const MAX_ADDRESSES: usize = 20;
 
 /// The occurrences of one sign.
 #[derive(Clone, Debug)]
 pub struct Sign {
     /// The strength of the strongest matching line.
-    pub degree: Degree,
+    pub strength: Strength,
     /// The number of matching lines.
     pub count: u64,
     /// The hosts named in the matching lines.
-    pub about: BTreeSet<Box<str>>,
+    pub hosts: BTreeSet<Box<str>>,
     /// The first matching line of each pattern.
     pub quotes: Vec<Quote>,
     /// Whether the sign comes from the user's prose rather than from program output.
-    pub is_told: bool,
+    pub is_from_prose: bool,
     /// Whether none of the matching lines mentions etcd.
-    pub is_others: bool,
-    pub(crate) texts: BTreeSet<TextAt>,
-    pub(crate) first: Place,
-    pub(crate) last: Place,
+    pub is_from_other_program: bool,
+    pub(crate) texts: BTreeSet<TextId>,
+    pub(crate) first: TimeAndLine,
+    pub(crate) last: TimeAndLine,
     /// The longest time between two of its lines, in seconds.
     pub(crate) pause: u64,
     /// How long the program kept logging after the last matching line, in seconds.
@@ -51,8 +51,8 @@ pub struct Sign {
 
 /// The signs and related observations from one or more texts.
 #[derive(Clone, Debug, Default)]
-pub struct Heard {
-    pub(crate) signs: BTreeMap<SignAt, Sign>,
+pub struct ObservedSigns {
+    pub(crate) signs: BTreeMap<SignId, Sign>,
     /// The etcd releases mentioned.
     pub(crate) releases: BTreeSet<[u8; 3]>,
     /// The minor releases that follow the word "etcd", each with the first line that mentions it.
@@ -64,18 +64,18 @@ pub struct Heard {
     /// Whether the user stopped those members on purpose.
     pub is_stopped: bool,
     /// The signs recognized from a whole text, by a combination of ideas unique to one problem.
-    pub(crate) recognised: BTreeSet<SignAt>,
+    pub(crate) recognised: BTreeSet<SignId>,
     /// The line cited for the user's statement that members are down.
-    pub(crate) said_gone: Option<Quote>,
+    pub(crate) members_down_quote: Option<Quote>,
     /// Whether the user describes the situation in sentences.
-    pub has_speech: bool,
+    pub has_prose: bool,
     /// The classifier features of the texts.
-    pub(crate) common: Common,
+    pub(crate) text_features: TextFeatures,
     /// The latest timestamp in the text.
     pub(crate) end: Option<LineTime>,
 }
 
-impl Heard {
+impl ObservedSigns {
     /// Merges the signs of another text.
     pub fn add(&mut self, other: Self) {
         for (kind, sign) in other.signs {
@@ -89,20 +89,22 @@ impl Heard {
         self.members = (self.members.0.max(other.members.0), self.members.1.max(other.members.1));
         self.is_stopped |= other.is_stopped;
         self.recognised.extend(other.recognised);
-        self.said_gone = self.said_gone.take().or(other.said_gone);
-        self.has_speech |= other.has_speech;
-        self.common.add(other.common);
+        self.members_down_quote = self.members_down_quote.take().or(other.members_down_quote);
+        self.has_prose |= other.has_prose;
+        self.text_features.add(other.text_features);
     }
 
     /// Whether reads take about half a second or more, and not only while the host was booting.
-    pub fn reads_late(&self, knowledge: &Knowledge) -> bool {
+    pub fn has_slow_reads(&self, knowledge: &Knowledge) -> bool {
         let late = knowledge.kind(sign::READ_LATE).zip(self.signs.get(&sign::READ_LATE));
-        late.is_some_and(|(kind, sign)| !fell_silent(kind, sign))
+        late.is_some_and(|(kind, sign)| !stopped_repeating(kind, sign))
     }
 
     /// Whether requests of clients are slow or fail.
-    pub fn is_felt(&self, knowledge: &Knowledge) -> bool {
-        self.signs.iter().any(|(at, sign)| knowledge.kind(*at).is_some_and(|kind| kind.is_felt && !fell_silent(kind, sign)))
+    pub fn affects_clients(&self, knowledge: &Knowledge) -> bool {
+        self.signs
+            .iter()
+            .any(|(at, sign)| knowledge.kind(*at).is_some_and(|kind| kind.affects_clients && !stopped_repeating(kind, sign)))
     }
 
     /// Whether a whole text shows a cause.
@@ -122,17 +124,17 @@ impl Heard {
     }
 
     /// Like [`Self::lacks_majority`], but only if the user also gives the cluster size.
-    pub fn tells_of_no_majority(&self) -> bool {
+    pub fn lacks_majority_of_known_size(&self) -> bool {
         self.members.0 > 1 && self.lacks_majority()
     }
 
     /// Whether the user reports that the problem is intermittent.
-    pub fn comes_and_goes(&self) -> bool {
+    pub fn is_intermittent(&self) -> bool {
         self.signs.contains_key(&sign::COMES_AND_GOES)
     }
 
     /// Extends each dated sign's silence to the end of a later log of the same program.
-    pub fn goes_on_in(&mut self, later: &Self) {
+    pub fn extend_silence(&mut self, later: &Self) {
         let Some((end, until)) = self.end.zip(later.end) else { return };
         let more = until.seconds_since(end);
         self.signs.values_mut().filter(|sign| sign.last.0 != LineTime::NOW).for_each(|sign| sign.silence += more);
@@ -146,24 +148,24 @@ impl Heard {
             if is_any {
                 sign.quotes.retain(is_said);
             }
-            is_any || !sign.is_told && !covers(measured, sign.last.1)
+            is_any || !sign.is_from_prose && !covers(measured, sign.last.1)
         });
     }
 
-    pub(crate) fn note(&mut self, kind: SignAt, sign: Sign) {
+    pub(crate) fn note(&mut self, kind: SignId, sign: Sign) {
         let Some(known) = self.signs.get_mut(&kind) else {
             self.signs.insert(kind, sign);
             return;
         };
         // Program output takes precedence over the user's description.
-        match (known.is_told, sign.is_told) {
+        match (known.is_from_prose, sign.is_from_prose) {
             (true, false) => return *known = sign,
             (false, true) => return,
             (true, true) => known.count = 0,
             (false, false) => {}
         }
-        known.degree = known.degree.min(sign.degree);
-        known.is_others &= sign.is_others;
+        known.strength = known.strength.min(sign.strength);
+        known.is_from_other_program &= sign.is_from_other_program;
         known.count = known.count.saturating_add(sign.count);
         known.first = known.first.min(sign.first);
         known.last = known.last.max(sign.last);
@@ -171,12 +173,12 @@ impl Heard {
         (known.pause, known.silence) = (known.pause.max(sign.pause), known.silence.min(sign.silence));
         if sign.texts.iter().any(|text| !known.texts.contains(text)) || known.quotes.is_empty() {
             known.quotes.extend(sign.quotes);
-            known.quotes.truncate(MOST_QUOTES);
+            known.quotes.truncate(MAX_QUOTES);
         }
         known.texts.extend(sign.texts);
-        known.about.extend(sign.about);
-        while known.about.len() > MOST_ADDRESSES {
-            known.about.pop_last();
+        known.hosts.extend(sign.hosts);
+        while known.hosts.len() > MAX_ADDRESSES {
+            known.hosts.pop_last();
         }
     }
 }

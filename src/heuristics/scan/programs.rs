@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use super::observed::Heard;
+use super::observed::ObservedSigns;
 use crate::{
     bundle::Line,
-    catalog::SignAt,
+    catalog::SignId,
     line::{month::month, time::LineTime},
 };
 
 /// Maximum number of programs tracked per text.
-const MOST_PROGRAMS: usize = 64;
+const MAX_PROGRAMS: usize = 64;
 
 /// The programs of a text.
 #[derive(Debug, Default)]
@@ -20,7 +20,7 @@ pub(crate) struct Programs {
     /// The line numbers of headings, each of which starts another log.
     headings: Vec<u64>,
     /// For each sign, the index of the program that printed it last.
-    told_by: BTreeMap<SignAt, usize>,
+    printed_by: BTreeMap<SignId, usize>,
     /// The number of the current line and the index of its program, so that each sign in the line need not look it up again.
     current: Option<(u64, usize)>,
 }
@@ -35,16 +35,16 @@ impl Programs {
     /// Records a line. `time` is the line's own timestamp.
     pub(crate) fn line(&mut self, line: Line<'_>, time: Option<LineTime>) {
         // `==> kube-apiserver [5d0f] <==`, as minikube and `tail` write it
-        if line.text().starts_with("==> ") && self.headings.len() < MOST_PROGRAMS && self.headings.last() < Some(&line.number()) {
+        if line.text().starts_with("==> ") && self.headings.len() < MAX_PROGRAMS && self.headings.last() < Some(&line.number()) {
             self.headings.push(line.number());
         }
         self.current = None;
         let Some(time) = time else { return };
-        let known = self.of(line);
+        let known = self.index_of(line);
         self.current = known.map(|index| (line.number(), index));
         if let Some((_, end)) = known.and_then(|place| self.all.get_mut(place)) {
             *end = time.max(*end);
-        } else if self.all.len() < MOST_PROGRAMS {
+        } else if self.all.len() < MAX_PROGRAMS {
             self.all.push((Name { part: self.part(line), name: name(line.text()).into() }, time));
         }
     }
@@ -55,7 +55,7 @@ impl Programs {
     }
 
     /// Returns the index of the program that wrote a line.
-    fn of(&self, line: Line<'_>) -> Option<usize> {
+    fn index_of(&self, line: Line<'_>) -> Option<usize> {
         if let Some((_, index)) = self.current.filter(|(number, _)| *number == line.number()) {
             return Some(index);
         }
@@ -64,18 +64,18 @@ impl Programs {
     }
 
     /// Records which program printed a sign. Without a line its time is unknown, so it cannot be considered over.
-    pub(crate) fn complains(&mut self, sign: SignAt, line: Option<Line<'_>>) {
-        if let Some(place) = line.and_then(|line| self.of(line)) {
-            self.told_by.insert(sign, place);
+    pub(crate) fn record_source(&mut self, sign: SignId, line: Option<Line<'_>>) {
+        if let Some(place) = line.and_then(|line| self.index_of(line)) {
+            self.printed_by.insert(sign, place);
         } else if line.is_none() {
-            self.told_by.remove(&sign);
+            self.printed_by.remove(&sign);
         }
     }
 
     /// Records for each sign how long its program kept logging after the last occurrence.
-    pub(crate) fn tell(&self, heard: &mut Heard) {
+    pub(crate) fn record_silences(&self, heard: &mut ObservedSigns) {
         heard.end = self.all.iter().map(|(_, end)| *end).max();
-        for (sign, place) in &self.told_by {
+        for (sign, place) in &self.printed_by {
             let Some(sign) = heard.signs.get_mut(sign) else { continue };
             sign.silence = self.all.get(*place).map_or(0, |(_, end)| end.seconds_since(sign.last.0));
         }

@@ -6,8 +6,8 @@ use std::{
 };
 
 use super::{
-    line_cache::{Known, Shapes},
-    observed::{Heard, MOST_ADDRESSES, Place, Sign},
+    line_cache::{CacheLookup, LineCache},
+    observed::{MAX_ADDRESSES, ObservedSigns, Sign, TimeAndLine},
     programs::Programs,
     subject::{
         etcd_hosts, has_etcd_marker, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
@@ -16,11 +16,11 @@ use super::{
 };
 use crate::{
     bundle::{Block, Line, Source},
-    catalog::{Degree, Kind, SignAt, Text, TextAt, is_of_etcd, plain, sign},
+    catalog::{Kind, SignId, Strength, Text, TextId, is_about_etcd, normalize_line, sign},
     heuristics::{
         Knowledge, Manner,
-        classifier::features::Draft,
-        prose::paragraphs::{Prose, told},
+        classifier::features::ReportBuffer,
+        prose::paragraphs::{Prose, reported_sign},
         sentences,
     },
     line::{
@@ -32,64 +32,64 @@ use crate::{
 };
 
 /// Number of lines of one sign after which no more addresses are collected.
-const MANY_LINES: u64 = 64;
+const MAX_ADDRESS_LINES: u64 = 64;
 /// Maximum bytes of repetitive lines to scan. Pasted evidence fits within this limit.
-const MOST_BYTES: usize = 1 << 18;
+const MAX_REPETITIVE_BYTES: usize = 1 << 18;
 /// Maximum number of distinct lines in a hand-picked excerpt.
-const MOST_CHOSEN: usize = 100;
+const MAX_EXCERPT_DISTINCT_LINES: usize = 100;
 /// Maximum number of lines in a hand-picked excerpt of a successful etcd start.
-const MOST_PICKED: u64 = 60;
+const MAX_STARTUP_EXCERPT_LINES: u64 = 60;
 /// Number of lines after a timestamp that inherit its time.
-const SAME_TIME: u64 = 200;
+const MAX_LINES_AFTER_TIMESTAMP: u64 = 200;
 
 /// Whether a line ends inside a quoted string, as when it was copied from a narrow screen.
-fn is_torn(line: &str) -> bool {
+fn ends_inside_quotes(line: &str) -> bool {
     memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
 }
 
 /// The signs in one line, with their strengths and the patterns that matched.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Said {
-    signs: Vec<(SignAt, Degree, Option<TextAt>)>,
+pub(crate) struct LineSigns {
+    signs: Vec<(SignId, Strength, Option<TextId>)>,
     /// All patterns in a line of program output, including those superseded by longer ones.
-    within: Vec<TextAt>,
-    is_programs: bool,
+    all_matches: Vec<TextId>,
+    is_program_output: bool,
     is_metric: bool,
     /// Whether the line does not mention etcd.
-    is_others: bool,
+    is_from_other_program: bool,
 }
 
 /// Scans one text for signs.
-pub struct Listener<'k> {
+pub struct SignScanner<'k> {
     knowledge: &'k Knowledge,
-    heard: Heard,
+    observed: ObservedSigns,
     /// The cached results for lines already scanned.
-    known: Shapes,
+    cache: LineCache,
     prose: Prose,
     timeline: TimeReader,
-    time: Option<Place>,
+    time: Option<TimeAndLine>,
     /// The last position at which each pattern occurred in program output.
-    printed: BTreeMap<TextAt, Place>,
+    printed: BTreeMap<TextId, TimeAndLine>,
     programs: Programs,
     /// The last non-empty line, its number, and whether it was recognized.
     last: (String, u64, bool),
     /// The scanned bytes of lines that the parser skipped.
     bytes: usize,
     /// The line number up to which every line was scanned.
-    whole: u64,
+    scanned_up_to: u64,
     /// The number of similar lines that the current line represents.
-    stands_for: u64,
+    repeat_count: u64,
     /// The lines buffered for the classifier.
-    draft: Draft,
+    report: ReportBuffer,
 }
 
-impl<'k> Listener<'k> {
+impl<'k> SignScanner<'k> {
     /// Creates a scanner for a new text.
     pub fn new(knowledge: &'k Knowledge) -> Self {
         Self {
             knowledge,
-            heard: Heard::default(),
-            known: Shapes::default(),
+            observed: ObservedSigns::default(),
+            cache: LineCache::default(),
             prose: Prose::default(),
             timeline: TimeReader::default(),
             time: None,
@@ -97,24 +97,24 @@ impl<'k> Listener<'k> {
             programs: Programs::default(),
             last: (String::new(), 0, false),
             bytes: 0,
-            whole: 0,
-            stands_for: 1,
-            draft: Draft::default(),
+            scanned_up_to: 0,
+            repeat_count: 1,
+            report: ReportBuffer::default(),
         }
     }
 
     /// Scans `lines` lines of a block that the parser skipped. In a long text, only the beginning and the lines in `required` are scanned.
-    pub fn run(&mut self, block: &Block<'_>, lines: u64, aloud: &[(u64, Range<usize>)]) {
-        let mut heard = block.at;
+    pub fn run(&mut self, block: &Block<'_>, lines: u64, required: &[(u64, Range<usize>)]) {
+        let mut offset = block.at;
         for (number, text) in (block.number + 1..=block.number + lines).zip(block.whole_lines()) {
-            if self.bytes > MOST_BYTES {
+            if self.bytes > MAX_REPETITIVE_BYTES {
                 break;
             }
-            (self.bytes, self.whole, heard) = (self.bytes + text.len(), number, heard + text.len() + 1);
+            (self.bytes, self.scanned_up_to, offset) = (self.bytes + text.len(), number, offset + text.len() + 1);
             self.line(block.source.line(number, text));
         }
-        for (number, place) in aloud {
-            if let Some(text) = block.text.get(place.clone()).filter(|_| place.start >= heard) {
+        for (number, place) in required {
+            if let Some(text) = block.text.get(place.clone()).filter(|_| place.start >= offset) {
                 self.line(block.source.line(*number, text));
             }
         }
@@ -122,11 +122,11 @@ impl<'k> Listener<'k> {
 
     /// Scans the last of `count` similar lines. Called after the end of the text.
     pub fn last_of_kind(&mut self, line: Line<'_>, count: u64) {
-        if line.number() > self.whole {
+        if line.number() > self.scanned_up_to {
             let end = (line.number() < self.last.1).then(|| self.last.clone());
-            self.stands_for = count;
+            self.repeat_count = count;
             self.line(line);
-            self.stands_for = 1;
+            self.repeat_count = 1;
             self.last = end.unwrap_or_else(|| std::mem::take(&mut self.last));
         }
     }
@@ -135,51 +135,51 @@ impl<'k> Listener<'k> {
     pub fn line(&mut self, line: Line<'_>) -> u64 {
         let raw = line.text();
         if raw.trim().is_empty() {
-            self.prose.edge();
+            self.prose.end_paragraph();
             return 0;
         }
         // This program's own name contains "etcd" but is not a mention of etcd.
         let names_etcd = || has_etcd_marker(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
-        self.heard.is_about_etcd = self.heard.is_about_etcd || names_etcd();
-        let (alike, known) = self.known.find(raw);
+        self.observed.is_about_etcd = self.observed.is_about_etcd || names_etcd();
+        let (alike, known) = self.cache.find(raw);
         let said = match known {
-            Known::Alike(said) => said,
-            Known::Again(said) => {
+            CacheLookup::SameExceptDigits(said) => said,
+            CacheLookup::SameExceptTime(said) => {
                 if !said.is_metric {
-                    self.draft.keep(line, || plain(raw), said.is_programs);
+                    self.report.keep(line, || normalize_line(raw), said.is_program_output);
                 }
                 said
             }
-            Known::Not => {
-                let words = plain(raw);
-                let (said, varies) = self.learn(&words);
+            CacheLookup::Miss => {
+                let words = normalize_line(raw);
+                let (said, varies) = self.analyze_line(&words);
                 for [major, minor, _] in
                     words.match_indices("etcd").filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
                 {
-                    self.heard.minors.entry([major, minor]).or_insert_with(|| line.quote());
+                    self.observed.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
                 if !said.is_metric {
-                    self.draft.keep(line, || words, said.is_programs);
+                    self.report.keep(line, || words, said.is_program_output);
                 }
-                self.known.keep(raw, said, varies)
+                self.cache.keep(raw, said, varies)
             }
         };
         self.take(line, &said);
         alike
     }
 
-    fn take(&mut self, line: Line<'_>, said: &Said) {
+    fn take(&mut self, line: Line<'_>, said: &LineSigns) {
         let raw = line.text();
         let time = self.timeline.read(line);
         self.programs.line(line, time);
         self.time = time.map(|time| (time, line.number())).or(self.time);
         if let Some(time) = time {
-            self.printed.extend(said.within.iter().map(|at| (*at, (time, line.number()))));
+            self.printed.extend(said.all_matches.iter().map(|at| (*at, (time, line.number()))));
         }
         for (kind, degree, text) in &said.signs {
-            self.note(line, (*kind, *degree, *text), said.is_others);
+            self.note(line, (*kind, *degree, *text), said.is_from_other_program);
         }
-        if !said.is_programs && !said.is_metric {
+        if !said.is_program_output && !said.is_metric {
             self.unframed(line, said);
         }
         let is_understood = said.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
@@ -190,78 +190,93 @@ impl<'k> Listener<'k> {
 
     /// Returns the latest time of any sign before `line` in a long log, for use when the line with its timestamp was skipped.
     fn not_before(&self, line: Line<'_>) -> Option<LineTime> {
-        let is_passed = self.bytes > MOST_BYTES && line.number() > self.whole;
-        let places = is_passed.then(|| self.heard.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
+        let is_passed = self.bytes > MAX_REPETITIVE_BYTES && line.number() > self.scanned_up_to;
+        let places = is_passed.then(|| self.observed.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
         places.filter(|(time, number)| *time != LineTime::NOW && *number < line.number()).map(|(time, _)| time).max()
     }
 
-    fn note(&mut self, line: Line<'_>, (kind, degree, text): (SignAt, Degree, Option<TextAt>), is_others: bool) {
-        let near = self.time.filter(|(_, number)| line.number().wrapping_sub(*number) < SAME_TIME).map(|(time, _)| time);
+    fn note(&mut self, line: Line<'_>, (kind, degree, text): (SignId, Strength, Option<TextId>), is_others: bool) {
+        let near =
+            self.time.filter(|(_, number)| line.number().wrapping_sub(*number) < MAX_LINES_AFTER_TIMESTAMP).map(|(time, _)| time);
         let earliest = near.is_none().then(|| self.not_before(line)).flatten();
         let time = near.or(earliest).unwrap_or(LineTime::NOW);
         let place = (time, line.number());
-        let more = self.stands_for.saturating_sub(self.heard.signs.get(&kind).map_or(0, |known| known.count)).max(1);
+        let more = self.repeat_count.saturating_sub(self.observed.signs.get(&kind).map_or(0, |known| known.count)).max(1);
         let mut pause = 0;
         if self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
-            self.programs.complains(kind, Some(line).filter(|_| earliest.is_none()));
-            pause = self.heard.signs.get(&kind).map_or(0, |known| time.seconds_since(known.last.0) / more);
+            self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
+            pause = self.observed.signs.get(&kind).map_or(0, |known| time.seconds_since(known.last.0) / more);
         }
-        if let Some(known) = self.heard.signs.get_mut(&kind).filter(|known| text.is_none_or(|text| known.texts.contains(&text))) {
+        if let Some(known) =
+            self.observed.signs.get_mut(&kind).filter(|known| text.is_none_or(|text| known.texts.contains(&text)))
+        {
             // A line counts once even if it matches two patterns of the same sign.
             known.count += if known.last.1 == line.number() { 0 } else { more };
-            known.degree = known.degree.min(degree);
-            known.is_others &= is_others;
+            known.strength = known.strength.min(degree);
+            known.is_from_other_program &= is_others;
             known.pause = known.pause.max(pause);
             (known.first, known.last) = (known.first.min(place), known.last.max(place));
-            if known.about.len() < MOST_ADDRESSES && known.count < MANY_LINES {
-                known.about.extend(etcd_hosts(line.text()));
+            if known.hosts.len() < MAX_ADDRESSES && known.count < MAX_ADDRESS_LINES {
+                known.hosts.extend(etcd_hosts(line.text()));
             }
             return;
         }
         let about = etcd_hosts(line.text()).into_iter().collect();
         let texts = text.into_iter().collect();
-        let is_first = self.heard.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
+        let is_first = self.observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
         let (count, quotes) = (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
         let (first, last) = (place, place);
-        let sign = Sign { degree, count, about, quotes, is_told: false, is_others, texts, first, last, pause, silence: 0 };
-        self.heard.note(kind, sign);
+        let sign = Sign {
+            strength: degree,
+            count,
+            hosts: about,
+            quotes,
+            is_from_prose: false,
+            is_from_other_program: is_others,
+            texts,
+            first,
+            last,
+            pause,
+            silence: 0,
+        };
+        self.observed.note(kind, sign);
     }
 
     /// Returns the signs in a line, and whether a line that differs only in digits could have other signs.
-    fn learn(&mut self, line: &str) -> (Said, bool) {
+    fn analyze_line(&mut self, line: &str) -> (LineSigns, bool) {
         if is_metric(line) || is_counter(line) {
-            return (Said { is_metric: true, ..Said::default() }, false);
+            return (LineSigns { is_metric: true, ..LineSigns::default() }, false);
         }
-        self.heard.releases.extend(releases(line));
+        self.observed.releases.extend(releases(line));
         let is_programs = is_log_record(line);
         let (found, mut varies) = self.knowledge.find(line);
-        let is_said = |at: &TextAt| {
+        let is_said = |at: &TextId| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
             text.is_some_and(|text| {
                 is_programs && text.sign != sign::ALL_HEALTHY || self.is_stated(text.key(), text.degree, line)
             })
         };
-        let mut found: Vec<TextAt> = found.into_iter().filter(|at| !is_command_or_key(line) && is_said(at)).collect();
-        if is_torn(line) {
-            found.extend(self.knowledge.broken_off(line));
+        let mut found: Vec<TextId> = found.into_iter().filter(|at| !is_command_or_key(line) && is_said(at)).collect();
+        if ends_inside_quotes(line) {
+            found.extend(self.knowledge.truncated_matches(line));
         }
         let is_any = !found.is_empty();
         let within = if is_programs { found.clone() } else { Vec::new() };
-        let is_anybodys = |at: &TextAt| {
-            self.knowledge.text(*at).and_then(|text| self.knowledge.kind(text.sign)).is_some_and(|kind| kind.is_anybodys)
+        let is_generic_error = |at: &TextId| {
+            self.knowledge.text(*at).and_then(|text| self.knowledge.kind(text.sign)).is_some_and(|kind| kind.is_generic_error)
         };
-        let of_etcd = is_of_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
-        varies |= !of_etcd && found.iter().any(is_anybodys);
+        let of_etcd = is_about_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
+        varies |= !of_etcd && found.iter().any(is_generic_error);
         // An informational line is not a problem, even if it contains the words of one.
         let is_others = !of_etcd && (names_other_program(line) || is_programs && has_info_level(line) && !has_error_level(line));
-        let found = self.understood(found.into_iter().filter(|at| !(is_others && is_anybodys(at))).collect());
-        let degree = |at: &TextAt, degree: Degree| {
-            if is_programs && !of_etcd && is_anybodys(at) { degree.max(Degree::Suggests) } else { degree }
+        let found = self.resolve_overlaps(found.into_iter().filter(|at| !(is_others && is_generic_error(at))).collect());
+        let degree = |at: &TextId, degree: Strength| {
+            if is_programs && !of_etcd && is_generic_error(at) { degree.max(Strength::Suggests) } else { degree }
         };
-        let text = |at: TextAt| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
+        let text = |at: TextId| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
         if is_localhost_misresolved(line) {
-            signs.push((sign::NAME_MISLEADS, Degree::Proves, None));
+            signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
         }
         // Sentence analysis is slow, so it only runs on prose.
         let somebody_complains = || {
@@ -271,33 +286,42 @@ impl<'k> Listener<'k> {
         let complains = || if is_programs { has_error_level(line) && of_etcd } else { somebody_complains() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
-            signs.push((sign::UNREAD, Degree::Harmless, None));
+            signs.push((sign::UNREAD, Strength::Harmless, None));
             let is_printed = is_programs || has_error_level(line) || !is_prose(line);
             if is_printed {
-                signs.push((sign::UNREAD_PRINT, Degree::Harmless, None));
+                signs.push((sign::UNREAD_PRINT, Strength::Harmless, None));
             }
         }
         // An unknown program's error, with or without a known wrapper, is still analyzed as a sentence.
         let is_unexplained =
-            signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Degree::Points);
+            signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Strength::Weak);
         if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
             let told = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
             signs.extend(told.map(|(sign, degree)| (sign, degree, None)));
         }
-        if signs.is_empty() && !is_any && is_programs && is_informing(line) {
-            signs.push((sign::ROUTINE, Degree::Harmless, None));
+        if signs.is_empty() && !is_any && is_programs && has_info_level(line) {
+            signs.push((sign::ROUTINE, Strength::Harmless, None));
         }
         if let Some(is_own) = is_own_vote(line) {
-            signs.push((if is_own { sign::OWN_VOTE } else { sign::OTHERS_VOTE }, Degree::Harmless, None));
+            signs.push((if is_own { sign::OWN_VOTE } else { sign::OTHERS_VOTE }, Strength::Harmless, None));
             varies = true;
         }
-        (Said { signs, within, is_programs, is_metric: false, is_others: !of_etcd }, varies)
+        (
+            LineSigns {
+                signs,
+                all_matches: within,
+                is_program_output: is_programs,
+                is_metric: false,
+                is_from_other_program: !of_etcd,
+            },
+            varies,
+        )
     }
 
     /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless pattern.
-    fn understood(&self, found: Vec<TextAt>) -> Vec<TextAt> {
-        let text = |at: &TextAt| self.knowledge.text(*at);
+    fn resolve_overlaps(&self, found: Vec<TextId>) -> Vec<TextId> {
+        let text = |at: &TextId| self.knowledge.text(*at);
         let texts: Vec<_> = found.iter().filter_map(text).collect();
         let excused = texts.iter().filter(|text| self.knowledge.kind(text.sign).is_some_and(|kind| !kind.why.is_empty()));
         let excused = excused.map(|text| text.size).max().unwrap_or(0);
@@ -305,7 +329,7 @@ impl<'k> Listener<'k> {
         if texts.iter().any(|text| is_whole(text)) {
             return found.into_iter().filter(|at| text(at).is_some_and(is_whole)).collect();
         }
-        let is_within = |key: &str, sign: SignAt| {
+        let is_within = |key: &str, sign: SignId| {
             texts.iter().any(|other| {
                 other.key() != key
                     && other.key().contains(key)
@@ -314,15 +338,15 @@ impl<'k> Listener<'k> {
             })
         };
         // A line such as "repaired WAL" quotes the error but reports that it has ended.
-        let is_ended = |sign: SignAt| {
+        let is_ended = |sign: SignId| {
             self.knowledge.kind(sign).is_some_and(|kind| texts.iter().any(|other| kind.over_by.contains(&other.sign)))
         };
-        let stays = |at: &TextAt| {
+        let stays = |at: &TextId| {
             text(at).is_some_and(|text| {
                 if self.knowledge.defect_of(text.sign).is_some() {
                     return true;
                 }
-                let is_proof = text.degree == Degree::Proves && crate::rules::is_proof(text.sign);
+                let is_proof = text.degree == Strength::Proves && crate::rules::is_proof(text.sign);
                 let is_good = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_good);
                 !is_within(text.key(), text.sign) && !is_ended(text.sign) && (text.size >= excused || is_proof || is_good)
             })
@@ -331,7 +355,7 @@ impl<'k> Listener<'k> {
     }
 
     /// Whether `line` states `key` as a fact: not negated, asked, hypothetical or quoted from documentation.
-    fn is_stated(&self, key: &str, degree: Degree, line: &str) -> bool {
+    fn is_stated(&self, key: &str, degree: Strength, line: &str) -> bool {
         const NEAR: usize = 24;
         let mut is_there = false;
         for words in sentences(line) {
@@ -339,11 +363,11 @@ impl<'k> Listener<'k> {
             is_there = true;
             let sentence = self.knowledge.speech().sentence(words);
             let places = words.match_indices(key).map(|(at, _)| at).chain([first]);
-            let is_hoped = |at: usize| degree == Degree::Harmless && sentence.has_before(Manner::Supposed, at);
+            let is_hoped = |at: usize| degree == Strength::Harmless && sentence.has_before(Manner::Supposed, at);
             let is_fact = |at: usize| !sentence.denies(at, NEAR) && !sentence.rules_out(at + key.len()) && !is_hoped(at);
             if !sentence.asks()
                 && !sentence.denies_all()
-                && !sentence.is_of_others()
+                && !sentence.is_secondhand()
                 && !sentence.has(Manner::Would)
                 && places.into_iter().any(is_fact)
             {
@@ -355,22 +379,22 @@ impl<'k> Listener<'k> {
     }
 
     /// Handles a line without a log header: a table row, an error, a sentence or the rest of a wrapped line.
-    fn unframed(&mut self, line: Line<'_>, said: &Said) {
-        const LONG: usize = 60;
-        if self.last.0.len() >= LONG && self.last.1 + 1 == line.number() && self.prose.is_open() {
-            for at in self.torn(&self.last.0, line.text(), LONG) {
+    fn unframed(&mut self, line: Line<'_>, said: &LineSigns) {
+        const MIN_WRAPPED_LINE_LEN: usize = 60;
+        if self.last.0.len() >= MIN_WRAPPED_LINE_LEN && self.last.1 + 1 == line.number() && self.prose.is_within_limit() {
+            for at in self.wrapped_matches(&self.last.0, line.text(), MIN_WRAPPED_LINE_LEN) {
                 if let Some(text) = self.knowledge.text(at) {
                     self.note(line, (text.sign, text.degree, Some(at)), false);
                 }
             }
         }
-        let words = plain(line.text());
+        let words = normalize_line(line.text());
         let is_quoted = said
             .signs
             .iter()
             .any(|(.., text)| text.and_then(|at| self.knowledge.text(at)).is_some_and(|text| text.size * 2 > words.len()));
         // A known harmless line is not analyzed as prose, unless it is part of a longer sentence.
-        let is_excuse = |at: TextAt| {
+        let is_excuse = |at: TextId| {
             let text = self.knowledge.text(at);
             text.is_some_and(|text| {
                 let kind = self.knowledge.kind(text.sign).filter(|kind| !kind.why.is_empty());
@@ -380,8 +404,8 @@ impl<'k> Listener<'k> {
         };
         let is_excused = said.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
         if is_quoted || is_excused || is_table_row(line.text()) || !is_prose(&words) {
-            self.prose.edge();
-            if self.prose.is_open() {
+            self.prose.end_paragraph();
+            if self.prose.is_within_limit() {
                 self.prose.row(&words);
             }
         } else {
@@ -390,19 +414,19 @@ impl<'k> Listener<'k> {
     }
 
     /// Returns the patterns that a terminal or mail client wrapped across two lines.
-    fn torn(&self, before: &str, behind: &str, length: usize) -> Vec<TextAt> {
-        const TELLING: usize = 20;
-        let (before, behind) = (plain(before), plain(behind));
+    fn wrapped_matches(&self, before: &str, behind: &str, length: usize) -> Vec<TextId> {
+        const MIN_PATTERN_LEN: usize = 20;
+        let (before, behind) = (normalize_line(before), normalize_line(behind));
         let start = before.char_indices().rev().nth(length - 1).map_or(0, |(at, _)| at);
         let tail = before.get(start..).unwrap_or_default();
         let head: String = behind.chars().take(length).collect();
         let mut found = Vec::new();
         for seam in [format!("{tail}{head}"), format!("{tail} {head}")] {
-            let is_torn = |at: &TextAt| {
+            let is_torn = |at: &TextId| {
                 self.knowledge.text(*at).is_some_and(|text| {
-                    let is_anybodys = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_anybodys);
+                    let is_anybodys = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
                     let is_whole = head.contains(text.key()) || tail.contains(text.key());
-                    text.size >= TELLING && !text.has_limit() && !is_anybodys && !is_whole
+                    text.size >= MIN_PATTERN_LEN && !text.has_limit() && !is_anybodys && !is_whole
                 })
             };
             found.extend(self.knowledge.find(&seam).0.into_iter().filter(is_torn));
@@ -414,60 +438,63 @@ impl<'k> Listener<'k> {
 
     /// Whether etcd itself logged that it serves clients.
     fn serves(&self) -> bool {
-        self.heard.signs.contains_key(&sign::MEMBER_SERVES)
+        self.observed.signs.contains_key(&sign::MEMBER_SERVES)
     }
 
     /// Removes signs from other programs, whose unrelated errors also appear in a complete log. If etcd logs that it serves, only their host-wide problems count.
     fn leave_out_others(&mut self, is_whole: bool) {
         let (knowledge, serves) = (self.knowledge, is_whole && self.serves());
-        let is_elsewhere = |kind: &Kind, degree: Degree| {
-            !kind.is_hosts && !kind.is_good && (kind.is_anybodys || serves || degree == Degree::Points)
+        let is_elsewhere = |kind: &Kind, degree: Strength| {
+            !kind.is_host_wide && !kind.is_good && (kind.is_generic_error || serves || degree == Strength::Weak)
         };
-        let is_left_out = |at: &SignAt, sign: &Sign| {
-            sign.is_others && !sign.is_told && knowledge.kind(*at).is_some_and(|kind| is_elsewhere(kind, sign.degree))
+        let is_left_out = |at: &SignId, sign: &Sign| {
+            sign.is_from_other_program
+                && !sign.is_from_prose
+                && knowledge.kind(*at).is_some_and(|kind| is_elsewhere(kind, sign.strength))
         };
-        self.heard.signs.retain(|at, sign| !is_left_out(at, sign));
+        self.observed.signs.retain(|at, sign| !is_left_out(at, sign));
     }
 
     /// Gives errors quoted in prose ("the log is full of connection refused") the time of the matching log lines, which may be in the past.
     fn date_quotations(&mut self) {
-        for sign in self.heard.signs.values_mut().filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty()) {
-            let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<Place>>>();
+        for sign in self.observed.signs.values_mut().filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty()) {
+            let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<TimeAndLine>>>();
             sign.last = printed.and_then(|places| places.into_iter().max()).unwrap_or(sign.last);
         }
     }
 
     /// Returns the signs of the text. `is_compared` enables feature extraction for the classifier, which takes another pass over all words. Lines in `measured` are ignored, since a metric's name appears even if its event never happened.
-    pub fn finish(mut self, source: &Source, is_compared: bool, measured: &[RangeInclusive<u64>]) -> Heard {
-        self.draft.leave_out(measured);
+    pub fn finish(mut self, source: &Source, is_compared: bool, measured: &[RangeInclusive<u64>]) -> ObservedSigns {
+        self.report.leave_out(measured);
         self.prose.leave_out(measured);
         let last = std::mem::take(&mut self.last);
         let last_number = last.1;
         if !last.2 {
             let line = source.line(last.1, &last.0);
-            for at in self.knowledge.broken_off(&plain(&last.0)) {
+            for at in self.knowledge.truncated_matches(&normalize_line(&last.0)) {
                 if let Some(text) = self.knowledge.text(at) {
                     self.note(line, (text.sign, text.degree, Some(at)), false);
                 }
             }
         }
         self.date_quotations();
-        for (kind, quote) in self.draft.questions(self.knowledge) {
+        for (kind, quote) in self.report.questions(self.knowledge) {
             let is_trouble = self.knowledge.kind(kind).is_some_and(|kind| !kind.is_good);
-            self.heard.recognised.insert(kind);
-            self.heard.note(kind, told(if is_trouble { Degree::Suggests } else { Degree::Harmless }, Some(quote)));
+            self.observed.recognised.insert(kind);
+            self.observed
+                .note(kind, reported_sign(if is_trouble { Strength::Suggests } else { Strength::Harmless }, Some(quote)));
         }
         // A short text was hand-picked, so every line matters.
-        let is_whole = self.draft.lines() > MOST_CHOSEN;
-        if is_whole || self.serves() && last_number > MOST_PICKED {
+        let is_whole = self.report.lines() > MAX_EXCERPT_DISTINCT_LINES;
+        if is_whole || self.serves() && last_number > MAX_STARTUP_EXCERPT_LINES {
             self.leave_out_others(is_whole);
         }
         if is_compared {
-            self.heard.common = std::mem::take(&mut self.draft).compared(self.knowledge);
+            self.observed.text_features = std::mem::take(&mut self.report).into_features(self.knowledge);
         }
-        std::mem::take(&mut self.prose).tell(is_whole.then_some(last_number), self.knowledge, &mut self.heard);
-        self.programs.tell(&mut self.heard);
-        self.heard.leave_out(measured);
-        self.heard
+        std::mem::take(&mut self.prose).record_signs(is_whole.then_some(last_number), self.knowledge, &mut self.observed);
+        self.programs.record_silences(&mut self.observed);
+        self.observed.leave_out(measured);
+        self.observed
     }
 }

@@ -5,7 +5,7 @@ use std::{net::SocketAddr, sync::LazyLock};
 use aho_corasick::packed;
 use memchr::memmem::Finder;
 
-use crate::catalog::{HANDSHAKE, REJECTS, plain};
+use crate::catalog::{HANDSHAKE, REJECTS, normalize_line};
 
 /// Strings that show that a text is about etcd: its name, its ports, and products that embed it or depend on it.
 const ETCD_MARKERS: [&str; 27] = [
@@ -115,7 +115,7 @@ pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
     if !may_hide_port && FINDERS.iter().all(|port| port.find(raw.as_bytes()).is_none()) {
         return Vec::new();
     }
-    addresses(&plain(raw)).map(Box::from).collect()
+    addresses(&normalize_line(raw)).map(Box::from).collect()
 }
 
 /// Returns the hosts that a line names with one of etcd's ports.
@@ -139,11 +139,10 @@ fn has_0_4_format(line: &str) -> bool {
 pub(crate) fn leading_release(rest: &str) -> Option<[u8; 3]> {
     let number = rest.strip_prefix([':', ' ', '-', '@'])?;
     let number = number.strip_prefix('v').unwrap_or(number);
-    /// Returns the releases of etcd 2 and 3 in a line, such as `3.5.16`, skipping IP addresses. Release 0.4 is recognized by its log format.
     releases(number.split([' ', '"', '\'', ',', '-']).next()?).first().copied()
 }
 
-/// Releases of etcd 2 and 3 in a line: `3.5.16`, and no part of an address. The lines of 0.4 are of a form that no later one has.
+/// Returns the releases of etcd 2 and 3 in a line, such as `3.5.16`, skipping IP addresses. Release 0.4 is recognized by its log format.
 pub(crate) fn releases(line: &str) -> Vec<[u8; 3]> {
     if has_0_4_format(line) {
         return vec![[0, 4, 0]];
@@ -176,7 +175,7 @@ fn releases_addresses_votes_and_settings_are_recognized() {
 #[test]
 fn hosts_are_found_in_unnormalized_lines() {
     for line in ["dial DB-1:2380", "dial db-1:23\x1b[0m80"] {
-        assert_eq!(etcd_hosts(line), addresses(&plain(line)).map(Box::from).collect::<Vec<_>>(), "{line}");
+        assert_eq!(etcd_hosts(line), addresses(&normalize_line(line)).map(Box::from).collect::<Vec<_>>(), "{line}");
     }
     assert_eq!(etcd_hosts("dial DB-1:2380"), ["db-1".into()]);
     assert!(etcd_hosts("dial db-1:6443").is_empty());

@@ -1,28 +1,28 @@
 //! Rejoins texts that were wrapped as a whole, including prose: by a terminal at its width, or by a mail program between words.
 
-use super::{Joined, MOST_LINES, WRAPPED, glue, is_full, may_follow, overflows, width};
+use super::{Joined, MAX_RECORD_LINES, STANDARD_COLUMNS, glue, is_full, may_follow, overflows, width};
 use crate::line::date_prefix::is_dated;
 
 /// Minimum wrap width in columns, for word wrapping in general and for mail programs.
-const FEWEST_COLUMNS: usize = 60;
-const SHORTEST_OF_MAIL: usize = 72;
+const MIN_WORD_WRAP_COLUMNS: usize = 60;
+const MIN_MAIL_COLUMNS: usize = 72;
 
 /// The way a text was wrapped, with the width in columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Break {
+pub(super) enum WrapStyle {
     /// In the last column, as a terminal does.
     Hard(usize),
     /// Before the first word that did not fit.
     Words(usize),
 }
 
-impl Break {
+impl WrapStyle {
     /// Detects wrapping of the whole text: no line exceeds a width, several reach it, and the lines after those do not start a record.
-    pub(super) fn of(lines: &[&str]) -> Option<Self> {
+    pub(super) fn detect(lines: &[&str]) -> Option<Self> {
         // A word that is longer than the width is alone on its line.
         let of_words = lines.iter().filter(|line| line.trim().contains(' ')).map(|line| width(line.trim_end())).max();
-        let wide = of_words.filter(|wide| (FEWEST_COLUMNS..=WRAPPED).contains(wide))?;
-        let goes_on = |way: Self, at: usize| lines.get(at..).is_some_and(|rest| way.goes_on(rest));
+        let wide = of_words.filter(|wide| (MIN_WORD_WRAP_COLUMNS..=STANDARD_COLUMNS).contains(wide))?;
+        let goes_on = |way: Self, at: usize| lines.get(at..).is_some_and(|rest| way.continues(rest));
         let (mut broken, mut ragged, mut long, mut long_broken) = (0, 0, 0, 0);
         for (at, line) in lines.iter().enumerate().filter(|(at, _)| goes_on(Self::Words(0), *at)) {
             let is_broken = goes_on(Self::Words(wide), at);
@@ -36,30 +36,30 @@ impl Break {
             return Some(Self::Words(wide));
         }
         // Rows that a terminal truncated are all full width; the remainder of a wrapped line is shorter.
-        let hard = Self::Hard(WRAPPED);
-        let is_last = |at: &usize| goes_on(hard, *at) && lines.get(at + 1).is_some_and(|next| width(next) + 1 < WRAPPED);
+        let hard = Self::Hard(STANDARD_COLUMNS);
+        let is_last = |at: &usize| goes_on(hard, *at) && lines.get(at + 1).is_some_and(|next| width(next) + 1 < STANDARD_COLUMNS);
         let ends: Vec<usize> = (0..lines.len()).filter(is_last).collect();
         // People who split a line by hand do so before an opening bracket.
         let is_within_word = |at: &usize| lines.get(at + 1).is_some_and(|next| next.starts_with(char::is_alphanumeric));
-        let is_hard = lines.iter().map(|line| width(line)).max() == Some(WRAPPED)
+        let is_hard = lines.iter().map(|line| width(line)).max() == Some(STANDARD_COLUMNS)
             && (ends.len() >= 2 || (ends.iter().any(is_within_word) && ragged == 0));
         is_hard.then_some(hard)
     }
 
     /// Returns the wrapping of a quoted mail, given the width of its widest line that contains a space.
-    pub(super) fn of_mail(widest: usize) -> Self {
-        Self::Words(widest.max(SHORTEST_OF_MAIL))
+    pub(super) fn for_mail(widest: usize) -> Self {
+        Self::Words(widest.max(MIN_MAIL_COLUMNS))
     }
 
     /// Joins the first line with its continuation lines. Returns `None` if it has none.
     pub(super) fn join(self, lines: &[&str]) -> Option<Joined> {
-        let goes_on = |at: &usize| lines.get(*at..).is_some_and(|rest| self.goes_on(rest));
-        let count = 1 + (0..MOST_LINES).take_while(goes_on).count();
+        let goes_on = |at: &usize| lines.get(*at..).is_some_and(|rest| self.continues(rest));
+        let count = 1 + (0..MAX_RECORD_LINES).take_while(goes_on).count();
         let wide = if let Self::Hard(wide) = self { Some(wide) } else { None };
         (count > 1).then(|| glue(lines, count, wide))
     }
 
-    fn goes_on(self, lines: &[&str]) -> bool {
+    fn continues(self, lines: &[&str]) -> bool {
         let [line, next, ..] = lines else { return false };
         let is_broken = match self {
             Self::Hard(wide) => is_full(lines, 0, wide),
@@ -67,13 +67,13 @@ impl Break {
             Self::Words(wide) => overflows(line, next, wide) && !next.starts_with([' ', '\t']),
         };
         let is_row = || are_rows(line, next) || lines.get(2).is_some_and(|third| begin_alike(next, third));
-        let is_rest = !next.trim().is_empty() && !is_row() && !is_new(next);
-        is_broken && is_rest && (may_follow(line, next) || WITHIN.iter().any(|words| next.starts_with(words)))
+        let is_rest = !next.trim().is_empty() && !is_row() && !starts_prefixed_record(next);
+        is_broken && is_rest && (may_follow(line, next) || CONTINUATION_PREFIXES.iter().any(|words| next.starts_with(words)))
     }
 }
 
 /// Prefixes that can start a line of a stack trace or command output, but are far more common in mid-line.
-const WITHIN: &[&str] = &["error:", "context deadline", "raft"];
+const CONTINUATION_PREFIXES: &[&str] = &["error:", "context deadline", "raft"];
 
 /// Whether the lines are table rows: one has a border, or both have columns. Such rows are usually truncated rather than wrapped.
 fn are_rows(line: &str, next: &str) -> bool {
@@ -92,11 +92,11 @@ fn begin_alike(line: &str, next: &str) -> bool {
 }
 
 /// Whether a line starts a record with a name or level and a time: `etcd_1 | 2021-…`, `10:26:00 etcd1 | …`, `INFO[2020-…`, `etcd[18]: E0602 …`.
-fn is_new(line: &str) -> bool {
-    const LONGEST_NAME: usize = 40;
+fn starts_prefixed_record(line: &str) -> bool {
+    const MAX_PREFIX_CHARS: usize = 40;
     let begins_with_clock =
         || line.split(' ').next().is_some_and(|word| word.len() >= 8 && word.as_bytes().get(2) == Some(&b':'));
-    let names = line.char_indices().take(LONGEST_NAME).filter(|(_, c)| matches!(c, '|' | '[' | ':' | '"'));
+    let names = line.char_indices().take(MAX_PREFIX_CHARS).filter(|(_, c)| matches!(c, '|' | '[' | ':' | '"'));
     let mut behind = names.filter_map(|(at, _)| line.get(at + 1..)).map(str::trim_start);
     line.starts_with(|c: char| c.is_ascii_digit()) && begins_with_clock() || behind.any(is_dated)
 }

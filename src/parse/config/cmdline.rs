@@ -6,7 +6,7 @@ use memchr::memmem::Finder;
 
 use crate::{
     bundle::{Line, Quote},
-    parse::etcdctl::Said,
+    parse::etcdctl::Quoted,
     text::{Untrusted, is_number},
 };
 
@@ -45,7 +45,7 @@ pub struct EtcdFlags {
     /// All flags in order, without their dashes, including misspelled ones.
     pub all: Vec<(Untrusted, Option<Untrusted>)>,
     /// Whether `ps` shows the process as stopped by a signal (state `T`), so that it does not run until it is continued. A brief stop by a tracer (state `t`) does not count.
-    pub halted: bool,
+    pub stopped_by_signal: bool,
 }
 
 impl EtcdFlags {
@@ -92,8 +92,8 @@ fn flags_at(words: &[String], at: usize) -> Option<EtcdFlags> {
     };
     let flagged = flags.first().is_some_and(|f| f.starts_with('-'));
     // Without flags, accept only a `ps` row as a command; etcd is then configured through its environment.
-    let known = flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
-    if known { Some(read(origin, flags)) } else { None }
+    let is_command = flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
+    if is_command { Some(read(origin, flags)) } else { None }
 }
 
 /// Whether a line is the header of `ps`.
@@ -112,13 +112,13 @@ pub struct Ps {
     /// The header line. A header without an etcd process means that etcd was not running.
     pub header: Option<Quote>,
     /// The etcd processes.
-    pub etcd: Vec<Said<EtcdFlags>>,
+    pub etcd: Vec<Quoted<EtcdFlags>>,
     /// The number of rows below the header, for all processes.
     pub rows: usize,
     /// The index of the PID column.
-    pid_at: Option<usize>,
+    pid_column: Option<usize>,
     /// The index of the state column, if all columns before it are known to be single words.
-    state_at: Option<usize>,
+    state_column: Option<usize>,
 }
 
 impl Ps {
@@ -127,12 +127,12 @@ impl Ps {
         let text = line.text().trim();
         if is_ps_header(text) {
             self.header.get_or_insert_with(|| line.quote());
-            self.pid_at = text.split_whitespace().position(|word| word == "PID");
+            self.pid_column = text.split_whitespace().position(|word| word == "PID");
             let state = text.split_whitespace().position(|word| matches!(word, "STAT" | "S"));
             // The start time can consist of five words.
             let is_single =
                 |at: &usize| !text.split_whitespace().take(*at).any(|word| matches!(word, "STARTED" | "COMMAND" | "CMD"));
-            self.state_at = state.filter(is_single);
+            self.state_column = state.filter(is_single);
             return true;
         }
         if text.is_empty() {
@@ -140,24 +140,24 @@ impl Ps {
         }
         self.rows += usize::from(self.header.is_some());
         match etcd_flags(text) {
-            Some(mut what) if what.origin == Origin::Ps => {
-                let state = self.state_at.and_then(|at| text.split_whitespace().nth(at));
-                what.halted = state.is_some_and(|state| state.starts_with('T'));
-                self.etcd.push(Said { what, quote: line.quote() });
+            Some(mut flags) if flags.origin == Origin::Ps => {
+                let state = self.state_column.and_then(|at| text.split_whitespace().nth(at));
+                flags.stopped_by_signal = state.is_some_and(|state| state.starts_with('T'));
+                self.etcd.push(Quoted { value: flags, quote: line.quote() });
                 true
             }
-            _ => self.pid_at.and_then(|at| text.split_whitespace().nth(at)).is_some_and(is_number),
+            _ => self.pid_column.and_then(|at| text.split_whitespace().nth(at)).is_some_and(is_number),
         }
     }
 
     /// Whether the listing shows that etcd was not running: it has a header and no etcd row. A plain `ps` proves nothing, because it lists only the processes of the current terminal.
-    pub fn shows_no_etcd(&self, typed: Option<&Untrusted>) -> bool {
+    pub fn shows_no_etcd(&self, command: Option<&Untrusted>) -> bool {
         let Some(header) = &self.header else { return false };
-        let is_of_terminal = header.excerpt().raw().split_whitespace().eq(["PID", "TTY", "TIME", "CMD"]) && self.rows > 0;
+        let is_terminal_only = header.excerpt().raw().split_whitespace().eq(["PID", "TTY", "TIME", "CMD"]) && self.rows > 0;
         // `-e`, `-A` and `ax` select all processes.
-        let is_of_all = |word: &str| word.contains(['e', 'A', 'x']);
-        let asks_all = || typed.is_some_and(|typed| typed.raw().split_whitespace().skip(1).any(is_of_all));
-        self.etcd.is_empty() && (!is_of_terminal || asks_all())
+        let selects_all = |word: &str| word.contains(['e', 'A', 'x']);
+        let asks_all = || command.is_some_and(|typed| typed.raw().split_whitespace().skip(1).any(selects_all));
+        self.etcd.is_empty() && (!is_terminal_only || asks_all())
     }
 }
 
@@ -209,7 +209,7 @@ fn read(origin: Origin, words: &[String]) -> EtcdFlags {
         heartbeat: millis("heartbeat-interval"),
         election: millis("election-timeout"),
         all: all.iter().map(|(name, value)| ((*name).into(), value.map(Untrusted::from))).collect(),
-        halted: false,
+        stopped_by_signal: false,
     }
 }
 
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn blanks_single_dashes_quotes_and_nuls_are_other_ways_to_write_it() {
+    fn spaces_single_dashes_quotes_and_nuls_are_accepted() {
         for text in [
             "etcd --name kube-m1 --client-cert-auth --data-dir /var/lib/etcd",
             "/usr/local/bin/etcd -name=kube-m1 -data-dir=/var/lib/etcd",
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_of_ps_are_told_from_bare_commands() {
+    fn ps_rows_are_distinguished_from_bare_commands() {
         for row in [
             "root       19059       1 SNsl Sun Nov 22 15:46:31 2026 370728 8.5 /usr/bin/etcd --name=db02",
             "etcd      1234     1  2 10:00 ?        00:12:34 /usr/bin/etcd",
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn other_programs_and_prose_are_no_etcd() {
+    fn other_programs_and_prose_are_rejected() {
         for text in [
             "root 77 1 0 10:00 pts/0 00:00:00 grep --color=auto etcd",
             "root 77 1 0 10:00 ? 00:00:09 kube-apiserver --etcd-servers=http://10.0.0.1:2379",
@@ -301,13 +301,13 @@ mod tests {
         );
         assert!(!ps.shows_no_etcd(None) && ps.rows == 1);
         assert!(is_ps_header("UID          PID    PPID  C STIME TTY          TIME CMD"));
-        let mut own = Ps::default();
+        let mut terminal_only = Ps::default();
         for (text, number) in
             ["    PID TTY          TIME CMD", "    812 pts/0    00:00:00 bash", "    901 pts/0    00:00:00 ps"].iter().zip(1..)
         {
-            assert!(own.line(source.line(number, text)));
+            assert!(terminal_only.line(source.line(number, text)));
         }
-        assert!(!own.shows_no_etcd(Some(&"ps".into())) && own.shows_no_etcd(Some(&"ps -e".into())));
+        assert!(!terminal_only.shows_no_etcd(Some(&"ps".into())) && terminal_only.shows_no_etcd(Some(&"ps -e".into())));
         assert!(!is_ps_header("THE PID OF THE COMMAND is 7") && !is_ps_header("PID"));
     }
 }

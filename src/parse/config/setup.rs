@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use super::cmdline::{EtcdFlags, split};
 use crate::{
     bundle::{Line, Quote},
-    parse::etcdctl::Said,
+    parse::etcdctl::Quoted,
     text::Untrusted,
 };
 
 /// The names of the flags that are kept.
-const READ: &[&str] = &[
+const KEPT_FLAGS: &[&str] = &[
     "name",
     "initial-cluster",
     "initial-cluster-token",
@@ -25,7 +25,7 @@ const READ: &[&str] = &[
 ];
 
 /// The prefixes of lines that can contain a setting. A prefix is required because prose mentions flags too.
-const BEGINS: &[&str] = &[
+const SETTING_PREFIXES: &[&str] = &[
     "--",
     "-initial-",
     "ETCD_",
@@ -43,17 +43,17 @@ const BEGINS: &[&str] = &[
 ];
 
 /// The maximum number of member configurations read from one text.
-const MOST_SETUPS: usize = 64;
+const MAX_SETUPS: usize = 64;
 
 /// The settings of one member, keyed by flag name.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Setup(pub BTreeMap<&'static str, Said<Untrusted>>);
+pub struct Setup(pub BTreeMap<&'static str, Quoted<Untrusted>>);
 
 impl Setup {
     /// Extracts the settings from a command line.
-    pub fn of(flags: &EtcdFlags, quote: &Quote) -> Self {
-        let said = |flag: &&'static str| Some((*flag, Said { what: flags.value(flag)?.clone(), quote: quote.clone() }));
-        Self(READ.iter().filter_map(said).collect())
+    pub fn from_flags(flags: &EtcdFlags, quote: &Quote) -> Self {
+        let entry = |flag: &&'static str| Some((*flag, Quoted { value: flags.value(flag)?.clone(), quote: quote.clone() }));
+        Self(KEPT_FLAGS.iter().filter_map(entry).collect())
     }
 
     /// Fills in missing settings from `other`.
@@ -64,7 +64,7 @@ impl Setup {
 
     /// Returns the value of a flag.
     pub fn value(&self, flag: &str) -> Option<&str> {
-        self.0.get(flag).map(|said| said.what.raw())
+        self.0.get(flag).map(|said| said.value.raw())
     }
 }
 
@@ -72,13 +72,13 @@ impl Setup {
 #[derive(Clone, Debug, Default)]
 pub struct Setups {
     done: Vec<Setup>,
-    open: Setup,
+    current: Setup,
     /// The indentation of the key under which the current member's settings are nested.
-    below: usize,
+    parent_indent: usize,
     /// The indentation of the last key without a value.
-    key: usize,
+    last_key_indent: usize,
     /// Whether that key is `peer-transport-security`, the section for peer certificates in etcd's YAML.
-    is_of_peers: bool,
+    in_peer_section: bool,
 }
 
 impl Setups {
@@ -89,19 +89,20 @@ impl Setups {
             return false;
         }
         let mut found = settings(text);
-        if self.is_of_peers && text.starts_with([' ', '\t']) {
-            let of_peers = |flag| READ.iter().copied().find(|read| read.strip_prefix("peer-") == Some(flag)).unwrap_or(flag);
-            found.iter_mut().for_each(|(flag, _)| *flag = of_peers(flag));
+        if self.in_peer_section && text.starts_with([' ', '\t']) {
+            let peer_flag =
+                |flag| KEPT_FLAGS.iter().copied().find(|read| read.strip_prefix("peer-") == Some(flag)).unwrap_or(flag);
+            found.iter_mut().for_each(|(flag, _)| *flag = peer_flag(flag));
         }
-        if found.iter().any(|(flag, _)| self.open.0.contains_key(flag)) {
+        if found.iter().any(|(flag, _)| self.current.0.contains_key(flag)) {
             self.close();
         }
-        if self.open.0.is_empty() {
-            self.below = self.key.min(indent(text));
+        if self.current.0.is_empty() {
+            self.parent_indent = self.last_key_indent.min(indent(text));
         }
         let is_any = !found.is_empty();
-        let said = |value: String| Said { what: value.as_str().into(), quote: line.quote() };
-        self.open.0.extend(found.into_iter().map(|(flag, value)| (flag, said(value))));
+        let quoted = |value: String| Quoted { value: value.as_str().into(), quote: line.quote() };
+        self.current.0.extend(found.into_iter().map(|(flag, value)| (flag, quoted(value))));
         is_any
     }
 
@@ -110,21 +111,21 @@ impl Setups {
         let words = text.trim();
         let is_header = words.starts_with('[') && words.ends_with(']') && !words.contains([',', '"', ' ']);
         let is_key = words.ends_with(':') && !words.contains(' ');
-        if is_header && words == "[Unit]" || is_key && indent(text) < self.below {
+        if is_header && words == "[Unit]" || is_key && indent(text) < self.parent_indent {
             self.close();
         }
         if is_key {
-            self.key = indent(text);
-            self.is_of_peers = words == "peer-transport-security:";
+            self.last_key_indent = indent(text);
+            self.in_peer_section = words == "peer-transport-security:";
         }
         is_header || is_key
     }
 
     fn close(&mut self) {
-        let setup = std::mem::take(&mut self.open);
+        let setup = std::mem::take(&mut self.current);
         // A name alone does not identify a member; many other things have one.
         let is_member = setup.0.keys().any(|flag| *flag != "name");
-        if is_member && self.done.len() < MOST_SETUPS {
+        if is_member && self.done.len() < MAX_SETUPS {
             self.done.push(setup);
         }
     }
@@ -144,7 +145,8 @@ fn indent(text: &str) -> usize {
 fn settings(text: &str) -> Vec<(&'static str, String)> {
     let first = text.trim_start().trim_start_matches("- ").trim_start_matches(['"', '\'', ' ']);
     let word = first.split([' ', '\t', '\0']).next().unwrap_or_default();
-    if !BEGINS.iter().any(|begin| first.starts_with(begin)) && word.rsplit('/').next() != Some("etcd") && !is_yaml(word) {
+    if !SETTING_PREFIXES.iter().any(|begin| first.starts_with(begin)) && word.rsplit('/').next() != Some("etcd") && !is_yaml(word)
+    {
         return Vec::new();
     }
     // In a YAML or JSON list, each word is quoted separately.
@@ -162,7 +164,7 @@ fn settings(text: &str) -> Vec<(&'static str, String)> {
                 .then(|| name.trim_end_matches(':').to_owned())
         };
         let Some(name) = variable.or(flag).or_else(key) else { continue };
-        let Some(known) = READ.iter().copied().find(|read| *read == name) else { continue };
+        let Some(known) = KEPT_FLAGS.iter().copied().find(|read| *read == name) else { continue };
         let value = value.or_else(|| rest.next_if(|next| !next.starts_with('-') && *next != "\\"));
         found.extend(value.filter(|value| !value.is_empty()).map(|value| (known, value.trim_end_matches(',').to_owned())));
     }
@@ -171,7 +173,7 @@ fn settings(text: &str) -> Vec<(&'static str, String)> {
 
 /// Whether a word is a key of etcd's own YAML.
 fn is_yaml(word: &str) -> bool {
-    word.strip_suffix(':').is_some_and(|word| READ.contains(&word))
+    word.strip_suffix(':').is_some_and(|word| KEPT_FLAGS.contains(&word))
 }
 
 #[cfg(test)]
@@ -185,14 +187,14 @@ mod tests {
         for (number, line) in (1..).zip(text.lines()) {
             setups.line(source.line(number, line));
         }
-        let told = |setup: &Setup| {
-            setup.0.iter().map(|(flag, said)| format!("{flag}={}", said.what.raw())).collect::<Vec<_>>().join(" ")
+        let describe = |setup: &Setup| {
+            setup.0.iter().map(|(flag, said)| format!("{flag}={}", said.value.raw())).collect::<Vec<_>>().join(" ")
         };
-        setups.finish().iter().map(told).collect()
+        setups.finish().iter().map(describe).collect()
     }
 
     #[test]
-    fn units_commands_and_variables_say_the_same() {
+    fn units_commands_and_variables_give_the_same_settings() {
         let one = ["initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 initial-cluster-token=t name=a"];
         for text in [
             "[Service]\nExecStart=/usr/bin/etcd --name a \\\n  --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 \\\n  --initial-cluster-token=t",
@@ -206,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn the_services_of_a_compose_file_are_told_apart() {
+    fn each_compose_service_is_a_separate_member() {
         let text = "services:\n  one:\n    image: etcd\n    command:\n      - etcd\n      - --name=a\n    environment:\n      ETCD_INITIAL_CLUSTER: a=http://one:2380\n  two:\n    environment:\n      - ETCD_INITIAL_CLUSTER_TOKEN=t\n      - ETCD_NAME=b";
         assert_eq!(read(text), ["initial-cluster=a=http://one:2380 name=a", "initial-cluster-token=t name=b"]);
     }

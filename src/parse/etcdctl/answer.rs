@@ -98,7 +98,7 @@ pub enum Answer {
         kind: AlarmKind,
     },
     /// An empty alarm list in the JSON or fields format. The simple format prints nothing in that case, so it cannot be recognised.
-    AlarmListRead,
+    EmptyAlarmList,
     /// An error line of etcdctl, or one of its `error #0: …` continuation lines, without the `Error` prefix.
     Error {
         /// The error message.
@@ -176,7 +176,7 @@ pub enum AlarmKind {
 
 impl AlarmKind {
     /// Parses the printed name or number of an alarm.
-    pub(super) fn of(name: &str) -> Self {
+    pub(super) fn from_name(name: &str) -> Self {
         match name {
             "NOSPACE" | "1" => Self::NoSpace,
             "CORRUPT" | "2" => Self::Corrupt,
@@ -248,7 +248,7 @@ pub struct Status {
 
 impl Status {
     /// Derives `leader` and `has_leader` from the other fields.
-    pub(super) fn conclude(&mut self) {
+    pub(super) fn infer_leader(&mut self) {
         if self.is_leader == Some(true) && self.leader.is_none() {
             self.leader = self.member_id;
         }

@@ -15,7 +15,7 @@ pub(super) enum Kind {
 
 impl Kind {
     /// Identifies a table by its column names.
-    pub(super) fn of(header: &[String]) -> Option<Self> {
+    pub(super) fn from_header(header: &[String]) -> Option<Self> {
         let has = |name: &str| header.iter().any(|h| h == name);
         if has("ENDPOINT") && has("ID") && has("DB SIZE") {
             Some(Self::Status)
@@ -56,7 +56,7 @@ fn status(named: &[(&str, &str)]) -> Option<Answer> {
     for (name, cell) in named {
         set(&mut status, name, cell);
     }
-    status.conclude();
+    status.infer_leader();
     Some(Answer::EndpointStatus(Box::new(status)))
 }
 

@@ -5,7 +5,7 @@ use crate::parse::duration::go_duration;
 use crate::text::Untrusted;
 
 use super::words::{boolean, hex_id, nonempty, nonzero};
-use super::{AlarmKind, Answer, Reading, Said, Size, Status};
+use super::{AlarmKind, Answer, Quoted, Reading, Size, Status};
 
 /// The maximum number of lines in one block.
 const MAX_FIELDS: usize = 1_000;
@@ -22,7 +22,7 @@ impl Block {
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         let Some((key, value)) = field(text) else { return false };
         if self.fields.len() >= MAX_FIELDS {
-            out.given_up.push(line.cite());
+            out.unparsed.push(line.cite());
             *self = Self::default();
             return false;
         }
@@ -40,8 +40,8 @@ impl Block {
         let Some(quote) = quote else { return };
         let fields = Fields(fields);
         match fields.answer(alarms) {
-            Some(what) => out.said.push(Said { what, quote }),
-            None => out.given_up.push(quote.citation().clone()),
+            Some(what) => out.answers.push(Quoted { value: what, quote }),
+            None => out.unparsed.push(quote.citation().clone()),
         }
     }
 }
@@ -65,7 +65,7 @@ impl Fields {
         self.0.iter().rev().find(|(k, _)| k == key).map(|(_, v)| v.as_str())
     }
 
-    fn words(&self, key: &str) -> Option<Untrusted> {
+    fn string(&self, key: &str) -> Option<Untrusted> {
         self.get(key).and_then(nonempty)
     }
 
@@ -98,7 +98,7 @@ impl Fields {
     fn answer(&self, alarms: bool) -> Option<Answer> {
         if self.get("AlarmType").is_some() {
             let member = if self.get("MemberID") == Some("0") { None } else { self.id("MemberID") };
-            return Some(Answer::Alarm { member, kind: AlarmKind::of(self.get("AlarmType")?) });
+            return Some(Answer::Alarm { member, kind: AlarmKind::from_name(self.get("AlarmType")?) });
         }
         if self.get("Health").is_some() {
             return self.health();
@@ -118,16 +118,16 @@ impl Fields {
     fn health(&self) -> Option<Answer> {
         let took = self.get("Took").and_then(go_duration);
         Some(Answer::EndpointHealth {
-            endpoint: self.words("Endpoint")?,
+            endpoint: self.string("Endpoint")?,
             healthy: self.flag("Health")?,
             took,
-            error: self.words("Error"),
+            error: self.string("Error"),
         })
     }
 
     fn hash(&self) -> Option<Answer> {
         Some(Answer::Hash {
-            endpoint: self.words("Endpoint")?,
+            endpoint: self.string("Endpoint")?,
             cluster_id: self.id("ClusterID"),
             member_id: self.id("MemberID"),
             hash: self.get("Hash")?.parse().ok().filter(|h| *h != 0),
@@ -138,7 +138,7 @@ impl Fields {
     }
 
     fn member(&self) -> Option<Answer> {
-        let name = self.words("Name");
+        let name = self.string("Name");
         let started = Some(name.is_some());
         Some(Answer::Member {
             id: self.id("ID")?,
@@ -154,11 +154,11 @@ impl Fields {
     fn status(&self) -> Option<Answer> {
         let (member_id, leader) = (self.id("MemberID"), self.number("Leader"));
         Some(Answer::EndpointStatus(Box::new(Status {
-            endpoint: self.words("Endpoint")?,
+            endpoint: self.string("Endpoint")?,
             cluster_id: self.id("ClusterID"),
             member_id,
-            version: self.words("Version"),
-            storage_version: self.words("StorageVersion"),
+            version: self.string("Version"),
+            storage_version: self.string("StorageVersion"),
             db_size: self.size("DBSize"),
             in_use: self.size("DBSizeInUse"),
             quota: self.size("DBSizeQuota"),
@@ -170,8 +170,8 @@ impl Fields {
             index: self.number("RaftIndex"),
             applied: self.number("RaftAppliedIndex"),
             revision: self.revision("Revision"),
-            errors: slice(self.get("Errors").unwrap_or_default()),
-            downgrade_target: self.words("DowngradeTargetVersion"),
+            errors: split_errors(self.get("Errors").unwrap_or_default()),
+            downgrade_target: self.string("DowngradeTargetVersion"),
             downgrade_enabled: self.flag("DowngradeEnabled"),
         })))
     }
@@ -179,7 +179,7 @@ impl Fields {
     fn header(&self, alarms: bool) -> Option<Answer> {
         self.get("ClusterID")?;
         if alarms {
-            return Some(Answer::AlarmListRead);
+            return Some(Answer::EmptyAlarmList);
         }
         Some(Answer::Cluster {
             cluster_id: self.id("ClusterID"),
@@ -192,7 +192,7 @@ impl Fields {
 }
 
 /// Splits a Go slice of errors, `[a b]`. The errors contain spaces themselves, so they are split at their known prefixes.
-fn slice(text: &str) -> Vec<Untrusted> {
+fn split_errors(text: &str) -> Vec<Untrusted> {
     let mut rest = text.strip_prefix('[').and_then(|t| t.strip_suffix(']')).unwrap_or(text);
     let mut errors = Vec::new();
     while !rest.is_empty() {
@@ -224,12 +224,12 @@ mod tests {
         assert_eq!((status.leader, status.has_leader, status.is_leader), (None, Some(false), Some(false)));
         assert_eq!((status.cluster_id, status.term, status.applied), (Some(14_841_639_068_965_178_418), Some(4), Some(8)));
         assert_eq!(status.db_size, Some(Size { bytes: 20_480, rounded: false }));
-        let quote = &reading.said.first().unwrap().quote;
+        let quote = &reading.answers.first().unwrap().quote;
         assert_eq!((quote.citation().line(), quote.citation().end_line()), (1, 13));
     }
 
     #[test]
-    fn a_block_of_3_6_says_storage_version_quota_and_downgrade() {
+    fn a_3_6_block_has_storage_version_quota_and_downgrade() {
         let text = format!(
             "{HEADER}\"Version\" : \"3.6.5\"\n\"StorageVersion\" : \"3.6.0\"\n\"DBSize\" : 20480\n\"DBSizeInUse\" : 16384\n\"DBSizeQuota\" : 2147483648\n\"Leader\" : 10276657743932975437\n\"RaftIndex\" : 9\n\"Errors\" : []\n\"Endpoint\" : \"a:2379\"\n\"DowngradeTargetVersion\" : \"\"\n\"DowngradeEnabled\" : false"
         );
@@ -246,7 +246,7 @@ mod tests {
         let text = format!(
             "{HEADER}\"ID\" : 8e9e05c52164694d\n\"Name\" : \"m1\"\n\"PeerURL\" : \"http://a:2380\"\n\"PeerURL\" : \"http://b:2380\"\n\"IsLearner\" : true\n\n\"Endpoint\" : \"a:2379\"\n\"Health\" : false\n\"Took\" : \"5s\"\n\"Error\" : \"context deadline exceeded\"\n\n{HEADER}\"Endpoint\" : \"a:2379\"\n\"Hash\" : 7\n\n{HEADER}\"MemberID\" : 5\n\"AlarmType\" : NOSPACE\n"
         );
-        let said: Vec<Answer> = read(&text).said.into_iter().map(|s| s.what).collect();
+        let said: Vec<Answer> = read(&text).answers.into_iter().map(|s| s.value).collect();
         let [member, health, hash, alarm] = said.as_slice() else { panic!("{said:?}") };
         let Answer::Member { id, peer_urls, is_learner, .. } = member else { panic!("{member:?}") };
         assert_eq!((*id, peer_urls.len(), *is_learner), (10_276_657_743_932_975_437, 2, Some(true)));
@@ -257,15 +257,15 @@ mod tests {
 
     #[test]
     fn a_header_alone_is_no_alarm_only_where_the_file_is_an_alarm_list() {
-        let what = |path| read_at(path, HEADER).said.into_iter().map(|s| s.what).next();
-        assert_eq!(what("nodes/a/etcdctl-alarm-list-w-fields.txt"), Some(Answer::AlarmListRead));
+        let what = |path| read_at(path, HEADER).answers.into_iter().map(|s| s.value).next();
+        assert_eq!(what("nodes/a/etcdctl-alarm-list-w-fields.txt"), Some(Answer::EmptyAlarmList));
         assert!(matches!(what("nodes/a/out.txt"), Some(Answer::Cluster { bare: true, .. })));
     }
 
     #[test]
     fn other_keys_are_given_up_and_json_is_not_taken_for_fields() {
         let reading = read("\"Foo\" : 1\n");
-        assert_eq!((reading.said.len(), reading.given_up.len()), (0, 1));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (0, 1));
         assert!(
             field("\"Endpoint\": \"a:2379\",").is_none() && field("\"lower\" : 1").is_none() && field("\"A b\" : 1").is_none()
         );

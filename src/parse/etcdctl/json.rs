@@ -10,7 +10,7 @@ use crate::text::Untrusted;
 use super::report;
 use super::scan::{Place, elements};
 use super::words::{hex_id, nonempty};
-use super::{AlarmKind, Answer, Reading, Said, Size, Status};
+use super::{AlarmKind, Answer, Quoted, Reading, Size, Status};
 
 pub(super) type Object = Map<String, Value>;
 
@@ -20,47 +20,47 @@ pub(super) fn read(text: &str, place: &Place<'_>, alarms: bool, out: &mut Readin
         // All endpoints failed, so nothing is listed.
         Ok(Value::Array(items)) if items.is_empty() => true,
         Ok(Value::Array(items)) => list(&items, text, place, out, element),
-        Ok(Value::Object(object)) => object_alone(&object, text, place, alarms, out),
+        Ok(Value::Object(object)) => read_top_level_object(&object, text, place, alarms, out),
         _ => false,
     }
 }
 
 /// Parses the complete elements of a truncated top-level array, which are independent per-endpoint results. A truncated member list is not parsed, because it would suggest that members are missing.
-pub(super) fn read_cut(text: &str, place: &Place<'_>, out: &mut Reading) {
+pub(super) fn read_truncated(text: &str, place: &Place<'_>, out: &mut Reading) {
     if !text.starts_with('[') {
         return;
     }
     for span in elements(text) {
         if let Some(Ok(Value::Object(object))) = text.get(span.clone()).map(serde_json::from_str) {
-            say(place, &span, element(&object), out);
+            push_answer(place, &span, element(&object), out);
         }
     }
 }
 
 /// Whether unparsable text looks like etcdctl output.
-pub(super) fn looks_ours(text: &str) -> bool {
+pub(super) fn looks_like_etcdctl(text: &str) -> bool {
     ["\"Endpoint\"", "\"endpoint\"", "\"members\"", "\"alarms\"", "\"cluster_id\""].iter().any(|key| text.contains(key))
 }
 
 fn list(items: &[Value], text: &str, place: &Place<'_>, out: &mut Reading, read: fn(&Object) -> Option<Answer>) -> bool {
     let mut known = false;
     for (object, span) in items.iter().filter_map(Value::as_object).zip(elements(text)) {
-        known |= say(place, &span, read(object), out);
+        known |= push_answer(place, &span, read(object), out);
     }
     known
 }
 
-pub(super) fn say(place: &Place<'_>, span: &Range<usize>, what: Option<Answer>, out: &mut Reading) -> bool {
+pub(super) fn push_answer(place: &Place<'_>, span: &Range<usize>, what: Option<Answer>, out: &mut Reading) -> bool {
     match (what, place.quote(span)) {
         (Some(what), Some(quote)) => {
-            out.said.push(Said { what, quote });
+            out.answers.push(Quoted { value: what, quote });
             true
         }
         _ => false,
     }
 }
 
-fn object_alone(object: &Object, text: &str, place: &Place<'_>, alarms: bool, out: &mut Reading) -> bool {
+fn read_top_level_object(object: &Object, text: &str, place: &Place<'_>, alarms: bool, out: &mut Reading) -> bool {
     if object.contains_key("results") && report::read(text, place, out) {
         return true;
     }
@@ -71,12 +71,12 @@ fn object_alone(object: &Object, text: &str, place: &Place<'_>, alarms: bool, ou
     let (members, alarm_list) = (object.get("members"), object.get("alarms"));
     if members.is_none() && alarm_list.is_none() {
         let what = element(object).or_else(|| bare_header(object, alarms));
-        return say(place, &whole, what, out);
+        return push_answer(place, &whole, what, out);
     }
-    let header = say(place, &whole, header(object, false), out);
+    let header = push_answer(place, &whole, header(object, false), out);
     let items = |list: Option<&Value>| list.and_then(Value::as_array).cloned().unwrap_or_default();
     if alarm_list.is_some() && items(alarm_list).is_empty() {
-        return say(place, &whole, Some(Answer::AlarmListRead), out);
+        return push_answer(place, &whole, Some(Answer::EmptyAlarmList), out);
     }
     let known = list(&items(members), text, place, out, member) | list(&items(alarm_list), text, place, out, alarm);
     header | known
@@ -84,42 +84,42 @@ fn object_alone(object: &Object, text: &str, place: &Place<'_>, alarms: bool, ou
 
 /// Parses one list element, which may also appear alone, as in the output of `jq '.[]'`.
 fn element(object: &Object) -> Option<Answer> {
-    if let (Some(endpoint), Some(Value::Object(status))) = (words(object, "Endpoint"), object.get("Status")) {
+    if let (Some(endpoint), Some(Value::Object(status))) = (string(object, "Endpoint"), object.get("Status")) {
         return Some(Answer::EndpointStatus(Box::new(status_of(endpoint, status))));
     }
-    if let (Some(endpoint), Some(Value::Object(answer))) = (words(object, "Endpoint"), object.get("HashKV")) {
+    if let (Some(endpoint), Some(Value::Object(answer))) = (string(object, "Endpoint"), object.get("HashKV")) {
         return Some(hash(endpoint, answer));
     }
-    if let (Some(endpoint), Some(healthy)) = (words(object, "endpoint"), flag(object, "health")) {
+    if let (Some(endpoint), Some(healthy)) = (string(object, "endpoint"), flag(object, "health")) {
         let took = object.get("took").and_then(Value::as_str).and_then(go_duration);
-        return Some(Answer::EndpointHealth { endpoint, healthy, took, error: words(object, "error") });
+        return Some(Answer::EndpointHealth { endpoint, healthy, took, error: string(object, "error") });
     }
-    member(object).or_else(|| alarm(object)).or_else(|| refusal(object))
+    member(object).or_else(|| alarm(object)).or_else(|| gateway_error(object))
 }
 
 /// Parses a member in the `/health` response of Sensu, which checks each member as `endpoint health` does.
 fn sensu(object: &Object) -> Option<Answer> {
-    let (endpoint, healthy) = (words(object, "Name")?, flag(object, "Healthy")?);
-    Some(Answer::EndpointHealth { endpoint, healthy, took: None, error: words(object, "Err") })
+    let (endpoint, healthy) = (string(object, "Name")?, flag(object, "Healthy")?);
+    Some(Answer::EndpointHealth { endpoint, healthy, took: None, error: string(object, "Err") })
 }
 
 /// Parses an error from etcd's JSON gateway, which includes a gRPC code: `{"error":"etcdserver: user name is empty","code":3}`.
-fn refusal(object: &Object) -> Option<Answer> {
-    let text = words(object, "error").or_else(|| words(object, "message"))?;
+fn gateway_error(object: &Object) -> Option<Answer> {
+    let text = string(object, "error").or_else(|| string(object, "message"))?;
     (object.get("code").is_some_and(Value::is_u64) && text.raw().starts_with("etcdserver: ")).then_some(Answer::Error { text })
 }
 
 pub(super) fn member(object: &Object) -> Option<Answer> {
     object.get("peerURLs")?;
-    let name = words(object, "name");
+    let name = string(object, "name");
     Some(Answer::Member {
         // The body of `/v2/members` has `id` in lower case.
         id: id(object, "ID").or_else(|| id(object, "id"))?,
         started: Some(name.is_some()),
         name,
-        peer_urls: all_words(object, "peerURLs"),
+        peer_urls: strings(object, "peerURLs"),
         // With `--hex`, 3.5 spells the key `clientURLS`.
-        client_urls: [all_words(object, "clientURLs"), all_words(object, "clientURLS")].concat(),
+        client_urls: [strings(object, "clientURLs"), strings(object, "clientURLS")].concat(),
         is_leader: None,
         is_learner: Some(flag(object, "isLearner").unwrap_or(false)),
     })
@@ -128,20 +128,20 @@ pub(super) fn member(object: &Object) -> Option<Answer> {
 /// Parses an endpoint status from an etcd-diagnosis report.
 pub(super) fn reported_status(object: &Object) -> Option<Answer> {
     let status = object.get("epStatus")?.as_object()?;
-    Some(Answer::EndpointStatus(Box::new(status_of(words(object, "endpoint")?, status))))
+    Some(Answer::EndpointStatus(Box::new(status_of(string(object, "endpoint")?, status))))
 }
 
 /// Parses the result of a linearizable read from an etcd-diagnosis report. This is the same check as `endpoint health`.
 pub(super) fn reported_read(object: &Object) -> Option<Answer> {
     let took = object.get("took").and_then(Value::as_str).and_then(go_duration);
-    let error = words(object, "error");
-    Some(Answer::EndpointHealth { endpoint: words(object, "endpoint")?, healthy: error.is_none(), took, error })
+    let error = string(object, "error");
+    Some(Answer::EndpointHealth { endpoint: string(object, "endpoint")?, healthy: error.is_none(), took, error })
 }
 
 fn alarm(object: &Object) -> Option<Answer> {
     let kind = match object.get("alarm")? {
-        Value::Number(number) => AlarmKind::of(&number.to_string()),
-        Value::String(name) => AlarmKind::of(name),
+        Value::Number(number) => AlarmKind::from_name(&number.to_string()),
+        Value::String(name) => AlarmKind::from_name(name),
         _ => return None,
     };
     Some(Answer::Alarm { member: id(object, "memberID"), kind })
@@ -166,26 +166,26 @@ fn status_of(endpoint: Untrusted, status: &Object) -> Status {
     let size = |key| number(status, key).map(|bytes| Size { bytes, rounded: false });
     let member_id = header.and_then(|h| id(h, "member_id"));
     // A missing key means no leader; null means that the value was removed afterwards.
-    let (leader, told) = (id(status, "leader"), status.get("leader") != Some(&Value::Null));
+    let (leader, is_reported) = (id(status, "leader"), status.get("leader") != Some(&Value::Null));
     Status {
         endpoint,
         cluster_id: header.and_then(|h| id(h, "cluster_id")),
         member_id,
-        version: words(status, "version"),
-        storage_version: words(status, "storageVersion"),
+        version: string(status, "version"),
+        storage_version: string(status, "storageVersion"),
         db_size: size("dbSize"),
         in_use: size("dbSizeInUse"),
         quota: size("dbSizeQuota"),
-        is_leader: if told { Some(leader.is_some() && leader == member_id) } else { None },
+        is_leader: if is_reported { Some(leader.is_some() && leader == member_id) } else { None },
         leader,
-        has_leader: if told { Some(leader.is_some()) } else { None },
+        has_leader: if is_reported { Some(leader.is_some()) } else { None },
         is_learner: Some(flag(status, "isLearner").unwrap_or(false)),
         term: number(status, "raftTerm").or_else(|| header.and_then(|h| number(h, "raft_term"))),
         index: number(status, "raftIndex"),
         applied: number(status, "raftAppliedIndex"),
         revision: header.and_then(|h| signed(h, "revision")),
-        errors: all_words(status, "errors"),
-        downgrade_target: downgrade.and_then(|d| words(d, "targetVersion")),
+        errors: strings(status, "errors"),
+        downgrade_target: downgrade.and_then(|d| string(d, "targetVersion")),
         downgrade_enabled: downgrade.map(|d| flag(d, "enabled").unwrap_or(false)),
     }
 }
@@ -201,24 +201,24 @@ pub(super) fn header(object: &Object, bare: bool) -> Option<Answer> {
 /// Parses a response that has only a header, since empty lists are omitted from the JSON. etcdctl 3.4 also omits the header of an alarm list.
 fn bare_header(object: &Object, alarms: bool) -> Option<Answer> {
     if alarms && object.is_empty() {
-        return Some(Answer::AlarmListRead);
+        return Some(Answer::EmptyAlarmList);
     }
     let bare = header(object, object.len() == 1)?;
-    Some(if alarms && object.len() == 1 { Answer::AlarmListRead } else { bare })
+    Some(if alarms && object.len() == 1 { Answer::EmptyAlarmList } else { bare })
 }
 
 /// Parses an id: a decimal number, or a hex string with `--hex`. A number in float notation (jq up to 1.5) has lost digits and is rejected.
 fn id(object: &Object, key: &str) -> Option<u64> {
     match object.get(key)? {
         Value::Number(number) => number.as_u64(),
-        Value::String(text) => id_in(text),
+        Value::String(text) => quoted_id(text),
         _ => None,
     }
     .filter(|id| *id != 0)
 }
 
 /// Parses a quoted id: hex as printed by `etcdctl --hex`, or decimal from etcd's JSON gateway (`/v3/cluster/member/list`), which quotes all 64-bit numbers. A hex id has at most 16 digits; only 5 in 10,000 decimal ids are that short.
-fn id_in(text: &str) -> Option<u64> {
+fn quoted_id(text: &str) -> Option<u64> {
     let is_decimal = text.len() > 16 && text.bytes().all(|b| b.is_ascii_digit());
     if is_decimal { text.parse().ok() } else { hex_id(text) }
 }
@@ -235,11 +235,11 @@ fn flag(object: &Object, key: &str) -> Option<bool> {
     object.get(key)?.as_bool()
 }
 
-fn words(object: &Object, key: &str) -> Option<Untrusted> {
+fn string(object: &Object, key: &str) -> Option<Untrusted> {
     object.get(key)?.as_str().and_then(nonempty)
 }
 
-fn all_words(object: &Object, key: &str) -> Vec<Untrusted> {
+fn strings(object: &Object, key: &str) -> Vec<Untrusted> {
     let list = object.get(key).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     list.iter().filter_map(Value::as_str).filter_map(nonempty).collect()
 }
@@ -252,7 +252,7 @@ mod tests {
     const STATUS: &str = r#"[{"Endpoint":"http://10.0.0.1:2379","Status":{"header":{"cluster_id":14841639068965178418,"member_id":10276657743932975437,"revision":42,"raft_term":3},"version":"3.6.5","dbSize":20480,"leader":10276657743932975437,"raftIndex":9,"raftTerm":4,"raftAppliedIndex":8,"dbSizeInUse":16384,"storageVersion":"3.6.0","dbSizeQuota":2147483648,"downgradeInfo":{}}},{"Endpoint":"http://10.0.0.2:2379","Status":{"header":{"cluster_id":14841639068965178418,"member_id":1,"revision":41,"raft_term":3},"version":"3.4.23","dbSize":0,"raftIndex":9,"errors":["etcdserver: no leader","memberID:1 alarm:NOSPACE "],"isLearner":true}}]"#;
 
     fn answers(text: &str) -> Vec<Answer> {
-        read(text).said.into_iter().map(|s| s.what).collect()
+        read(text).answers.into_iter().map(|s| s.value).collect()
     }
 
     #[test]
@@ -273,17 +273,17 @@ mod tests {
         assert_eq!((second.leader, second.has_leader, second.is_leader, second.db_size), (None, Some(false), Some(false), None));
         assert_eq!((second.term, second.is_learner, second.in_use), (Some(3), Some(true), None));
         assert_eq!(second.errors, ["etcdserver: no leader", "memberID:1 alarm:NOSPACE"]);
-        let excerpt = reading.said.get(1).unwrap().quote.excerpt().raw().to_owned();
+        let excerpt = reading.answers.get(1).unwrap().quote.excerpt().raw().to_owned();
         assert!(excerpt.starts_with("{\"Endpoint\":\"http://10.0.0.2:2379\"") && STATUS.contains(excerpt.trim_end_matches('…')));
     }
 
     #[test]
-    fn json_spread_by_jq_is_read_and_quotes_a_line_that_says_something() {
+    fn pretty_printed_json_is_read_and_quotes_a_line_with_content() {
         let value: Value = serde_json::from_str(STATUS).unwrap();
         let text = serde_json::to_string_pretty(&value).unwrap();
         let reading = read(&format!("# etcdctl endpoint status -w json | jq\n{text}\ncluster is healthy\n"));
-        assert_eq!((reading.said.len(), statuses(&reading)), (3, statuses(&read(STATUS))));
-        let quote = &reading.said.first().unwrap().quote;
+        assert_eq!((reading.answers.len(), statuses(&reading)), (3, statuses(&read(STATUS))));
+        let quote = &reading.answers.first().unwrap().quote;
         assert_eq!(quote.excerpt().raw(), "\"Endpoint\": \"http://10.0.0.1:2379\",");
         assert_eq!((quote.citation().line(), quote.citation().end_line()), (4, 23));
     }
@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn sensu_tells_of_each_member() {
+    fn sensu_reports_the_health_of_each_member() {
         let member = |name: &str, error: &str, healthy: bool| {
             format!(
                 r#"{{"MemberID":9861478486968594000,"MemberIDHex":"88db026f7feb72b4","Name":"{name}","Err":"{error}","Healthy":{healthy}}}"#
@@ -357,11 +357,11 @@ mod tests {
     fn a_header_alone_means_no_alarm_only_in_an_alarm_list() {
         let text = r#"{"header":{"cluster_id":7,"member_id":8,"revision":5,"raft_term":2}}"#;
         assert!(matches!(answers(text).as_slice(), [Answer::Cluster { bare: true, revision: Some(5), .. }]));
-        let said = read_at("nodes/a/etcdctl-alarm-list-w-json.txt", text).said;
-        assert_eq!(said.first().map(|s| &s.what), Some(&Answer::AlarmListRead));
+        let said = read_at("nodes/a/etcdctl-alarm-list-w-json.txt", text).answers;
+        assert_eq!(said.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
         // etcdctl 3.4.23 of Debian.
-        let said = read_at("nodes/a/etcdctl/alarm-list.json", "{}").said;
-        assert_eq!(said.first().map(|s| &s.what), Some(&Answer::AlarmListRead));
+        let said = read_at("nodes/a/etcdctl/alarm-list.json", "{}").answers;
+        assert_eq!(said.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
         assert!(answers("{}").is_empty());
         let listed = r#"{"header":{"cluster_id":7},"alarms":[{"memberID":10276657743932975437,"alarm":1},{"alarm":2}]}"#;
         let alarms: Vec<Answer> = answers(listed).split_off(1);
@@ -370,7 +370,7 @@ mod tests {
             alarms,
             [Answer::Alarm { member, kind: AlarmKind::NoSpace }, Answer::Alarm { member: None, kind: AlarmKind::Corrupt }]
         );
-        assert_eq!(answers(r#"{"header":{"cluster_id":7},"alarms":[]}"#).last(), Some(&Answer::AlarmListRead));
+        assert_eq!(answers(r#"{"header":{"cluster_id":7},"alarms":[]}"#).last(), Some(&Answer::EmptyAlarmList));
     }
 
     #[test]
@@ -389,16 +389,16 @@ mod tests {
     }
 
     #[test]
-    fn json_that_breaks_off_gives_its_whole_endpoints_and_is_named() {
+    fn truncated_json_yields_its_complete_endpoints_and_is_reported() {
         let (cut, _) = STATUS.split_at(STATUS.len() - 20);
         let reading = read(cut);
-        assert_eq!((reading.said.len(), reading.given_up.len()), (1, 1));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
         let reading = read(r#"{"header":{"cluster_id":7},"members":[{"ID":1,"peerURLs":[]},{"ID":2"#);
-        assert_eq!((reading.said.len(), reading.given_up.len()), (0, 1));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (0, 1));
     }
 
     #[test]
-    fn null_floats_and_other_programs_json_say_nothing() {
+    fn nulls_floats_and_json_of_other_programs_are_ignored() {
         let text = r#"[{"Endpoint":"a:1","Status":{"header":null,"dbSize":null,"leader":null,"errors":null}}]"#;
         let [status] = <[Status; 1]>::try_from(statuses(&read(text))).unwrap();
         assert_eq!(status, Status { endpoint: "a:1".into(), is_learner: Some(false), ..Status::default() });

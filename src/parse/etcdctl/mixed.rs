@@ -37,7 +37,7 @@ const ERROR_WORDS: [&str; 22] = [
 pub(super) fn error(text: &str) -> Option<Answer> {
     let words = if let Some(rest) = text.strip_prefix("Error:") {
         // v2, and v3 up to 3.3, print two spaces; no other program does.
-        let known = rest.starts_with("  ") || ERROR_WORDS.iter().any(|w| rest.contains(w)) || is_of_own_file(rest);
+        let known = rest.starts_with("  ") || ERROR_WORDS.iter().any(|w| rest.contains(w)) || is_file_open_error(rest);
         rest.trim_start().get(..).filter(|_| known && rest.starts_with(' '))?
     } else if let Some(rest) = text.trim_start_matches("; ").strip_prefix("error #") {
         let (number, words) = rest.split_once(": ")?;
@@ -53,7 +53,7 @@ pub(super) fn error(text: &str) -> Option<Answer> {
 }
 
 /// Whether etcdctl failed to open a file that it was given, such as a certificate. etcd logs the same message for its own files, but never after `Error: `.
-fn is_of_own_file(rest: &str) -> bool {
+fn is_file_open_error(rest: &str) -> bool {
     rest.starts_with(" open ") && [": no such file or directory", ": permission denied"].iter().any(|end| rest.ends_with(end))
 }
 
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_of_all_versions_are_read_with_the_lines_that_go_on_with_them() {
+    fn errors_of_all_versions_are_read_with_their_continuation_lines() {
         for (line, expected) in [
             (
                 "Error:  client: etcd cluster is unavailable or misconfigured",
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn warnings_of_the_client_are_told_from_a_servers_log() {
+    fn client_warnings_are_distinguished_from_server_log_lines() {
         for (target, endpoint) in [
             ("endpoint://client-fe0c1/10.0.0.1:2379", "10.0.0.1:2379"),
             ("passthrough:///http://10.0.0.1:2379", "http://10.0.0.1:2379"),
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn of_several_endpoints_the_one_is_meant_that_was_dialled() {
+    fn the_dialled_endpoint_is_chosen_among_several() {
         const TWO: &str = "etcd-endpoints://0xc0003d4700/#initially=[http://10.0.0.1:2379;http://10.0.0.2:2379]";
         let refused =
             "connection error: desc = \"transport: Error while dialing dial tcp 10.0.0.2:2379: connect: connection refused\"";

@@ -15,16 +15,16 @@ mod words;
 
 use crate::bundle::{Citation, Line, Quote};
 
-pub(super) use scan::{Held, Place, elements};
+pub(super) use scan::{BufferedJson, Place, elements};
 
 pub use answer::{AlarmKind, Answer, Client, Health, Size, Status, Verdict};
 pub use words::{hex_id, host_port};
 
 /// A parsed value together with the text that it came from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Said<T> {
+pub struct Quoted<T> {
     /// The parsed value.
-    pub what: T,
+    pub value: T,
     /// The source text and its location.
     pub quote: Quote,
 }
@@ -33,11 +33,11 @@ pub struct Said<T> {
 #[derive(Debug, Default)]
 pub struct Reading {
     /// The answers, in the order of their last lines.
-    pub said: Vec<Said<Answer>>,
+    pub answers: Vec<Quoted<Answer>>,
     /// The locations of text that looked like an answer but could not be parsed: truncated, too long, or with an invalid id.
-    pub given_up: Vec<Citation>,
+    pub unparsed: Vec<Citation>,
     /// Multi-line JSON that is truncated or not from etcdctl, kept until another parser takes it.
-    pub(super) unknown: Option<Held>,
+    pub(super) unknown: Option<BufferedJson>,
 }
 
 /// Parses the lines of one file without knowing which command produced it.
@@ -46,12 +46,12 @@ pub struct Reading {
 #[derive(Default)]
 pub struct Reader {
     out: Reading,
-    json: Option<scan::Held>,
+    json: Option<scan::BufferedJson>,
     table: table::Table,
     fields: fields::Block,
     talos: talos::Columns,
     /// Whether the file name indicates an alarm list.
-    alarms: bool,
+    is_alarm_list: bool,
 }
 
 impl Reader {
@@ -68,51 +68,51 @@ impl Reader {
     /// Parses the next line. Returns true if it is an answer, is part of one, or was buffered because it may be.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
-        self.alarms = line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
+        self.is_alarm_list = line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
         if mixed::is_zap(text) {
             // Warnings from stderr can appear in the middle of any output.
-            return self.say(line.with_text(text), mixed::zap_warning(text));
+            return self.push_answer(line.with_text(text), mixed::zap_warning(text));
         }
         if self.json.is_some() && text.is_empty() {
             return true;
         }
-        if let Some(known) = self.go_on_with_json(line, text) {
+        if let Some(known) = self.continue_json(line, text) {
             return known;
         }
         if self.table.line(line.with_text(text), text, &mut self.out) {
-            self.fields.close(self.alarms, &mut self.out);
+            self.fields.close(self.is_alarm_list, &mut self.out);
             return true;
         }
         self.table.close(&mut self.out);
         if self.fields.line(line.with_text(text), text, &mut self.out) {
             return true;
         }
-        self.fields.close(self.alarms, &mut self.out);
+        self.fields.close(self.is_alarm_list, &mut self.out);
         if self.talos.line(line.with_text(text), text, &mut self.out) {
             return true;
         }
         if scan::starts(text) {
             return self.read_json(line, text);
         }
-        self.say(line.with_text(text), single(text))
+        self.push_answer(line.with_text(text), single_line_answer(text))
     }
 
     /// Takes the multi-line JSON that ended on the previous line, if it is the output of another program.
-    pub(super) fn take_unknown(&mut self) -> Option<Held> {
+    pub(super) fn take_unknown(&mut self) -> Option<BufferedJson> {
         self.out.unknown.take()
     }
 
     /// Flushes pending input and returns the results.
     pub fn finish(mut self) -> Reading {
         self.table.close(&mut self.out);
-        self.fields.close(self.alarms, &mut self.out);
+        self.fields.close(self.is_alarm_list, &mut self.out);
         self.abandon_json();
         self.out
     }
 
-    fn say(&mut self, line: Line<'_>, what: Option<Answer>) -> bool {
+    fn push_answer(&mut self, line: Line<'_>, what: Option<Answer>) -> bool {
         let Some(what) = what else { return false };
-        self.out.said.push(Said { what, quote: line.quote() });
+        self.out.answers.push(Quoted { value: what, quote: line.quote() });
         true
     }
 
@@ -122,10 +122,10 @@ impl Reader {
         while scan::starts(rest) {
             let mut scan = scan::Scan::default();
             let Some((value, after)) = scan.end(rest).and_then(|end| rest.split_at_checked(end)) else {
-                self.json = Some(scan::Held::begin(line, rest, scan));
+                self.json = Some(scan::BufferedJson::begin(line, rest, scan));
                 return true;
             };
-            known |= json::read(value, &scan::Place::Line(line.with_text(value)), self.alarms, &mut self.out);
+            known |= json::read(value, &scan::Place::Line(line.with_text(value)), self.is_alarm_list, &mut self.out);
             // Commas separate the elements of a list whose beginning is missing.
             rest = after.trim_start_matches([',', ' ', '\t']);
         }
@@ -133,7 +133,7 @@ impl Reader {
     }
 
     /// Adds a line to the buffered JSON. Returns `None` if there is none, or if the line cannot belong to it.
-    fn go_on_with_json(&mut self, line: Line<'_>, text: &str) -> Option<bool> {
+    fn continue_json(&mut self, line: Line<'_>, text: &str) -> Option<bool> {
         let mut held = self.json.take()?;
         match held.line(line.with_text(text), text) {
             None => {
@@ -147,33 +147,33 @@ impl Reader {
             }
             Some(Some(rest)) => {
                 let known = self.end_json(&held);
-                self.out.unknown = Some(held).filter(|held| !known && !held.is_over());
+                self.out.unknown = Some(held).filter(|held| !known && !held.is_too_long());
                 Some(known | self.read_json(line, rest.trim_start_matches([',', ' ', '\t'])))
             }
         }
     }
 
-    fn end_json(&mut self, held: &scan::Held) -> bool {
-        let known = !held.is_over() && json::read(&held.text, &scan::Place::Lines(held), self.alarms, &mut self.out);
-        if held.is_over() || (!known && json::looks_ours(&held.text)) {
-            self.out.given_up.push(held.place());
+    fn end_json(&mut self, held: &scan::BufferedJson) -> bool {
+        let known = !held.is_too_long() && json::read(&held.text, &scan::Place::Lines(held), self.is_alarm_list, &mut self.out);
+        if held.is_too_long() || (!known && json::looks_like_etcdctl(&held.text)) {
+            self.out.unparsed.push(held.place());
         }
         known
     }
 
     fn abandon_json(&mut self) {
         let Some(mut held) = self.json.take() else { return };
-        json::read_cut(&held.text, &scan::Place::Lines(&held), &mut self.out);
-        if held.is_over() || json::looks_ours(&held.text) {
-            self.out.given_up.push(held.place());
+        json::read_truncated(&held.text, &scan::Place::Lines(&held), &mut self.out);
+        if held.is_too_long() || json::looks_like_etcdctl(&held.text) {
+            self.out.unparsed.push(held.place());
         }
         held.close();
-        self.out.unknown = Some(held).filter(|held| !held.is_over());
+        self.out.unknown = Some(held).filter(|held| !held.is_too_long());
     }
 }
 
 /// Parses a single-line answer.
-fn single(text: &str) -> Option<Answer> {
+fn single_line_answer(text: &str) -> Option<Answer> {
     v2::answer(text).or_else(|| v3::answer(text)).or_else(|| mixed::error(text)).or_else(|| mixed::grpc_warning(text))
 }
 
@@ -196,11 +196,11 @@ mod tests {
     }
 
     pub(super) fn statuses(reading: &Reading) -> Vec<Status> {
-        let status = |said: &Said<Answer>| match &said.what {
+        let status = |said: &Quoted<Answer>| match &said.value {
             Answer::EndpointStatus(status) => Some((**status).clone()),
             _ => None,
         };
-        reading.said.iter().filter_map(status).collect()
+        reading.answers.iter().filter_map(status).collect()
     }
 
     #[test]
@@ -215,7 +215,7 @@ mod tests {
         let reading = read(text);
         let id = 0x2c2b_4931_6550_7658;
         let endpoint = Some("http://10.133.188.2:2379".into());
-        let said: Vec<&Answer> = reading.said.iter().map(|s| &s.what).collect();
+        let said: Vec<&Answer> = reading.answers.iter().map(|s| &s.value).collect();
         assert_eq!(
             said,
             [
@@ -223,52 +223,52 @@ mod tests {
                 &Answer::ClusterVerdict(Verdict::Healthy)
             ]
         );
-        assert_eq!(reading.said.first().map(|s| s.quote.citation().line()), Some(4));
+        assert_eq!(reading.answers.first().map(|s| s.quote.citation().line()), Some(4));
     }
 
     #[test]
-    fn warnings_may_stand_anywhere_even_within_json() {
+    fn warnings_may_appear_anywhere_even_within_json() {
         let warning = r#"{"level":"warn","ts":"2026-11-22T16:11:37.733Z","logger":"etcd-client","caller":"v3/retry_interceptor.go:63","msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc000/10.0.0.3:2379","attempt":0,"error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded"}"#;
         let text = format!(
             "{warning}\nFailed to get the status of endpoint http://10.0.0.3:2379 (context deadline exceeded)\n[\n{warning}\n\n  {{\n\"Endpoint\": \"a:2379\",\n \"Status\": {{ \"raftTerm\": 2 }}\n}}\n]\n"
         );
         let reading = read(&text);
-        assert_eq!((reading.said.len(), reading.given_up.len()), (4, 0));
-        assert!(matches!(reading.said.get(1).map(|s| &s.what), Some(Answer::StatusFailed { .. })));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (4, 0));
+        assert!(matches!(reading.answers.get(1).map(|s| &s.value), Some(Answer::StatusFailed { .. })));
         assert_eq!(statuses(&reading).first().and_then(|s| s.term), Some(2));
     }
 
     #[test]
-    fn an_error_stored_as_json_and_an_empty_file_are_what_they_are() {
+    fn an_error_in_a_json_file_is_read_and_an_empty_file_yields_nothing() {
         let reading = read_at("a/endpoint-status.json", "Error: context deadline exceeded\n");
-        assert!(matches!(reading.said.first().map(|s| &s.what), Some(Answer::Error { .. })));
+        assert!(matches!(reading.answers.first().map(|s| &s.value), Some(Answer::Error { .. })));
         let empty = read("");
-        assert!(empty.said.is_empty() && empty.given_up.is_empty());
+        assert!(empty.answers.is_empty() && empty.unparsed.is_empty());
     }
 
     #[test]
-    fn what_is_held_in_vain_does_not_hide_the_lines_after_it() {
+    fn unfinished_json_does_not_hide_the_lines_after_it() {
         let reading = read("{\n\"header\": {\n\"cluster_id\": 7,\nConnection to db01 closed.\ncluster is degraded\n");
-        assert_eq!((reading.said.len(), reading.given_up.len()), (1, 1));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
         let reading = read("[\ncluster is degraded\n}\n");
-        assert_eq!((reading.said.len(), reading.given_up.len()), (1, 0));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 0));
     }
 
     #[test]
     fn json_that_is_too_long_is_given_up_and_what_follows_is_read() {
         let filler = format!("\"{}\",\n", "x".repeat(1 << 16)).repeat(70);
         let reading = read(&format!("{{\n\"members\": [\n{filler}\"\"\n]\n}}\ncluster is healthy\n"));
-        assert_eq!((reading.said.len(), reading.given_up.len()), (1, 1));
-        assert_eq!(reading.given_up.first().map(|c| (c.line(), c.end_line())), Some((1, 75)));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
+        assert_eq!(reading.unparsed.first().map(|c| (c.line(), c.end_line())), Some((1, 75)));
     }
 
     #[test]
-    fn every_excerpt_stands_in_the_lines_it_cites() {
+    fn every_excerpt_occurs_in_the_lines_it_cites() {
         let text = "member 1f is healthy: got healthy result from http://a:2379\n[\n{ \"endpoint\": \"a:2379\",\n\"health\": true }, {\n\"endpoint\": \"b:2379\", \"health\": false }\n]\n| a:2379 | 1f | 3.3.25 | 225 kB | false | 2 | 518 |\n\"Endpoint\" : \"a:1\"\n\"Health\" : true\n";
         let reading = read(text);
-        assert_eq!(reading.said.len(), 5);
+        assert_eq!(reading.answers.len(), 5);
         let lines: Vec<&str> = text.lines().collect();
-        for said in &reading.said {
+        for said in &reading.answers {
             let range = said.quote.citation().line()..=said.quote.citation().end_line();
             let cited: Vec<&str> = range.filter_map(|n| lines.get(usize::try_from(n).ok()?.checked_sub(1)?).copied()).collect();
             assert!(cited.join("\n").contains(said.quote.excerpt().raw()), "{said:?}");

@@ -37,32 +37,32 @@ struct Members<'a> {
 }
 
 /// The check that reads through raft, as `etcdctl endpoint health` does. The serializable check shows only that a process responds.
-const THROUGH_RAFT: &str = "linearizableReadChecker";
+const LINEARIZABLE_READ_CHECK: &str = "linearizableReadChecker";
 
 /// Parses a report. Returns false if the text is not one.
 pub(super) fn read(text: &str, place: &Place<'_>, out: &mut Reading) -> bool {
     let Ok(report) = serde_json::from_str::<Report<'_>>(text) else { return false };
     let mut known = false;
-    let mut say = |raw: &RawValue, what: &dyn Fn(&Object) -> Option<super::Answer>| {
+    let mut push = |raw: &RawValue, parse: &dyn Fn(&Object) -> Option<super::Answer>| {
         let at = (raw.get().as_ptr() as usize).saturating_sub(text.as_ptr() as usize);
         let object = serde_json::from_str::<Object>(raw.get()).ok();
-        known |= json::say(place, &(at..at + raw.get().len()), object.as_ref().and_then(what), out);
+        known |= json::push_answer(place, &(at..at + raw.get().len()), object.as_ref().and_then(parse), out);
     };
     for check in report.results {
         if let Some(list) = check.members {
             for member in list.members.iter().flatten() {
-                say(member, &json::member);
+                push(member, &json::member);
             }
             if let (Some(header), Some(first)) = (list.header, list.members.iter().flatten().next()) {
                 let object = Map::from_iter([("header".to_owned(), Value::Object(header))]);
-                say(first, &|_| json::header(&object, false));
+                push(first, &|_| json::header(&object, false));
             }
         }
         for status in check.statuses.iter().flatten() {
-            say(status, &json::reported_status);
+            push(status, &json::reported_status);
         }
-        for read in check.reads.iter().flatten().filter(|_| check.name.as_deref() == Some(THROUGH_RAFT)) {
-            say(read, &json::reported_read);
+        for read in check.reads.iter().flatten().filter(|_| check.name.as_deref() == Some(LINEARIZABLE_READ_CHECK)) {
+            push(read, &json::reported_read);
         }
     }
     known
@@ -73,7 +73,7 @@ mod tests {
     use super::super::{Answer, tests::read};
 
     #[test]
-    fn a_report_tells_members_states_and_who_answers_and_each_is_quoted_where_it_stands() {
+    fn members_statuses_and_reads_are_parsed_and_cited_at_their_lines() {
         let report = r#"{
 	"input": {"endpoints": ["127.0.0.1:2379"]},
 	"results": [
@@ -106,21 +106,21 @@ mod tests {
 	]
 }
 "#;
-        let said = read(report).said;
+        let said = read(report).answers;
         let lines: Vec<u64> = said.iter().map(|said| said.quote.citation().line()).collect();
         assert_eq!(lines, [9, 10, 9, 17, 25, 26]);
-        let health = |at: usize| match &said[at].what {
+        let health = |at: usize| match &said[at].value {
             Answer::EndpointHealth { endpoint, healthy, error, .. } => (endpoint.raw(), *healthy, error.is_some()),
             other => panic!("{other:?}"),
         };
         assert_eq!(health(4), ("http://10.0.0.1:2379", true, false));
         assert_eq!(health(5), ("http://10.0.0.2:2379", false, true));
-        assert!(matches!(&said[3].what, Answer::EndpointStatus(status) if status.is_leader == Some(true)));
+        assert!(matches!(&said[3].value, Answer::EndpointStatus(status) if status.is_leader == Some(true)));
     }
 
     #[test]
-    fn another_json_with_results_is_no_report() {
-        assert!(read("{\"results\": []}\n").said.is_empty());
-        assert!(read("{\"results\": [{\"name\": \"x\", \"memberList\": null}]}\n").said.is_empty());
+    fn other_json_with_results_is_not_a_report() {
+        assert!(read("{\"results\": []}\n").answers.is_empty());
+        assert!(read("{\"results\": [{\"name\": \"x\", \"memberList\": null}]}\n").answers.is_empty());
     }
 }

@@ -86,33 +86,40 @@ pub(in crate::parse) fn elements(text: &str) -> Vec<Range<usize>> {
 
 /// The part of a multi-line JSON value that has been read so far.
 #[derive(Debug)]
-pub(in crate::parse) struct Held {
+pub(in crate::parse) struct BufferedJson {
     /// The buffered lines, joined by newlines.
     pub(in crate::parse) text: String,
-    lines: Vec<HeldLine>,
+    lines: Vec<BufferedLine>,
     /// The first line, kept so that a part of it can be quoted if the value has no other line.
-    begin: bundle::Held,
+    first_line: bundle::OwnedLine,
     scan: Scan,
     first: Citation,
     last: Citation,
     /// Whether the value exceeded the limits. From then on it is only scanned for its end.
-    over: bool,
+    too_long: bool,
 }
 
 #[derive(Debug)]
-struct HeldLine {
+struct BufferedLine {
     start: usize,
     quote: Quote,
-    telling: bool,
+    has_string: bool,
 }
 
-impl Held {
+impl BufferedJson {
     /// Starts a buffer with the rest of a line, which `scan` has already consumed.
     pub(super) fn begin(line: Line<'_>, text: &str, scan: Scan) -> Self {
         let place = line.cite();
-        let begin = line.hold();
-        let mut held =
-            Self { text: String::new(), lines: Vec::new(), begin, scan, first: place.clone(), last: place, over: false };
+        let begin = line.to_owned_line();
+        let mut held = Self {
+            text: String::new(),
+            lines: Vec::new(),
+            first_line: begin,
+            scan,
+            first: place.clone(),
+            last: place,
+            too_long: false,
+        };
         held.push(line, text);
         held
     }
@@ -130,12 +137,12 @@ impl Held {
 
     fn push(&mut self, line: Line<'_>, text: &str) {
         self.last = line.cite();
-        self.over |= self.text.len() + text.len() > MAX_BYTES || self.lines.len() >= MAX_LINES;
-        if self.over {
+        self.too_long |= self.text.len() + text.len() > MAX_BYTES || self.lines.len() >= MAX_LINES;
+        if self.too_long {
             (self.text, self.lines) = (String::new(), Vec::new());
             return;
         }
-        self.lines.push(HeldLine { start: self.text.len(), quote: line.quote(), telling: text.contains('"') });
+        self.lines.push(BufferedLine { start: self.text.len(), quote: line.quote(), has_string: text.contains('"') });
         self.text.push_str(text);
         self.text.push('\n');
     }
@@ -165,8 +172,8 @@ impl Held {
     }
 
     /// Whether the value was too long to buffer.
-    pub(super) fn is_over(&self) -> bool {
-        self.over
+    pub(super) fn is_too_long(&self) -> bool {
+        self.too_long
     }
 
     /// Cites the value from its first to its last line.
@@ -179,8 +186,8 @@ impl Held {
         let first = self.lines.partition_point(|l| l.start <= object.start).saturating_sub(1);
         let end = self.lines.partition_point(|l| l.start < object.end);
         let lines = self.lines.get(first..end)?;
-        let telling = lines.iter().find(|l| l.telling).or(lines.first())?;
-        Some(telling.quote.clone().through(lines.last()?.quote.citation()))
+        let first_with_string = lines.iter().find(|l| l.has_string).or(lines.first())?;
+        Some(first_with_string.quote.clone().through(lines.last()?.quote.citation()))
     }
 }
 
@@ -189,7 +196,7 @@ pub(in crate::parse) enum Place<'a> {
     /// Within a single line.
     Line(Line<'a>),
     /// Across several lines.
-    Lines(&'a Held),
+    Lines(&'a BufferedJson),
 }
 
 impl Place<'_> {
@@ -216,7 +223,7 @@ impl Place<'_> {
                 let line: Line<'_> = *line;
                 Some(line.with_text(words).quote())
             }
-            Self::Lines(held) if held.lines.len() == 1 => Some(held.begin.line().with_text(words).quote()),
+            Self::Lines(held) if held.lines.len() == 1 => Some(held.first_line.line().with_text(words).quote()),
             Self::Lines(held) => {
                 let start = part.as_ptr().addr().checked_sub(held.text.as_ptr().addr())?;
                 held.quote(&(start..start + part.len()))
@@ -253,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_prose_do_not_go_on_with_a_value() {
+    fn prose_does_not_continue_a_value() {
         for yes in ["\"a\": 1,", "}", "],", "12,", "0.5,", "true", "-1"] {
             assert!(continues(yes), "{yes}");
         }

@@ -3,7 +3,7 @@
 use crate::bundle::{Line, Quote};
 
 use super::columns::Kind;
-use super::{Reading, Said, v3};
+use super::{Quoted, Reading, v3};
 
 /// The maximum number of rows in one table.
 const MAX_ROWS: usize = 10_000;
@@ -35,9 +35,9 @@ impl Table {
             self.in_header = false;
             return true;
         }
-        let Some(cells) = cells(text).or_else(|| self.torn(text)) else { return false };
+        let Some(cells) = cells(text).or_else(|| self.truncated_row_cells(text)) else { return false };
         let names: Vec<String> = cells.iter().map(|c| column_name(c)).collect();
-        if let Some(kind) = Kind::of(&names) {
+        if let Some(kind) = Kind::from_header(&names) {
             self.flush(out);
             *self = Self { header: names, kind: Some(kind), in_header: true, ..Self::default() };
             return true;
@@ -48,16 +48,16 @@ impl Table {
             return true;
         }
         self.in_header = false;
-        if continued { self.go_on(line, &cells) } else { self.begin(line, &cells, out) }
+        if continued { self.continue_row(line, &cells) } else { self.begin_row(line, &cells, out) }
     }
 
     /// Returns the complete cells of a member row that was cut off in a paste, so that the member is still counted.
-    fn torn<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
+    fn truncated_row_cells<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
         /// The id and the status are required.
-        const TELLING: usize = 2;
+        const MIN_CELLS: usize = 2;
         let mut cells: Vec<&str> = text.strip_prefix(BARS)?.split(BARS).map(str::trim).collect();
         cells.pop();
-        (self.kind == Some(Kind::Members) && cells.len() >= TELLING).then_some(cells)
+        (self.kind == Some(Kind::Members) && cells.len() >= MIN_CELLS).then_some(cells)
     }
 
     /// Ends the table at a line that does not belong to it.
@@ -66,7 +66,7 @@ impl Table {
         *self = Self::default();
     }
 
-    fn begin(&mut self, line: Line<'_>, cells: &[&str], out: &mut Reading) -> bool {
+    fn begin_row(&mut self, line: Line<'_>, cells: &[&str], out: &mut Reading) -> bool {
         self.flush(out);
         if self.kind.is_none() && v3::from_cells(cells).is_none() {
             return false;
@@ -74,7 +74,7 @@ impl Table {
         self.rows += 1;
         if self.rows > MAX_ROWS {
             if self.rows == MAX_ROWS + 1 {
-                out.given_up.push(line.cite());
+                out.unparsed.push(line.cite());
             }
             return false;
         }
@@ -83,7 +83,7 @@ impl Table {
         true
     }
 
-    fn go_on(&mut self, line: Line<'_>, cells: &[&str]) -> bool {
+    fn continue_row(&mut self, line: Line<'_>, cells: &[&str]) -> bool {
         let Some(mut row) = self.row.take() else { return false };
         row.lines += 1;
         let fits = row.lines <= MAX_ROW_LINES;
@@ -102,8 +102,8 @@ impl Table {
             None => v3::from_cells(&cells.iter().map(String::as_str).collect::<Vec<_>>()),
         };
         match answer {
-            Some(what) => out.said.push(Said { what, quote }),
-            None => out.given_up.push(quote.citation().clone()),
+            Some(what) => out.answers.push(Quoted { value: what, quote }),
+            None => out.unparsed.push(quote.citation().clone()),
         }
     }
 }
@@ -166,7 +166,7 @@ mod tests {
             (Some(1424), Some(1423), Size { bytes: 25_000_000, rounded: true })
         );
         assert_eq!((second.leader, second.errors.len()), (Some(0xe4e3_ac90_f9a8_dd32), 0));
-        let lines: Vec<_> = reading.said.iter().map(|s| (s.quote.citation().line(), s.quote.citation().end_line())).collect();
+        let lines: Vec<_> = reading.answers.iter().map(|s| (s.quote.citation().line(), s.quote.citation().end_line())).collect();
         assert_eq!(lines, [(4, 7), (8, 8)]);
     }
 
@@ -204,8 +204,8 @@ mod tests {
 +----------------+------------+---------------+
 | 127.0.0.1:2379 | 1084519789 |            42 |";
         let reading = read(text);
-        assert!(reading.given_up.is_empty());
-        let said: Vec<Answer> = reading.said.into_iter().map(|s| s.what).collect();
+        assert!(reading.unparsed.is_empty());
+        let said: Vec<Answer> = reading.answers.into_iter().map(|s| s.value).collect();
         let [Answer::Member { .. }, late, Answer::EndpointHealth { healthy: true, .. }, sick, last] = said.as_slice() else {
             panic!("{said:?}")
         };
@@ -217,26 +217,26 @@ mod tests {
     }
 
     #[test]
-    fn a_member_whose_row_is_torn_is_there_all_the_same() {
+    fn a_member_with_a_truncated_row_is_still_read() {
         let text = "\
 +------------------+-----------+------+----------------------+----------------------+
 |        ID        |  STATUS   | NAME |      PEER ADDRS      |     CLIENT ADDRS     |
 +------------------+-----------+------+----------------------+----------------------+
 | 37ba778ea6435e17 |   started | db01 | http://10.0.0.1:2380 | http://10.0.0.1:2379 |
 | 4c3f6ff91f509de2 |   started | db02 |  http://10.0";
-        let said = read(text).said;
+        let said = read(text).answers;
         let [_, torn] = said.as_slice() else { panic!("{said:?}") };
-        let Answer::Member { name, peer_urls, started, .. } = &torn.what else { panic!("{torn:?}") };
+        let Answer::Member { name, peer_urls, started, .. } = &torn.value else { panic!("{torn:?}") };
         assert_eq!((name.clone(), peer_urls.len(), *started), (Some(Untrusted::from("db02")), 0, Some(true)));
-        assert_eq!(read(text.rsplit_once("started").unwrap().0).said.len(), 1);
+        assert_eq!(read(text.rsplit_once("started").unwrap().0).answers.len(), 1);
     }
 
     #[test]
     fn rows_are_read_without_header_and_in_markdown_but_other_tables_are_not() {
-        assert_eq!(read("| 10.0.0.1:2379 | 5dd3053ed692fcca | 3.3.25 | 225 kB | false | 2 | 518 |").said.len(), 1);
-        assert_eq!(read("| ENDPOINT | HEALTH | TOOK | ERROR |\n|---|---|---|---|\n| a:2379 | true | 2ms | |").said.len(), 1);
+        assert_eq!(read("| 10.0.0.1:2379 | 5dd3053ed692fcca | 3.3.25 | 225 kB | false | 2 | 518 |").answers.len(), 1);
+        assert_eq!(read("| ENDPOINT | HEALTH | TOOK | ERROR |\n|---|---|---|---|\n| a:2379 | true | 2ms | |").answers.len(), 1);
         let other = read("| version | fixed |\n|---|---|\n| 3.4.23 | yes |\n| | no |\n|\n||\n+-+\n");
-        assert!(other.said.is_empty() && other.given_up.is_empty());
+        assert!(other.answers.is_empty() && other.unparsed.is_empty());
     }
 
     #[test]
@@ -246,9 +246,9 @@ mod tests {
     }
 
     #[test]
-    fn too_many_rows_are_given_up_and_named() {
+    fn rows_over_the_limit_are_skipped_and_reported() {
         let text = format!("| ENDPOINT | HEALTH |\n{}", "| a:1 | true |\n".repeat(10_002));
         let reading = read(&text);
-        assert_eq!((reading.said.len(), reading.given_up.len()), (10_000, 1));
+        assert_eq!((reading.answers.len(), reading.unparsed.len()), (10_000, 1));
     }
 }

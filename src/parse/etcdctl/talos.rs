@@ -3,7 +3,7 @@
 use crate::bundle::Line;
 
 use super::words::{boolean, hex_id, nonempty, nonzero, size, urls};
-use super::{AlarmKind, Answer, Reading, Said, Status};
+use super::{AlarmKind, Answer, Quoted, Reading, Status};
 
 /// The first three column names of each table.
 const HEADERS: [[&str; 3]; 3] = [["NODE", "MEMBER", "DB SIZE"], ["NODE", "ID", "HOSTNAME"], ["NODE", "MEMBER", "ALARM"]];
@@ -17,8 +17,8 @@ impl Columns {
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         if text.starts_with("NODE ") {
             self.0 = cells(text).into_iter().map(|(start, name)| (start, name.to_owned())).collect();
-            let is_ours = |names: &[&str; 3]| self.0.iter().map(|(_, name)| name).take(3).eq(names);
-            if HEADERS.iter().any(is_ours) {
+            let matches_header = |names: &[&str; 3]| self.0.iter().map(|(_, name)| name).take(3).eq(names);
+            if HEADERS.iter().any(matches_header) {
                 return true;
             }
             self.0.clear();
@@ -31,7 +31,7 @@ impl Columns {
         if what.is_none() {
             self.0.clear();
         }
-        out.said.extend(what.map(|what| Said { what, quote: line.quote() }));
+        out.answers.extend(what.map(|what| Quoted { value: what, quote: line.quote() }));
         !self.0.is_empty()
     }
 
@@ -45,7 +45,7 @@ impl Columns {
         // On Talos, etcd listens on this port on all addresses.
         let endpoint = format!("{}:2379", cell("NODE").filter(|node| !node.contains(' '))?);
         if let Some(alarm) = cell("ALARM") {
-            return Some(Answer::Alarm { member: Some(hex_id(cell("MEMBER")?)?), kind: AlarmKind::of(alarm) });
+            return Some(Answer::Alarm { member: Some(hex_id(cell("MEMBER")?)?), kind: AlarmKind::from_name(alarm) });
         }
         if let Some(id) = cell("ID") {
             let name = cell("HOSTNAME").and_then(nonempty);
@@ -78,7 +78,7 @@ impl Columns {
             errors: cell("ERRORS").map(|errors| errors.split(", ").filter_map(nonempty).collect()).unwrap_or_default(),
             ..Status::default()
         };
-        status.conclude();
+        status.infer_leader();
         Some(Answer::EndpointStatus(Box::new(status)))
     }
 }
@@ -110,7 +110,7 @@ error from node 10.7.0.44: rpc error: code = Unimplemented desc = etcd status is
 ";
 
     #[test]
-    fn a_status_says_who_leads_and_what_it_complains_of() {
+    fn a_status_has_the_leader_and_the_errors() {
         let reading = read(STATUS);
         let statuses = statuses(&reading);
         let [first, second] = statuses.as_slice() else { panic!("{statuses:?}") };
@@ -134,9 +134,9 @@ NODE        SERVICE   STATE     HEALTH   LAST CHANGE   LAST EVENT
 10.7.0.11   etcd      Running   OK       13m28s ago    Health check successful
 ",
         );
-        let [first, second, alarm] = reading.said.as_slice() else { panic!("{reading:?}") };
-        assert!(matches!(&first.what, Answer::Member { started: Some(true), is_learner: Some(false), .. }));
-        assert!(matches!(&second.what, Answer::Member { started: Some(false), is_learner: Some(true), .. }));
-        assert!(matches!(&alarm.what, Answer::Alarm { member: Some(0x2b1a_6f3e_5c1d_4f08), .. }));
+        let [first, second, alarm] = reading.answers.as_slice() else { panic!("{reading:?}") };
+        assert!(matches!(&first.value, Answer::Member { started: Some(true), is_learner: Some(false), .. }));
+        assert!(matches!(&second.value, Answer::Member { started: Some(false), is_learner: Some(true), .. }));
+        assert!(matches!(&alarm.value, Answer::Alarm { member: Some(0x2b1a_6f3e_5c1d_4f08), .. }));
     }
 }

@@ -6,7 +6,7 @@ use super::words::{boolean, hex_id, is_endpoint, nonempty, urls};
 use super::{Answer, Health, Verdict};
 
 /// The minimum number of hex digits in the id of a bare `member X is healthy` (2.0), since prose can contain that phrase too.
-const BARE_ID_DIGITS: usize = 10;
+const MIN_BARE_ID_DIGITS: usize = 10;
 
 /// Parses a trimmed line.
 pub(super) fn answer(text: &str) -> Option<Answer> {
@@ -31,16 +31,16 @@ fn verdict(text: &str) -> Option<Answer> {
 fn member_health(text: &str) -> Option<Answer> {
     let (id_text, rest) = text.split_once(' ')?;
     let id = hex_id(id_text)?;
-    if rest == "is healthy" && id_text.len() >= BARE_ID_DIGITS {
+    if rest == "is healthy" && id_text.len() >= MIN_BARE_ID_DIGITS {
         return Some(Answer::MemberHealth { id, health: Health::Healthy, endpoint: None, why: None });
     }
-    if rest == "is unhealthy" && id_text.len() >= BARE_ID_DIGITS {
+    if rest == "is unhealthy" && id_text.len() >= MIN_BARE_ID_DIGITS {
         return Some(Answer::MemberHealth { id, health: Health::Unhealthy, endpoint: None, why: None });
     }
     if let Some(url) = rest.strip_prefix("is healthy: got healthy result from ") {
         let endpoint = url_word(url);
         // The last line of a paste may be cut off within its URL.
-        let is_cut = || id_text.len() >= BARE_ID_DIGITS && (url.starts_with("http") || "https://".starts_with(url));
+        let is_cut = || id_text.len() >= MIN_BARE_ID_DIGITS && (url.starts_with("http") || "https://".starts_with(url));
         return (endpoint.is_some() || is_cut()).then_some(Answer::MemberHealth {
             id,
             health: Health::Healthy,
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn prose_and_logs_say_nothing() {
+    fn prose_and_logs_are_ignored() {
         for line in [
             "member 3 is healthy",
             "member of the team is healthy: got healthy result from food",

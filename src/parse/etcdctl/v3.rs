@@ -7,7 +7,7 @@ use super::words::{boolean, hex_id, is_endpoint, is_version, nonempty, urls};
 use super::{AlarmKind, Answer, Status, columns};
 
 /// The status columns that follow the version, up to 3.3. The next two constants are the layouts of 3.4 and 3.6.
-const OLD: [&str; 4] = ["DB SIZE", "IS LEADER", "RAFT TERM", "RAFT INDEX"];
+const BEFORE_LEARNER: [&str; 4] = ["DB SIZE", "IS LEADER", "RAFT TERM", "RAFT INDEX"];
 const WITH_LEARNER: [&str; 6] = ["DB SIZE", "IS LEADER", "IS LEARNER", "RAFT TERM", "RAFT INDEX", "RAFT APPLIED INDEX"];
 const WITH_STORAGE: [&str; 10] = [
     "STORAGE VERSION",
@@ -62,17 +62,17 @@ fn alarm(text: &str) -> Option<Answer> {
         Some(rest) => rest.split_once(char::is_whitespace).map(|(id, kind)| (Some(id), kind.trim()))?,
         None => (None, text),
     };
-    let Some(kind) = kind.strip_prefix("alarm:") else { return torn_alarm(text) };
+    let Some(kind) = kind.strip_prefix("alarm:") else { return truncated_alarm(text) };
     let member = match member {
         Some(id) => Some(id.parse::<u64>().ok()?).filter(|id| *id != 0),
         None => None,
     };
     let named = !kind.is_empty() && kind.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_');
-    if named { Some(Answer::Alarm { member, kind: AlarmKind::of(kind) }) } else { None }
+    if named { Some(Answer::Alarm { member, kind: AlarmKind::from_name(kind) }) } else { None }
 }
 
 /// Parses an alarm whose beginning was not copied: `ID:1027 alarm:NOSPACE`, `27 alarm:NOSPACE`, `arm:NOSPACE`. The id is used only if part of its key precedes it; otherwise digits may be missing.
-fn torn_alarm(text: &str) -> Option<Answer> {
+fn truncated_alarm(text: &str) -> Option<Answer> {
     // Require the alarm's name; a number would match too much other text.
     let (before, name) = text.rsplit_once(':').filter(|(_, name)| matches!(*name, "NOSPACE" | "CORRUPT"))?;
     let is_end = |whole: &str, part: &str| !part.is_empty() && whole.ends_with(part);
@@ -89,7 +89,7 @@ fn torn_alarm(text: &str) -> Option<Answer> {
             Some(number).filter(|id| *id != 0 && !key.is_empty())
         }
     };
-    Some(Answer::Alarm { member, kind: AlarmKind::of(name) })
+    Some(Answer::Alarm { member, kind: AlarmKind::from_name(name) })
 }
 
 fn version(text: &str) -> Option<Answer> {
@@ -153,8 +153,8 @@ fn status(cells: &[&str]) -> Option<Answer> {
     let first = rest.first()?;
     let names: &[&str] = if first.is_empty() || is_version(first) {
         &WITH_STORAGE
-    } else if rest.len() == OLD.len() {
-        &OLD
+    } else if rest.len() == BEFORE_LEARNER.len() {
+        &BEFORE_LEARNER
     } else {
         &WITH_LEARNER
     };
@@ -172,14 +172,14 @@ fn status(cells: &[&str]) -> Option<Answer> {
     };
     columns::set(&mut status, "ERRORS", &errors.join(", "));
     status.is_leader?;
-    status.conclude();
+    status.infer_leader();
     Some(Answer::EndpointStatus(Box::new(status)))
 }
 
 /// Whether the user replaced the endpoint with a placeholder such as `good_endpoint` or `<node1>`. The id that follows must be long enough to be a real one.
 fn is_masked(endpoint: &str, id: &str) -> bool {
-    const DIGITS: usize = 12;
-    !endpoint.is_empty() && !endpoint.contains([' ', '\t', '"', '{', '=']) && id.len() >= DIGITS
+    const MIN_ID_DIGITS: usize = 12;
+    !endpoint.is_empty() && !endpoint.contains([' ', '\t', '"', '{', '=']) && id.len() >= MIN_ID_DIGITS
 }
 
 /// Parses a hash: endpoint, hash and, from 3.6 on, hash revision.
@@ -350,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn prose_and_logs_say_nothing() {
+    fn prose_and_logs_are_ignored() {
         for line in [
             "the endpoint http://10.0.0.1:2379 is healthy",
             "http://10.0.0.1:2379 is healthy",

@@ -4,7 +4,7 @@ use crate::bundle::{Line, Quote};
 use crate::text::Untrusted;
 
 /// The maximum number of rows kept from one output. A host with many containers prints hundreds.
-const MOST_ROWS: usize = 200;
+const MAX_ROWS: usize = 200;
 
 /// A file system.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Df {
         else {
             return false;
         };
-        if self.rows.len() < MOST_ROWS {
+        if self.rows.len() < MAX_ROWS {
             let (device, mount) = ((*device).into(), (*mount).into());
             self.rows.push(FileSystem { device, mount, used, inodes: self.inodes, quote: line.quote() });
         }
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn blanks_that_became_tabs_change_nothing() {
+    fn tabs_are_read_like_spaces() {
         let text = "Filesystem\tSize\tUsed Avail Use% Mounted on\n/dev/loop0\t214M\t210M\t5.0K 100% /var/lib/etcd\n\
             Filesystem\tInodes IUsed IFree IUse% Mounted\ton\n/dev/loop0\t58928\t19 58909\t1% /var/lib/etcd\n";
         assert_eq!(rows(text), [("/var/lib/etcd".to_owned(), 100, false), ("/var/lib/etcd".to_owned(), 1, true)]);
@@ -113,14 +113,14 @@ mod tests {
     }
 
     #[test]
-    fn a_long_name_breaks_its_row_and_chinese_headers_are_headers() {
+    fn wrapped_rows_and_chinese_headers_are_read() {
         let text = "文件系统        容量  已用  可用 已用% 挂载点\n/dev/mapper/centos_db--1-root\n                 50G   50G   20K  100% /\n\
             文件系统         Inode  已用(I)  可用(I) 已用(I)% 挂载点\n/dev/sda1      65536    65536        0     100% /boot\n";
         assert_eq!(rows(text), [("/".to_owned(), 100, false), ("/boot".to_owned(), 100, true)]);
     }
 
     #[test]
-    fn prose_and_torn_rows_are_none() {
+    fn prose_and_truncated_rows_are_ignored() {
         assert!(rows("the disk is 100% /\n/dev/vda9 38216204 3659\n/dev/vda9 a b c 100% /\n100% /\n").is_empty());
     }
 }

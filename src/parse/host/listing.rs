@@ -3,7 +3,7 @@
 use crate::bundle::{Line, Quote};
 
 /// The maximum number of files kept from one listing. By default etcd keeps five of each kind.
-const MOST: usize = 10_000;
+const MAX_FILES: usize = 10_000;
 
 /// A file in etcd's data directory, identified by its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +74,7 @@ impl Listing {
                 .is_some_and(|blocks| !blocks.is_empty() && blocks.bytes().all(|b| b.is_ascii_digit()));
         }
         if let Some(file) = File::by_name(name)
-            && self.files.len() < MOST
+            && self.files.len() < MAX_FILES
         {
             self.files.push((file, line.quote()));
         }
@@ -108,13 +108,13 @@ impl Listing {
     /// Returns the average number of raft entries per WAL file, measured over consecutive files, and the line of the last file.
     pub fn entries_per_wal(&self) -> Option<(u64, &Quote)> {
         /// etcd keeps five files unless it cannot remove older ones yet. With few files, one large request skews the average.
-        const FEWEST: u64 = 8;
-        let of = |file: &File| if let File::Wal { sequence, index } = file { Some((*sequence, *index)) } else { None };
-        let wals: Vec<_> = self.files.iter().filter_map(|(file, quote)| Some((of(file)?, quote))).collect();
+        const MIN_WAL_PAIRS: u64 = 8;
+        let wal_position = |file: &File| if let File::Wal { sequence, index } = file { Some((*sequence, *index)) } else { None };
+        let wals: Vec<_> = self.files.iter().filter_map(|(file, quote)| Some((wal_position(file)?, quote))).collect();
         let pairs = wals.iter().zip(wals.iter().skip(1)).filter(|((before, _), (after, _))| before.0 + 1 == after.0);
         let (files, entries) = pairs
             .fold((0, 0), |(files, entries), ((before, _), (after, _))| (files + 1, entries + after.1.saturating_sub(before.1)));
-        (files >= FEWEST).then(|| entries / files).zip(wals.last().map(|(_, quote)| *quote))
+        (files >= MIN_WAL_PAIRS).then(|| entries / files).zip(wals.last().map(|(_, quote)| *quote))
     }
 
     /// Returns the `wal` folder's line if the folder has no WAL files although a database exists. etcd creates the folder together with its first file (`wal.Create` renames it into place), so the files must have been removed. A new member has no such folder.
@@ -124,7 +124,7 @@ impl Listing {
     }
 
     /// Returns the first WAL file after a gap in the sequence numbers.
-    pub fn behind_hole(&self) -> Option<&Quote> {
+    pub fn first_wal_after_gap(&self) -> Option<&Quote> {
         let mut wals: Vec<(u64, &Quote)> = Vec::new();
         for (file, quote) in &self.files {
             if let File::Wal { sequence, .. } = file {
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_tables_and_prose_are_no_listing() {
+    fn logs_tables_and_prose_are_ignored() {
         let (listing, taken) = listing(
             "-- No entries --\n- member a is healthy and all is well here:\n-rw is a mode\nhttps://10.0.0.1:2379:\n\
              Nov 22 15:46:32 db03 etcd[6302]: etcd Version: 2.3.8\n",

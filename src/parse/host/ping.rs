@@ -6,7 +6,7 @@ use crate::{
 };
 
 /// The maximum number of targets kept from one text.
-const MOST_TARGETS: usize = 64;
+const MAX_TARGETS: usize = 64;
 
 /// The replies from one host.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +56,7 @@ impl Pings {
         let (Some(name), Some(loss), Some(sent)) = (names.last(), number(loss), number(sent)) else { return true };
         let answers = (sent * (1.0 - loss.min(100.0) / 100.0)).round() as u64;
         let (Some(fastest_ms), Some(_)) = (number(best), number(worst)) else { return true };
-        if answers > 0 && self.targets.len() < MOST_TARGETS {
+        if answers > 0 && self.targets.len() < MAX_TARGETS {
             let (target, quote) = (name.trim_matches(['(', ')']).into(), line.quote());
             self.targets.push(Ping { target, answers, fastest_ms, quote });
             self.is_hop = true;
@@ -80,7 +80,7 @@ impl Pings {
             if ms < ping.fastest_ms {
                 (ping.fastest_ms, ping.quote) = (ms, line.quote());
             }
-        } else if self.targets.len() < MOST_TARGETS {
+        } else if self.targets.len() < MAX_TARGETS {
             let (target, quote) = (from.into(), line.quote());
             self.targets.push(Ping { target, answers: 1, fastest_ms: ms, quote });
         }
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_hop_of_a_report_of_mtr_is_the_host_that_was_asked() {
+    fn the_last_hop_of_an_mtr_report_is_the_target() {
         let pings = read(
             "HOST: fra                  Loss%   Snt   Last   Avg  Best  Wrst StDev\n\
                1.|-- 10.0.0.1              0.0%    50    0.3   0.4   0.2   1.1   0.1\n\
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn prose_and_torn_lines_are_none() {
+    fn prose_and_truncated_lines_are_ignored() {
         assert!(read("he got 64 bytes from me: thanks\nPING\n64 bytes from 10.0.0.2: icmp_seq=1 time= ms\n").targets.is_empty());
     }
 }

@@ -14,7 +14,7 @@ pub(in crate::parse) enum Row {
     /// An empty line.
     Blank,
     /// A row of `/proc/meminfo` or `/proc/uptime`; no parser needs it.
-    Mute,
+    Unused,
     /// A row of `/proc/mounts`; no parser needs it.
     Mount,
     /// A row of `/proc/diskstats`, with the device's major number; no parser needs it.
@@ -23,13 +23,13 @@ pub(in crate::parse) enum Row {
 
 impl Row {
     /// Whether no parser needs this row.
-    pub(in crate::parse) fn is_mute(self) -> bool {
-        matches!(self, Self::Mute | Self::Mount | Self::Disk(_))
+    pub(in crate::parse) fn is_unused(self) -> bool {
+        matches!(self, Self::Unused | Self::Mount | Self::Disk(_))
     }
 
     /// Whether both rows go to the same parser or to none, so that all other parsers treat them alike. A blank row matches any row.
     pub(in crate::parse) fn is_like(self, other: Self) -> bool {
-        self == other || self.is_mute() && other.is_mute() || self == Self::Blank
+        self == other || self.is_unused() && other.is_unused() || self == Self::Blank
     }
 }
 
@@ -41,8 +41,8 @@ pub(in crate::parse) fn row(text: &str) -> Option<Row> {
         [] => Row::Blank,
         [b'=', ..] if HEADERS.contains(&text) => Row::Kernel,
         [b'M', b'a', b'x', b' ', ..] if is_limit(text) => Row::Limit,
-        [b'L', b'i', b'm', b'i', b't', b' ', ..] if text.split_ascii_whitespace().eq(HEADER_OF_LIMITS) => Row::Limit,
-        [b'A'..=b'Z', ..] if is_memory(text) => Row::Mute,
+        [b'L', b'i', b'm', b'i', b't', b' ', ..] if text.split_ascii_whitespace().eq(LIMITS_HEADER) => Row::Limit,
+        [b'A'..=b'Z', ..] if is_memory(text) => Row::Unused,
         [b'd', b'r', b'w', b'x', ..] | [b'-', b'r', b'w', ..] | [b't', b'o', b't', b'a', b'l', b' ', ..] | [b'/', .., b':']
             if is_listed(text) =>
         {
@@ -57,13 +57,13 @@ pub(in crate::parse) fn row(text: &str) -> Option<Row> {
 
 /// Tracks the rows at the start of a text. No parser has pending state there, so rows of different files may follow one another.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::parse) struct Opening {
-    is_of_limits: Option<bool>,
+pub(in crate::parse) struct LeadingRows {
+    in_limits: Option<bool>,
     last: Option<Row>,
     major: Option<u32>,
 }
 
-impl Opening {
+impl LeadingRows {
     /// Whether the next row can take the fast path. It must not make the text look like a paste, or end another parser's pending block.
     pub(in crate::parse) fn admits(&mut self, row: Row, text: &str) -> bool {
         let last = self.last.replace(row);
@@ -73,14 +73,14 @@ impl Opening {
             Row::Mount => return false,
             // So do listing rows that are followed by something else.
             Row::Listing if text.starts_with('/') && !matches!(last, None | Some(Row::Blank)) => return false,
-            Row::Kernel | Row::Limit | Row::Mute | Row::Disk(_) if last == Some(Row::Listing) => return false,
+            Row::Kernel | Row::Limit | Row::Unused | Row::Disk(_) if last == Some(Row::Listing) => return false,
             // Consecutive major numbers look like line numbers.
             Row::Disk(next) if self.major.replace(next).is_some_and(|last| last.checked_add(1) == Some(next)) => return false,
             _ => {}
         }
         // A block of process limits stays open until a row of another file goes through all parsers.
         let is_limit = row == Row::Limit;
-        *self.is_of_limits.get_or_insert(is_limit) == is_limit
+        *self.in_limits.get_or_insert(is_limit) == is_limit
     }
 }
 
@@ -93,7 +93,7 @@ const HEADERS: &[&str] = &[
     "==> /proc/loadavg <==",
 ];
 
-const HEADER_OF_LIMITS: [&str; 6] = ["Limit", "Soft", "Limit", "Hard", "Limit", "Units"];
+const LIMITS_HEADER: [&str; 6] = ["Limit", "Soft", "Limit", "Hard", "Limit", "Units"];
 
 /// The limits listed in `/proc/PID/limits` (`fs/proc/base.c` in the kernel).
 const LIMITS: &[&str] = &[
@@ -125,7 +125,7 @@ fn is_decimal(word: &str) -> bool {
 
 /// Matches `   7       0 loop0 1003 13 35134 …`: eleven counters, or more on later kernels.
 fn disk(text: &str) -> Option<Row> {
-    const FEWEST: usize = 11;
+    const MIN_COUNTERS: usize = 11;
     let mut words = text.trim_start_matches(' ').split(' ').filter(|word| !word.is_empty());
     let (major, minor, name) = (words.next()?, words.next()?, words.next()?);
     let is_name =
@@ -138,7 +138,7 @@ fn disk(text: &str) -> Option<Row> {
         }
         counters += 1;
     }
-    (is_row && counters >= FEWEST).then(|| major.parse().ok().map(Row::Disk)).flatten()
+    (is_row && counters >= MIN_COUNTERS).then(|| major.parse().ok().map(Row::Disk)).flatten()
 }
 
 /// `MemTotal:       24683656 kB`, `HugePages_Total:       0`.
@@ -162,8 +162,8 @@ fn is_stat(text: &str) -> bool {
     let Some((name, numbers)) = text.split_once(' ') else { return false };
     let is_name = name.strip_prefix("cpu").is_some_and(|n| n.bytes().all(|b| b.is_ascii_digit())) || STATS.contains(&name);
     // A long line would look like a metric.
-    const LONGEST: usize = 39;
-    let is_short = text.len() <= LONGEST || !name.contains('_');
+    const MAX_LINE_LEN: usize = 39;
+    let is_short = text.len() <= MAX_LINE_LEN || !name.contains('_');
     is_name && is_short && numbers.bytes().all(|b| b.is_ascii_digit() || b == b' ') && !numbers.trim_end().is_empty()
 }
 
@@ -199,13 +199,17 @@ fn is_listed(text: &str) -> bool {
     if let Some(blocks) = text.strip_prefix("total ") {
         return is_number(blocks);
     }
-    let is_of = |word: &str, signs: &[u8]| word.bytes().all(|b| b.is_ascii_digit() || signs.contains(&b));
+    let consists_of = |word: &str, signs: &[u8]| word.bytes().all(|b| b.is_ascii_digit() || signs.contains(&b));
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).take(10).collect();
     let [mode, links, owner, group, bytes, day, time, zone, name] = words.as_slice() else { return false };
     let is_mode = mode.len() == 10 && mode.bytes().skip(1).all(|b| b"rwx-".contains(&b));
     let is_owned = [owner, group].iter().all(|who| matches!(**who, "root" | "etcd"));
-    let is_dated =
-        day.len() == 10 && is_of(day, b"-") && time.len() == 18 && is_of(time, b":.") && zone.len() == 5 && is_of(zone, b"+-");
+    let is_dated = day.len() == 10
+        && consists_of(day, b"-")
+        && time.len() == 18
+        && consists_of(time, b":.")
+        && zone.len() == 5
+        && consists_of(zone, b"+-");
     is_mode && is_number(links) && is_owned && is_number(bytes) && is_dated && is_name(name)
 }
 
@@ -215,21 +219,21 @@ fn is_mount(text: &str) -> bool {
         "btrfs", "cgroup", "cgroup2", "devpts", "devtmpfs", "ext3", "ext4", "mqueue", "overlay", "proc", "squashfs", "sysfs",
         "tmpfs", "vfat", "xfs",
     ];
-    let is_of = |word: &str, signs: &[u8]| word.bytes().all(|b| b.is_ascii_alphanumeric() || signs.contains(&b));
+    let consists_of = |word: &str, signs: &[u8]| word.bytes().all(|b| b.is_ascii_alphanumeric() || signs.contains(&b));
     let words: Vec<&str> = text.split(' ').take(7).collect();
     let [device, folder, kind, options, "0", "0"] = words.as_slice() else { return false };
-    is_of(device, b"/_.")
+    consists_of(device, b"/_.")
         && folder.starts_with('/')
-        && is_of(folder, b"/_.-")
+        && consists_of(folder, b"/_.-")
         && TYPES.contains(kind)
-        && is_of(options, b",=_-/.")
+        && consists_of(options, b",=_-/.")
 }
 
 /// Matches `3450.93 976.76` from `/proc/uptime` and `37.18 27.75 21.96 19/568 338` from `/proc/loadavg`.
 fn loads(text: &str) -> Option<Row> {
     let words: Vec<&str> = text.split(' ').take(6).collect();
     match words.as_slice() {
-        [up, idle] => (is_decimal(up) && is_decimal(idle)).then_some(Row::Mute),
+        [up, idle] => (is_decimal(up) && is_decimal(idle)).then_some(Row::Unused),
         [one, five, fifteen, tasks, pid] => {
             let are_tasks = tasks.split_once('/').is_some_and(|(running, all)| is_number(running) && is_number(all));
             let is_row = [one, five, fifteen].iter().all(|load| is_decimal(load)) && are_tasks && is_number(pid);
@@ -244,12 +248,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_as_the_kernel_writes_them_are_known_with_who_wants_them() {
+    fn unmodified_rows_are_classified() {
         for (text, wanted) in [
-            ("MemTotal:       24683656 kB", Row::Mute),
-            ("Active(anon):     487532 kB", Row::Mute),
-            ("HugePages_Total:       0", Row::Mute),
-            ("3450.93 976.76", Row::Mute),
+            ("MemTotal:       24683656 kB", Row::Unused),
+            ("Active(anon):     487532 kB", Row::Unused),
+            ("HugePages_Total:       0", Row::Unused),
+            ("3450.93 976.76", Row::Unused),
             ("   7       0 loop0 1003 13 35134 502 28652 6813 3158736 173804 1 123124 249406 0 0 0 0 13136 75098", Row::Disk(7)),
             (" 253       1 dm-1 1 2 3 4 5 6 7 8 9 10 11", Row::Disk(253)),
             ("/dev/vda /usr ext4 ro,relatime,discard,resuid=65534 0 0", Row::Mount),
@@ -274,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_no_row() {
+    fn other_lines_are_not_classified() {
         for text in [
             " ",
             "MemTotal:",

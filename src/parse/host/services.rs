@@ -6,17 +6,17 @@ use crate::{
 };
 
 /// The maximum number of states kept from one text.
-const MOST: usize = 200;
+const MAX_STATES: usize = 200;
 
 /// The state of etcd as reported by a service manager.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Service {
     /// Whether the process is running.
-    pub runs: bool,
+    pub running: bool,
     /// Whether the process exited with an error or is in a restart loop, as opposed to being stopped on purpose.
     pub failed: bool,
     /// Whether the process was killed because it ran out of memory.
-    pub by_oom: bool,
+    pub oom_killed: bool,
     /// The host, if it is part of the pod name: `etcd-master-1`.
     pub node: Option<Untrusted>,
     /// The line.
@@ -29,7 +29,7 @@ pub struct Services {
     /// The states found so far.
     pub states: Vec<Service>,
     /// Whether the current `systemctl status` block belongs to an etcd unit.
-    in_unit: bool,
+    in_etcd_unit: bool,
     /// Whether the parser is inside the `systemctl status` block of any unit.
     in_status: bool,
     /// The type of the last table whose header was seen.
@@ -37,7 +37,7 @@ pub struct Services {
 }
 
 /// Text that marks a failed container or unit in the STATUS column of Kubernetes or Docker, or in systemd's ACTIVE and SUB columns.
-const FAILS: &[&str] = &["BackOff", "Error", "OOMKilled", "Exited (", "Restarting (", " failed failed "];
+const FAILURE_MARKERS: &[&str] = &["BackOff", "Error", "OOMKilled", "Exited (", "Restarting (", " failed failed "];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Table {
@@ -56,17 +56,17 @@ impl Services {
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(unit) = unit_of(text) {
-            (self.in_unit, self.in_status) = (is_etcd_unit(unit), true);
+            (self.in_etcd_unit, self.in_status) = (is_etcd_unit(unit), true);
             return true;
         }
-        if let Some(state) = text.strip_prefix("Active: ").filter(|_| self.in_unit) {
+        if let Some(state) = text.strip_prefix("Active: ").filter(|_| self.in_etcd_unit) {
             if let Some(runs) = unit_runs(state) {
                 let failed = !runs && (state.starts_with("failed") || state.contains("auto-restart"));
-                self.push(Service { runs, failed, by_oom: false, node: None, quote: line.quote() });
+                self.push(Service { running: runs, failed, oom_killed: false, node: None, quote: line.quote() });
             }
             return true;
         }
-        if self.in_status && is_of_status(text) {
+        if self.in_status && is_status_detail(text) {
             return true;
         }
         self.in_status = false;
@@ -74,19 +74,19 @@ impl Services {
             self.table = Some(table);
             return true;
         }
-        let said = self.table.and_then(|table| row(table, text));
-        let is_row = said.is_some();
-        if let Some((runs, node)) = said {
+        let state = self.table.and_then(|table| row(table, text));
+        let is_row = state.is_some();
+        if let Some((runs, node)) = state {
             // Exit code 0 means a deliberate stop, as does the row of an earlier container.
-            let fails = |words: &str| FAILS.iter().any(|word| words.contains(word)) && !words.contains("Exited (0)");
+            let fails = |words: &str| FAILURE_MARKERS.iter().any(|word| words.contains(word)) && !words.contains("Exited (0)");
             let by_oom = !runs && text.split_whitespace().any(|word| word == "OOMKilled");
-            self.push(Service { runs, failed: !runs && fails(text), by_oom, node, quote: line.quote() });
+            self.push(Service { running: runs, failed: !runs && fails(text), oom_killed: by_oom, node, quote: line.quote() });
         }
         is_row
     }
 
     fn push(&mut self, state: Service) {
-        if self.states.len() < MOST {
+        if self.states.len() < MAX_STATES {
             self.states.push(state);
         }
     }
@@ -101,7 +101,7 @@ fn unit_of(text: &str) -> Option<&str> {
 }
 
 /// Whether a line is one of the other details in `systemctl status`: the unit file, processes or resource usage.
-fn is_of_status(text: &str) -> bool {
+fn is_status_detail(text: &str) -> bool {
     const KEYS: &[&str] = &[
         "Loaded: ",
         "Active: ",
@@ -158,7 +158,7 @@ fn table_of(text: &str) -> Option<Table> {
 fn node_of_pod(name: &str) -> Option<&str> {
     let name = name.strip_prefix("pod/").unwrap_or(name);
     match name.strip_prefix("etcd-") {
-        Some(node) if is_of_deployment(node) => None,
+        Some(node) if is_deployment_pod(node) => None,
         Some(node) if !is_number(node) => Some(node),
         Some(_) => Some(name),
         None => name.rsplit_once("-etcd-").filter(|(_, number)| is_number(number)).map(|_| name),
@@ -166,7 +166,7 @@ fn node_of_pod(name: &str) -> Option<&str> {
 }
 
 /// Whether a pod belongs to a Deployment, as etcd operators and guards do: `quorum-guard-6868b6549-5gx99`. Members have stable names.
-fn is_of_deployment(name: &str) -> bool {
+fn is_deployment_pod(name: &str) -> bool {
     let is_hash = |word: &str| word.len() >= 8 && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
     let mut parts = name.rsplit('-');
     let (pod, set) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
@@ -181,12 +181,12 @@ fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
             // With `-A` or `--all-namespaces` the namespace comes first; `kubectl get all` adds the kind: `pod/etcd-master-1`.
             let at = words.iter().position(|word| node_of_pod(word).is_some())?;
             let (node, ready, status) = (node_of_pod(words.get(at)?)?, words.get(at + 1)?, words.get(at + 2)?);
-            let (up, of) = ready.split_once('/')?;
+            let (up, total) = ready.split_once('/')?;
             // A Deployment's row has a number instead of a status.
-            if at > 1 || !is_number(up) || !is_number(of) || is_number(status) {
+            if at > 1 || !is_number(up) || !is_number(total) || is_number(status) {
                 return None;
             }
-            Some((*status == "Running" && up == of, Some(node.into())))
+            Some((*status == "Running" && up == total, Some(node.into())))
         }
         Table::Crictl => {
             let state = words.iter().position(|word| matches!(*word, "Running" | "Exited" | "Created"))?;
@@ -221,7 +221,7 @@ mod tests {
         for (number, line) in (1..).zip(text.lines()) {
             services.line(source.line(number, line));
         }
-        services.states.iter().map(|s| (s.runs, s.node.as_ref().map(|node| node.raw().to_owned()))).collect()
+        services.states.iter().map(|s| (s.running, s.node.as_ref().map(|node| node.raw().to_owned()))).collect()
     }
 
     #[test]
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn pods_of_a_set_are_hosts_of_their_own() {
+    fn each_statefulset_pod_is_its_own_host() {
         let text = "NAME                READY   STATUS             RESTARTS   AGE\n\
                     gate-5d9f7c-x2k     0/1     Init:0/1           0          4h\n\
                     gate-etcd-0         0/1     CrashLoopBackOff   42         3h\n\
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_of_units_and_of_all_that_kubernetes_runs_are_read() {
+    fn unit_lists_and_kubectl_get_all_are_read() {
         let units = "  UNIT                LOAD   ACTIVE     SUB          DESCRIPTION\n\
                      ● etcd.service        loaded failed     failed       etcd\n\
                      \u{20} etcd-events.service loaded active     running      etcd for events\n\
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_and_prose_are_no_screens() {
+    fn logs_and_prose_are_ignored() {
         assert!(states("Active: failed\n* etcd is down - call me\netcd-1 1/1 Running\nNov 22 15:46:32 db03 etcd[6302]: etcd Version: 2.3.8\n").is_empty());
     }
 }

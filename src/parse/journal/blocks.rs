@@ -6,23 +6,23 @@ use jiff::Timestamp;
 
 use super::Entry;
 use crate::{
-    bundle::{Held, Line},
+    bundle::{Line, OwnedLine},
     parse::log::full_date,
 };
 
 /// The maximum number of bytes buffered for one entry. journald cuts a message at 48 KiB, and a message written as a JSON byte array takes 5 times that.
-const MOST_BYTES: usize = 1024 * 1024;
+const MAX_ENTRY_BYTES: usize = 1024 * 1024;
 
 /// The journal fields that are used.
 const FIELDS: [&str; 7] = ["__REALTIME_TIMESTAMP", "MESSAGE", "_HOSTNAME", "SYSLOG_IDENTIFIER", "_COMM", "_PID", "PRIORITY"];
 
 /// The result of passing one line to [`Blocks`].
 #[derive(Debug, Default)]
-pub struct Taken {
+pub struct LineOutcome {
     /// The entry that ended with or before this line, and the line that contains its message.
-    pub entry: Option<(Entry, Held)>,
+    pub entry: Option<(Entry, OwnedLine)>,
     /// A buffered line that turned out not to start an entry. It precedes the current line.
-    pub before: Option<Held>,
+    pub released: Option<OwnedLine>,
     /// Whether the line is a part of an entry.
     pub is_part: bool,
 }
@@ -36,19 +36,19 @@ pub struct Blocks {
 #[derive(Debug)]
 enum Open {
     /// A `{` alone on its line. The next line shows whether it starts a journal entry.
-    Brace(Held),
+    Brace(OwnedLine),
     Export(Fields),
     Verbose(Fields),
     Pretty {
         text: String,
-        message: Option<Held>,
+        message: Option<OwnedLine>,
     },
 }
 
 #[derive(Debug, Default)]
 struct Fields {
     values: BTreeMap<&'static str, String>,
-    message: Option<Held>,
+    message: Option<OwnedLine>,
     bytes: usize,
     /// For `-o export`: the current binary field, whose value follows as length and bytes, and whether the length has been skipped.
     binary: Option<(Option<&'static str>, bool)>,
@@ -63,7 +63,7 @@ impl Blocks {
     }
 
     /// Parses the next line.
-    pub fn line(&mut self, line: Line<'_>) -> Taken {
+    pub fn line(&mut self, line: Line<'_>) -> LineOutcome {
         let text = line.text();
         match self.open.take() {
             None => self.begin(line),
@@ -71,54 +71,54 @@ impl Blocks {
                 self.open = Some(Open::Pretty { text: "{\n".into(), message: None });
                 self.line(line)
             }
-            Some(Open::Brace(kept)) => Taken { before: Some(kept), ..self.begin(line) },
+            Some(Open::Brace(kept)) => LineOutcome { released: Some(kept), ..self.begin(line) },
             Some(Open::Pretty { mut text, mut message }) => {
-                if text.len() + line.text().len() <= MOST_BYTES {
+                if text.len() + line.text().len() <= MAX_ENTRY_BYTES {
                     text.push_str(line.text());
                     text.push('\n');
                 }
                 if line.text().starts_with("\t\"MESSAGE\"") {
-                    message = Some(line.hold());
+                    message = Some(line.to_owned_line());
                 }
                 if line.text().starts_with('}') {
-                    return Taken { entry: Entry::from_json(&text).zip(message), before: None, is_part: true };
+                    return LineOutcome { entry: Entry::from_json(&text).zip(message), released: None, is_part: true };
                 }
                 self.open = Some(Open::Pretty { text, message });
-                Taken { is_part: true, ..Taken::default() }
+                LineOutcome { is_part: true, ..LineOutcome::default() }
             }
             Some(Open::Export(mut fields)) => {
                 if fields.export(line) {
                     self.open = Some(Open::Export(fields));
-                    return Taken { is_part: true, ..Taken::default() };
+                    return LineOutcome { is_part: true, ..LineOutcome::default() };
                 }
                 let is_part = text.is_empty();
                 let entry = fields.entry();
-                if is_part { Taken { entry, before: None, is_part } } else { Taken { entry, ..self.begin(line) } }
+                if is_part { LineOutcome { entry, released: None, is_part } } else { LineOutcome { entry, ..self.begin(line) } }
             }
             Some(Open::Verbose(mut fields)) => {
                 let Some(indented) = text.strip_prefix("    ") else {
-                    return Taken { entry: fields.entry(), ..self.begin(line) };
+                    return LineOutcome { entry: fields.entry(), ..self.begin(line) };
                 };
                 fields.pair(indented, line);
                 self.open = Some(Open::Verbose(fields));
-                Taken { is_part: true, ..Taken::default() }
+                LineOutcome { is_part: true, ..LineOutcome::default() }
             }
         }
     }
 
     /// Flushes the entry or line that is pending at the end of the text.
-    pub fn finish(&mut self) -> Taken {
+    pub fn finish(&mut self) -> LineOutcome {
         match self.open.take() {
-            Some(Open::Export(fields) | Open::Verbose(fields)) => Taken { entry: fields.entry(), ..Taken::default() },
-            Some(Open::Brace(kept)) => Taken { before: Some(kept), ..Taken::default() },
-            _ => Taken::default(),
+            Some(Open::Export(fields) | Open::Verbose(fields)) => LineOutcome { entry: fields.entry(), ..LineOutcome::default() },
+            Some(Open::Brace(kept)) => LineOutcome { released: Some(kept), ..LineOutcome::default() },
+            _ => LineOutcome::default(),
         }
     }
 
-    fn begin(&mut self, line: Line<'_>) -> Taken {
+    fn begin(&mut self, line: Line<'_>) -> LineOutcome {
         let text = line.text();
         self.open = if text == "{" {
-            Some(Open::Brace(line.hold()))
+            Some(Open::Brace(line.to_owned_line()))
         } else if text.starts_with("__CURSOR=") || text.starts_with("__REALTIME_TIMESTAMP=") {
             let mut fields = Fields::default();
             fields.export(line);
@@ -126,7 +126,7 @@ impl Blocks {
         } else {
             header(text).map(|header| Open::Verbose(Fields { header: Some(header), ..Fields::default() }))
         };
-        Taken { is_part: self.open.is_some(), ..Taken::default() }
+        LineOutcome { is_part: self.open.is_some(), ..LineOutcome::default() }
     }
 }
 
@@ -174,7 +174,7 @@ impl Fields {
         // A binary value can contain newlines.
         let Some((field, true)) = self.binary.filter(|_| !text.is_empty()) else { return false };
         if let Some(value) = field.and_then(|field| self.values.get_mut(field))
-            && self.bytes + text.len() <= MOST_BYTES
+            && self.bytes + text.len() <= MAX_ENTRY_BYTES
         {
             self.bytes += text.len();
             value.push('\n');
@@ -191,15 +191,15 @@ impl Fields {
     }
 
     fn set(&mut self, field: Option<&'static str>, value: &str, line: Line<'_>) {
-        let Some(field) = field.filter(|_| self.bytes + value.len() <= MOST_BYTES) else { return };
+        let Some(field) = field.filter(|_| self.bytes + value.len() <= MAX_ENTRY_BYTES) else { return };
         self.bytes += value.len();
         self.values.insert(field, value.to_owned());
         if field == "MESSAGE" {
-            self.message = Some(line.hold());
+            self.message = Some(line.to_owned_line());
         }
     }
 
-    fn entry(mut self) -> Option<(Entry, Held)> {
+    fn entry(mut self) -> Option<(Entry, OwnedLine)> {
         let (date, instant) = self.header.take().unzip();
         let mut value = |field| self.values.remove(field);
         let micros = value("__REALTIME_TIMESTAMP");
@@ -229,12 +229,12 @@ mod tests {
     fn entries(text: &str) -> (Vec<Found>, Vec<String>) {
         let (source, mut blocks) = (Source::new("x"), Blocks::default());
         let (mut out, mut others) = (Vec::new(), Vec::new());
-        let mut note = |taken: Taken, text: &str| {
+        let mut note = |taken: LineOutcome, text: &str| {
             if let Some((entry, kept)) = taken.entry {
                 let at = entry.at.map(|at| at.to_string()).unwrap_or_default();
                 out.push((entry.message, entry.process.unwrap_or_default(), at, kept.line().number()));
             }
-            others.extend(taken.before.map(|kept| kept.line().text().to_owned()));
+            others.extend(taken.released.map(|kept| kept.line().text().to_owned()));
             if !taken.is_part && !text.is_empty() {
                 others.push(text.to_owned());
             }

@@ -2,7 +2,7 @@
 
 mod blocks;
 
-pub use blocks::{Blocks, Taken};
+pub use blocks::{Blocks, LineOutcome};
 
 use std::borrow::Cow;
 

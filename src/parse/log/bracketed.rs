@@ -7,7 +7,7 @@ use super::LogLine;
 const LEVELS: &[&str] = &["DEBUG", "INFO", "WARN", "ERROR", "PANIC", "FATAL"];
 
 /// Converts the record to zap's JSON if it is a known etcd message. The driver's own lines have the same format.
-pub(in crate::parse) fn take(text: &str) -> Option<String> {
+pub(in crate::parse) fn to_zap_json(text: &str) -> Option<String> {
     let mut rest = text.trim_start().strip_prefix("[20").map(|_| text.trim_start())?;
     let mut next = || {
         let (part, behind) = bracket(rest)?;
@@ -62,12 +62,12 @@ mod tests {
     fn etcds_records_become_zaps_own() {
         let text = r#"[2024/08/19 15:16:25.636 +00:00] [PANIC] [backend.go:173] ["failed to open database"] [path=/var/lib/pd/member/snap/db] [error="invalid [\"x\"] database"]"#;
         let record = r#"{"level":"panic","ts":"2024/08/19 15:16:25.636+00:00","caller":"backend.go:173","msg":"failed to open database","path":"/var/lib/pd/member/snap/db","error":"invalid [\"x\"] database"}"#;
-        assert_eq!(take(text).as_deref(), Some(record));
+        assert_eq!(to_zap_json(text).as_deref(), Some(record));
         assert!(LogLine::read(record).is_some_and(|line| line.stamp.is_some()));
     }
 
     #[test]
-    fn what_the_driver_says_itself_and_other_brackets_are_left_alone() {
+    fn the_drivers_own_lines_and_other_brackets_are_left_alone() {
         for text in [
             r#"[2019/12/24 14:42:40.062 -07:00] [WARN] [client.go:241] ["[pd] failed to get cluster id"] [url=http://127.0.0.1:2379]"#,
             "[2024/08/19 15:16:25.636 +00:00] [PANIC] [backend.go:173",
@@ -75,7 +75,7 @@ mod tests {
             "[root@db-1 ~]# etcdctl member list",
             "[   12.345678] XFS (sdb1): Mounting",
         ] {
-            assert_eq!(take(text), None, "{text}");
+            assert_eq!(to_zap_json(text), None, "{text}");
         }
     }
 }

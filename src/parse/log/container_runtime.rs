@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::{Stamp, When, bracketed, embedded, shipped};
 
 /// Maximum size of a reassembled line. etcd's longest lines quote a request of 1.5 MiB.
-const MOST_HELD: usize = 2 * 1024 * 1024;
+const MAX_JOINED_BYTES: usize = 2 * 1024 * 1024;
 
 /// The result of unwrapping one line.
 #[derive(Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ impl Unwrapper {
         if is_last && held.is_empty() {
             return Unwrapped::Line(piece, stamp);
         }
-        if held.len() + piece.len() <= MOST_HELD {
+        if held.len() + piece.len() <= MAX_JOINED_BYTES {
             held.push_str(&piece);
         }
         if is_last { Unwrapped::Line(Cow::Owned(std::mem::take(held)), stamp) } else { Unwrapped::Piece }
@@ -77,9 +77,9 @@ impl Unwrapper {
 
 /// Unwraps the record of a log shipper or of a program that runs etcd. Both hold complete lines.
 fn shipped(text: &str) -> Unwrapped<'_> {
-    let Some(shipped) = shipped::take(text) else {
-        return embedded::take(text)
-            .or_else(|| bracketed::take(text))
+    let Some(shipped) = shipped::parse_record(text) else {
+        return embedded::extract_etcd_line(text)
+            .or_else(|| bracketed::to_zap_json(text))
             .map_or(Unwrapped::Bare, |line| Unwrapped::Line(Cow::Owned(line), None));
     };
     let stamp = When::read(shipped.date).map(|when| Stamp::new(shipped.date, when));

@@ -4,35 +4,35 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
-use super::{Form, LogLine, on_terminal};
+use super::{Form, LogLine, logrus_short_message};
 
 /// Returns etcd's original line, preceded by any journal header. Returns `None` for the outer program's own messages.
-pub(in crate::parse) fn take(text: &str) -> Option<String> {
-    let (before, said) = in_fields(text).or_else(|| Some(("", on_terminal(text)?.to_owned())))?;
-    let is_etcds = LogLine::read(&said).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
-    is_etcds.then(|| format!("{before}{said}"))
+pub(in crate::parse) fn extract_etcd_line(text: &str) -> Option<String> {
+    let (before, message) = in_fields(text).or_else(|| Some(("", logrus_short_message(text)?.to_owned())))?;
+    let is_etcds = LogLine::read(&message).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
+    is_etcds.then(|| format!("{before}{message}"))
 }
 
 /// Splits `time="…" level=info msg="{\"level\":…}" component=etcd` into the text before it and the unescaped message.
 fn in_fields(text: &str) -> Option<(&str, String)> {
-    static SAID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" msg=\""));
-    let at = SAID.find(text.as_bytes())?;
-    let said = text.get(at + SAID.needle().len()..)?;
+    static MSG_KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" msg=\""));
+    let at = MSG_KEY.find(text.as_bytes())?;
+    let message = text.get(at + MSG_KEY.needle().len()..)?;
     // etcd's lines begin with a brace or a date, and other programs' messages seldom do.
-    if !said.starts_with(|c: char| c == '{' || c.is_ascii_digit()) {
+    if !message.starts_with(|c: char| c == '{' || c.is_ascii_digit()) {
         return None;
     }
     let before = text.get(..text.get(..at)?.find("time=")?)?;
-    Some((before, unescaped(said)))
+    Some((before, unescaped(message)))
 }
 
 /// Unescapes a quoted text up to its closing quote or the end of a truncated line.
 fn unescaped(quoted: &str) -> String {
     let mut out = String::with_capacity(quoted.len());
-    let mut signs = quoted.chars();
-    while let Some(sign) = signs.next().filter(|sign| *sign != '"') {
+    let mut chars = quoted.chars();
+    while let Some(sign) = chars.next().filter(|sign| *sign != '"') {
         match sign {
-            '\\' => out.extend(signs.next().map(|sign| if matches!(sign, 'n' | 't' | 'r') { ' ' } else { sign })),
+            '\\' => out.extend(chars.next().map(|sign| if matches!(sign, 'n' | 't' | 'r') { ' ' } else { sign })),
             _ => out.push(sign),
         }
     }
@@ -60,12 +60,12 @@ mod tests {
                 "2026-11-22 15:46:32.114121 C | etcdmain: wal: file not found",
             ),
         ] {
-            assert_eq!(take(text).as_deref(), Some(line));
+            assert_eq!(extract_etcd_line(text).as_deref(), Some(line));
         }
     }
 
     #[test]
-    fn what_the_program_says_itself_is_left_to_it() {
+    fn the_outer_programs_own_messages_are_left_alone() {
         for text in [
             r#"time="2026-11-22 15:46:32" level=info msg="Starting to supervise" component=etcd"#,
             r#"time="2026-11-22 15:46:32" level=info msg="3 members" component=etcd"#,
@@ -73,7 +73,7 @@ mod tests {
             "WARN[2026-11-22 15:46:32] exit status 1                                 component=etcd",
             r#"{"level":"warn","msg":"x"}"#,
         ] {
-            assert_eq!(take(text), None, "{text}");
+            assert_eq!(extract_etcd_line(text), None, "{text}");
         }
     }
 }

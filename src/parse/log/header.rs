@@ -13,14 +13,14 @@ pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
     if rest.trim().is_empty() && outer.process.is_none() {
         return None;
     }
-    let inner = own(rest);
+    let inner = parse_unwrapped(rest);
     let (stamp, other) = wrapper::better_of(inner.stamp, outer.stamp);
     let repeats = inner.repeats.saturating_mul(outer.repeats.unwrap_or(1));
     Some(LogLine { stamp, other, host: outer.host, process: outer.process, pid: outer.pid.or(inner.pid), repeats, ..inner })
 }
 
 /// Parses a line as the process wrote it, without wrappers.
-fn own(text: &str) -> LogLine<'_> {
+fn parse_unwrapped(text: &str) -> LogLine<'_> {
     let line = match text.as_bytes().first() {
         Some(b'{') => Zap::json(text).map(|zap| match zap.time_of_logrus() {
             Some(time) => LogLine { stamp: Some(time), form: Form::Logfmt, ..zap.into() },
@@ -36,12 +36,12 @@ fn own(text: &str) -> LogLine<'_> {
         Some(b'C' | b'N' | b'D') => undated(text).or_else(|| logrus::short(text)),
         _ => None,
     };
-    let line = line.or_else(|| Zap::torn(text).map(|zap| LogLine { form: Form::Bare, ..zap.into() }));
-    line.unwrap_or_else(|| LogLine::of(Body::Text(text)))
+    let line = line.or_else(|| Zap::without_beginning(text).map(|zap| LogLine { form: Form::Bare, ..zap.into() }));
+    line.unwrap_or_else(|| LogLine::from_body(Body::Text(text)))
 }
 
 /// Parses an unwrapped line of a program other than etcd, in klog or logrus `key=value` format.
-pub(in crate::parse) fn others_line(text: &str) -> Option<LogLine<'_>> {
+pub(in crate::parse) fn parse_klog_or_logrus(text: &str) -> Option<LogLine<'_>> {
     match text.as_bytes().first() {
         Some(b'I' | b'W' | b'E' | b'F') => klog(text),
         _ => logrus::fields(text),
@@ -64,12 +64,12 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
     {
         let (package, message) = package(message);
         let (message, repeats) = merged(message);
-        let line = LogLine::of(Body::Text(message));
+        let line = LogLine::from_body(Body::Text(message));
         return Some(LogLine { stamp: Some(stamp), level: Some(level), package, repeats, form: Form::Capnslog, ..line });
     }
     // etcd 2.1 writes a T and a zone, 2.0 writes slashes. Dated lines of other programs are parsed the same way.
     let form = if stamp.as_read().contains('/') { Form::GoLog } else { Form::Dated };
-    let line = LogLine { stamp: Some(stamp), form, ..LogLine::of(Body::Text(rest)) };
+    let line = LogLine { stamp: Some(stamp), form, ..LogLine::from_body(Body::Text(rest)) };
     if let Some((level, message)) = go_level_word(rest) {
         return Some(LogLine { level: Some(level), body: Body::Text(without_grpc_tags(message)), ..line });
     }
@@ -93,7 +93,7 @@ fn first_generation(text: &str) -> Option<LogLine<'_>> {
         "NOTICE" => Level::Notice,
         word => Level::from_word(word)?,
     };
-    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Dated, ..LogLine::of(Body::Text(message)) })
+    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Dated, ..LogLine::from_body(Body::Text(message)) })
 }
 
 /// Parses capnslog without its date: `W | rafthttp: text`.
@@ -103,7 +103,7 @@ fn undated(text: &str) -> Option<LogLine<'_>> {
     let (package, message) = package(message);
     package?;
     let (message, repeats) = merged(message);
-    Some(LogLine { level: Some(level), package, repeats, form: Form::Capnslog, ..LogLine::of(Body::Text(message)) })
+    Some(LogLine { level: Some(level), package, repeats, form: Form::Capnslog, ..LogLine::from_body(Body::Text(message)) })
 }
 
 /// Parses gRPC's format: `WARNING: 2021/03/01 10:15:02 [core] text`.
@@ -111,7 +111,7 @@ fn go_level(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = go_level_word(text)?;
     let (stamp, rest) = date::iso(rest)?;
     let message = without_grpc_tags(rest.strip_prefix(' ')?);
-    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Grpc, ..LogLine::of(Body::Text(message)) })
+    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Grpc, ..LogLine::from_body(Body::Text(message)) })
 }
 
 /// Parses raft's default format, which etcd 3.4 uses with capnslog: `raft2021/03/01 10:15:02 INFO: text`.
@@ -121,7 +121,7 @@ fn raft(text: &str) -> Option<LogLine<'_>> {
 }
 
 /// Prefixes that mark an etcd client error inside another program's message.
-static INNERMOST: LazyLock<[Finder<'_>; 4]> =
+static CLIENT_ERROR_PREFIXES: LazyLock<[Finder<'_>; 4]> =
     LazyLock::new(|| ["etcdserver: ", "etcdclient: ", "trying to send message ", "grpc: message too large "].map(Finder::new));
 
 /// Parses Kubernetes' format: `E0617 07:19:43.826693   27196 watcher.go:188] text`. If the text contains an etcd client error, that error becomes the body.
@@ -143,9 +143,15 @@ fn klog(text: &str) -> Option<LogLine<'_>> {
     }
     // gRPC's own lines under Kubernetes' header.
     let message = if message.starts_with("[core] ") { without_grpc_tags(message) } else { message };
-    let error = INNERMOST.iter().filter_map(|words| words.find_iter(message.as_bytes()).last()).max();
+    let error = CLIENT_ERROR_PREFIXES.iter().filter_map(|words| words.find_iter(message.as_bytes()).last()).max();
     let message = error.and_then(|at| message.get(at..)).unwrap_or(message);
-    Some(LogLine { stamp: Some(stamp), pid: Some(pid), level: Some(level), form: Form::Klog, ..LogLine::of(Body::Text(message)) })
+    Some(LogLine {
+        stamp: Some(stamp),
+        pid: Some(pid),
+        level: Some(level),
+        form: Form::Klog,
+        ..LogLine::from_body(Body::Text(message))
+    })
 }
 
 fn go_level_word(text: &str) -> Option<(Level, &str)> {

@@ -10,33 +10,33 @@ pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = value(rest.trim_start().strip_prefix("level=")?)?;
     let level = Level::from_word(level)?;
     let stamp = date::iso(time).map(|(stamp, _)| stamp);
-    let mut said = None;
+    let mut message = None;
     let mut rest = rest.trim_start();
     while let Some((name, after)) = rest.split_once('=').filter(|(name, _)| is_name(name)) {
         let Some((text, after)) = value(after) else {
             // The line was cut in its last value.
-            said = (name == "msg" || name == "error").then(|| after.trim_start_matches('"')).or(said);
+            message = (name == "msg" || name == "error").then(|| after.trim_start_matches('"')).or(message);
             break;
         };
-        if name == "error" || name == "msg" && said.is_none() {
-            said = Some(text);
+        if name == "error" || name == "msg" && message.is_none() {
+            message = Some(text);
         }
         rest = after.trim_start();
     }
-    Some(LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::of(Body::Text(said?.trim_end())) })
+    Some(LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::from_body(Body::Text(message?.trim_end())) })
 }
 
 /// Parses `WARN[0052] text` and its dated variant `WARN[2026-11-22T15:46:32Z] text`.
 pub(super) fn short(text: &str) -> Option<LogLine<'_>> {
-    let (level, clock, said) = parts(text)?;
+    let (level, clock, message) = parts(text)?;
     let is_number = clock.len() >= 4 && clock.bytes().all(|b| b.is_ascii_digit());
     let stamp = date::iso(clock).filter(|(_, rest)| rest.is_empty()).map(|(stamp, _)| stamp);
-    let line = LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::of(Body::Text(said)) };
+    let line = LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::from_body(Body::Text(message)) };
     (is_number || stamp.is_some()).then_some(line)
 }
 
 /// Returns the message of a short-format line (`INFO[0004] text   key=value`), without level, clock and fields.
-pub(in crate::parse) fn on_terminal(text: &str) -> Option<&str> {
+pub(in crate::parse) fn logrus_short_message(text: &str) -> Option<&str> {
     parts(text).map(|(_, _, said)| said)
 }
 
@@ -51,15 +51,15 @@ fn parts(text: &str) -> Option<(Level, &str, &str)> {
         ("DEBU[", Level::Debug),
     ];
     let (level, rest) = LEVELS.iter().find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))?;
-    let (clock, said) = rest.split_once("] ")?;
-    Some((level, clock, without_fields(said.trim())))
+    let (clock, message) = rest.split_once("] ")?;
+    Some((level, clock, without_fields(message.trim())))
 }
 
 /// Strips the trailing fields from `exit status 1      component=etcd`. logrus pads the message, so at least two spaces precede them.
 fn without_fields(text: &str) -> &str {
-    let Some((said, fields)) = text.rsplit_once("  ") else { return text };
+    let Some((message, fields)) = text.rsplit_once("  ") else { return text };
     let is_field = |word: &str| word.split_once('=').is_some_and(|(name, value)| is_name(name) && !value.is_empty());
-    if fields.split(' ').all(is_field) { said.trim_end() } else { text }
+    if fields.split(' ').all(is_field) { message.trim_end() } else { text }
 }
 
 /// Splits off a quoted or unquoted value and returns it with the rest. Escapes are not resolved.

@@ -17,11 +17,11 @@ mod zap;
 pub use crate::line::date::full as full_date;
 pub(super) use crate::line::date::within_minute;
 pub use crate::line::stamp::{Stamp, When};
-pub(super) use header::{others_line, package as package_of};
-pub(super) use logrus::on_terminal;
-pub(super) use printed::printed;
+pub(super) use header::{package as package_of, parse_klog_or_logrus};
+pub(super) use logrus::logrus_short_message;
+pub(super) use printed::parse_printed_date;
 pub use span::Span;
-pub use spread::{Part, Spread};
+pub use spread::{GrpcErrorJoiner, Part};
 pub use wrapper::{find_record, find_syslog};
 pub use zap::{Value, Zap};
 
@@ -109,10 +109,10 @@ impl<'a> LogLine<'a> {
             Body::Text(text) if self.level == Some(Level::Critical) && self.package == Some("etcdmain") => {
                 messages::find_exit(text)
             }
-            Body::Text(text) => text_says(text, has_header),
+            Body::Text(text) => find_message(text, has_header),
             Body::Zap(zap) => messages::find_zap(&zap.msg, &|name| zap.field(name))
                 .or_else(|| messages::find_embedded(&zap.field("error")?).filter(|_| has_header))
-                .or_else(|| messages::find_text(zap.carried()?)),
+                .or_else(|| messages::find_text(zap.capnslog_text()?)),
         }
     }
 
@@ -124,7 +124,7 @@ impl<'a> LogLine<'a> {
         }
     }
 
-    pub(super) fn of(body: Body<'a>) -> Self {
+    pub(super) fn from_body(body: Body<'a>) -> Self {
         let form = match body {
             Body::Text(_) => Form::Bare,
             Body::Zap(_) => Form::Zap,
@@ -145,13 +145,13 @@ impl<'a> LogLine<'a> {
 }
 
 /// Looks up a text in the catalogue. Unlike `find_exit`, it does not treat a bare error as a message.
-pub(super) fn text_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
-    messages::find_fit(text).map(Fit::into_hit).or_else(|| unfit_says(text, has_header))
+pub(super) fn find_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
+    messages::find_fit(text).map(Fit::into_hit).or_else(|| find_partial_message(text, has_header))
 }
 
 /// Like [`find_message`], for a text that is already known to match no wording in full.
-pub(super) fn unfit_says(text: &str, has_header: bool) -> Option<Hit<'_>> {
-    messages::find_unfit(text).or_else(|| if has_header { messages::find_embedded(text) } else { None })
+pub(super) fn find_partial_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
+    messages::find_fallback(text).or_else(|| if has_header { messages::find_embedded(text) } else { None })
 }
 
 /// Parses a leading date in ISO, Go log or syslog format.

@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::wrapper::{Outer, capnslog_undated, is_host, is_time, speaker};
+use super::wrapper::{Outer, capnslog_undated, is_host, is_time, parse_origin};
 use crate::{line::date, text::is_number};
 
 /// Strips `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod name becomes the host.
@@ -26,7 +26,7 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
             let first = uncoloured(first);
             let first = first.strip_suffix(':').unwrap_or(first);
             // Most lines begin with a date and return here.
-            if !is_somebody(first) {
+            if !is_node_name(first) {
                 return None;
             }
             match rest.split_once(' ') {
@@ -35,7 +35,7 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
             }
         }
     };
-    if !is_somebody(name) || !is_record(rest) {
+    if !is_node_name(name) || !is_record(rest) {
         return None;
     }
     outer.host = outer.host.or(Some(name));
@@ -59,7 +59,7 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
         None if is_record(rest) => rest,
         None => return None,
     };
-    outer.host = outer.host.or_else(|| path.rsplit('/').find_map(named_after));
+    outer.host = outer.host.or_else(|| path.rsplit('/').find_map(host_in_path_part));
     Some(rest)
 }
 
@@ -71,18 +71,18 @@ fn is_logs_path(word: &str) -> bool {
 }
 
 /// Returns the host that a file or folder is named after: `etcd-1.log`, or kubelet's `kube-system_etcd-db-1_0c4d`. Rejects names that contain a date.
-fn named_after(part: &str) -> Option<&str> {
+fn host_in_path_part(part: &str) -> Option<&str> {
     let name = match *part.split('_').collect::<Vec<_>>() {
         [_, pod, _] => pod,
         _ => part.split('.').next()?,
     };
     let is_dated = name.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > 3);
-    let is_of_system = FOLDERS.contains(&part);
-    (is_somebody(name) && !is_dated && !is_of_system).then_some(name)
+    let is_of_system = GENERIC_NAMES.contains(&part);
+    (is_node_name(name) && !is_dated && !is_of_system).then_some(name)
 }
 
 /// Folder and file names that are the same on all hosts.
-const FOLDERS: &[&str] = &["must-gather", "kube-system", "openshift-etcd", "etcd-member", "kube-apiserver"];
+const GENERIC_NAMES: &[&str] = &["must-gather", "kube-system", "openshift-etcd", "etcd-member", "kube-apiserver"];
 
 /// Strips ANSI colour codes around a word.
 fn uncoloured(word: &str) -> &str {
@@ -101,7 +101,7 @@ fn uncoloured(word: &str) -> &str {
 }
 
 /// Whether a word can identify one node among several: an IPv4 address, or a name with a digit or hyphen. Versions and dates cannot.
-fn is_somebody(word: &str) -> bool {
+fn is_node_name(word: &str) -> bool {
     match word.as_bytes() {
         // Rejects dates, which also begin with a digit.
         [b'0'..=b'9', ..] => word.parse::<Ipv4Addr>().is_ok(),
@@ -119,12 +119,12 @@ fn is_record(text: &str) -> bool {
         return true;
     }
     if let Some((_, rest)) = date::iso(text) {
-        let is_spoken =
-            || rest.strip_prefix(' ').and_then(speaker).is_some_and(|(host, _, pid, _)| host.is_some() && pid.is_some());
-        return rest.strip_prefix(' ').is_some_and(capnslog_undated) || is_spoken();
+        let has_journal_header =
+            || rest.strip_prefix(' ').and_then(parse_origin).is_some_and(|(host, _, pid, _)| host.is_some() && pid.is_some());
+        return rest.strip_prefix(' ').is_some_and(capnslog_undated) || has_journal_header();
     }
     let journal = date::syslog(text).and_then(|(_, rest)| rest.strip_prefix(' '));
-    journal.and_then(speaker).is_some_and(|(host, ..)| host.is_some())
+    journal.and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
 }
 
 /// Strips `etcd1_1  | ` (compose), `01:47:46 etcd2 | ` (goreman) or `stack_etcd.1.srj6vee@node-7    | ` (Docker services).
@@ -142,7 +142,7 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
     let is_name = is_word(task) && node.is_none_or(is_word);
     if is_name {
         // A service with one container is usually called `etcd`, which identifies no host.
-        outer.host = node.or(outer.host).or_else(|| Some(task).filter(|task| is_somebody(task)));
+        outer.host = node.or(outer.host).or_else(|| Some(task).filter(|task| is_node_name(task)));
     }
     is_name.then(|| rest.strip_prefix(' ').unwrap_or(rest))
 }

@@ -13,7 +13,7 @@ const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /// Parses a text that consists of a date only.
 ///
 /// Accepts `Sun Nov 22 22:46:30 UTC 2026` (`date`), `Nov 22 16:01:14 2026 GMT` (openssl), `Sun, 22 Nov 2026 16:01:14 +0000` (kubectl, `date -R`), and ISO dates. Zone names other than UTC and GMT are ignored as ambiguous: CST names three zones.
-pub(in crate::parse) fn printed(text: &str) -> Option<When> {
+pub(in crate::parse) fn parse_printed_date(text: &str) -> Option<When> {
     let text = text.trim();
     with_year_last(text).or_else(|| rfc2822(text)).or_else(|| {
         let (stamp, rest) = iso(text)?;
@@ -32,8 +32,8 @@ fn with_year_last(text: &str) -> Option<When> {
     let (zone, year) = match words.as_slice() {
         [year] => (None, *year),
         // Rejects the 12-hour format of some locales: AM and PM are not zones.
-        [zone, year] if is_year(year) && !is_half(zone) => (Some(*zone), *year),
-        [year, zone] if is_year(year) && !is_half(zone) => (Some(*zone), *year),
+        [zone, year] if is_year(year) && !is_am_or_pm(zone) => (Some(*zone), *year),
+        [year, zone] if is_year(year) && !is_am_or_pm(zone) => (Some(*zone), *year),
         _ => return None,
     };
     let (month, day) = stamp.when().month_day();
@@ -56,7 +56,7 @@ fn is_year(word: &str) -> bool {
     word.len() == 4 && word.bytes().all(|b| b.is_ascii_digit())
 }
 
-fn is_half(word: &str) -> bool {
+fn is_am_or_pm(word: &str) -> bool {
     matches!(word, "AM" | "PM")
 }
 
@@ -87,18 +87,18 @@ mod tests {
             ("2026-12-26 01:13:00Z", Some("2026-12-26T01:13:00Z")),
             ("2026-12-26T01:13:00.123456789+08:00", Some("2026-12-25T17:13:00.123456789Z")),
         ] {
-            let when = printed(text).unwrap_or_else(|| panic!("{text}"));
+            let when = parse_printed_date(text).unwrap_or_else(|| panic!("{text}"));
             assert_eq!(when.instant().map(|at| at.to_string()).as_deref(), instant, "{text}");
             assert_eq!(when.year(), Some(2026), "{text}");
         }
     }
 
     #[test]
-    fn what_is_more_or_less_than_a_date_is_none() {
+    fn partial_dates_and_dates_with_extra_text_are_rejected() {
         for text in
             ["Nov 26 01:12:53", "Nov 26 01:12:53 db-1 etcd: x", "Thu 26 Nov 2026", "Thu Nov 26 01:12:53 PM 2026", "2026", ""]
         {
-            assert_eq!(printed(text), None, "{text}");
+            assert_eq!(parse_printed_date(text), None, "{text}");
         }
     }
 }

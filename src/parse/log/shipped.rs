@@ -63,10 +63,10 @@ const RENAMED: &[(&str, &str)] = &[
 ];
 
 /// Restores zap's key names in a record whose keys were renamed.
-fn renamed(object: &str) -> Option<String> {
+fn restore_zap_keys(object: &str) -> Option<String> {
     let mut fields: serde_json::Map<String, Value> = serde_json::from_str(object).ok()?;
     let mut text = String::from("{");
-    let mut say = |name: &str, value: &Value| {
+    let mut push_field = |name: &str, value: &Value| {
         let comma = if text.len() > 1 { "," } else { "" };
         text.push_str(&format!("{comma}{}:{value}", Value::from(name)));
     };
@@ -77,9 +77,9 @@ fn renamed(object: &str) -> Option<String> {
         if let Some(level) = value.as_str().filter(|_| own == "level").map(str::to_ascii_lowercase) {
             value = Value::from(if level == "warning" { "warn" } else { &level });
         }
-        say(own, &value);
+        push_field(own, &value);
     }
-    fields.iter().for_each(|(name, value)| say(name, value));
+    fields.iter().for_each(|(name, value)| push_field(name, value));
     text.push('}');
     Some(text)
 }
@@ -99,12 +99,12 @@ struct Payload<'a> {
 }
 
 /// Parses a shipper's record, or returns `None` if the text is not one. Consoles may print a date before it.
-pub(in crate::parse) fn take<'a>(text: &'a str) -> Option<Shipped<'a>> {
-    let at = text.find('{').filter(|at| *at <= LONGEST_DATE)?;
+pub(in crate::parse) fn parse_record<'a>(text: &'a str) -> Option<Shipped<'a>> {
+    let at = text.find('{').filter(|at| *at <= MAX_DATE_LEN)?;
     let (before, object) = text.split_at(at);
-    let is_one = FINDERS.iter().any(|field| field.find(object.as_bytes()).is_some());
+    let has_line_field = FINDERS.iter().any(|field| field.find(object.as_bytes()).is_some());
     // journald's JSON has a separate parser.
-    if !is_one || object.contains("\"__REALTIME_TIMESTAMP\"") {
+    if !has_line_field || object.contains("\"__REALTIME_TIMESTAMP\"") {
         return None;
     }
     let before = before.trim();
@@ -117,13 +117,13 @@ pub(in crate::parse) fn take<'a>(text: &'a str) -> Option<Shipped<'a>> {
     let record = serde_json::from_str::<Record<'a>>(object).ok().filter(Record::has_line);
     let record = record.or_else(|| serde_json::from_str::<Hit<'a>>(object).ok().map(|hit| hit.source))?;
     if record.is_zap_renamed() {
-        return Some(Shipped { line: Cow::Owned(renamed(object)?), date: before });
+        return Some(Shipped { line: Cow::Owned(restore_zap_keys(object)?), date: before });
     }
     record.shipped(before)
 }
 
 /// Maximum length of a date before a record, including the zone.
-const LONGEST_DATE: usize = 40;
+const MAX_DATE_LEN: usize = 40;
 
 impl<'a> Record<'a> {
     fn has_line(&self) -> bool {
@@ -166,8 +166,8 @@ fn letter(severity: &str) -> Option<char> {
 mod tests {
     use super::*;
 
-    fn told(text: &str) -> Option<(String, &str)> {
-        take(text).map(|shipped| (shipped.line.into_owned(), shipped.date))
+    fn line_and_date(text: &str) -> Option<(String, &str)> {
+        parse_record(text).map(|shipped| (shipped.line.into_owned(), shipped.date))
     }
 
     #[test]
@@ -195,15 +195,15 @@ mod tests {
                 "1700000000000000000",
             ),
         ] {
-            assert_eq!(told(&record), Some((line.to_owned(), date)), "{record}");
+            assert_eq!(line_and_date(&record), Some((line.to_owned(), date)), "{record}");
         }
     }
 
     #[test]
-    fn level_and_package_that_came_as_fields_stand_in_front_again() {
+    fn level_and_package_fields_are_prepended_to_the_line() {
         let text = "2023-02-06 05:58:46\t{\"log\":\"rejected connection from \\\"127.0.0.1:50234\\\"\",\"severity\":\"INFO\",\"source\":\"embed\"}";
         assert_eq!(
-            told(text),
+            line_and_date(text),
             Some(("I | embed: rejected connection from \"127.0.0.1:50234\"".to_owned(), "2023-02-06 05:58:46"))
         );
     }
@@ -211,14 +211,17 @@ mod tests {
     #[test]
     fn an_object_that_the_program_wrote_is_given_as_it_is() {
         let text = r#"{"insertId":"x","jsonPayload":{"level":"warn","msg":"slow fdatasync","took":"2s"},"timestamp":"2023-02-06T05:58:46Z"}"#;
-        assert_eq!(told(text).map(|(line, _)| line).as_deref(), Some(r#"{"level":"warn","msg":"slow fdatasync","took":"2s"}"#));
+        assert_eq!(
+            line_and_date(text).map(|(line, _)| line).as_deref(),
+            Some(r#"{"level":"warn","msg":"slow fdatasync","took":"2s"}"#)
+        );
     }
 
     #[test]
-    fn zaps_record_under_other_names_has_its_own_again() {
+    fn renamed_zap_keys_are_restored() {
         let text = r#"{"caller":"rafthttp/probing_status.go:68","error":"EOF","message":"prober detected unhealthy status","remote-peer-id":"3d","severity":"WARNING","timestamp":"2023-05-30T10:11:12.123Z"}"#;
         let own = r#"{"level":"warn","ts":"2023-05-30T10:11:12.123Z","caller":"rafthttp/probing_status.go:68","msg":"prober detected unhealthy status","error":"EOF","remote-peer-id":"3d"}"#;
-        assert_eq!(told(text).map(|(line, _)| line).as_deref(), Some(own));
+        assert_eq!(line_and_date(text).map(|(line, _)| line).as_deref(), Some(own));
     }
 
     #[test]
@@ -231,7 +234,7 @@ mod tests {
             r#"{"message":"cut o"#,
             "{}",
         ] {
-            assert_eq!(take(text), None, "{text}");
+            assert_eq!(parse_record(text), None, "{text}");
         }
     }
 }

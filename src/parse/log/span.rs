@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn a_journal_that_says_from_when_to_when_it_reaches_gives_its_lines_their_year() {
+    fn the_journals_time_range_gives_its_lines_their_year() {
         let header = "-- Logs begin at Sun 2025-12-14 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
         assert_eq!(dated(header, "Nov 22 15:46:57").as_deref(), Some("2026-11-22T15:46:57Z"));
         assert_eq!(dated(header, "Dec 31 23:59:59").as_deref(), Some("2025-12-31T23:59:59Z"));
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn a_journal_of_several_years_tells_none() {
+    fn a_journal_of_several_years_gives_no_year() {
         let header = "-- Logs begin at Sun 2024-11-10 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
         assert_eq!(dated(header, "Nov 22 15:46:57"), None);
         for text in

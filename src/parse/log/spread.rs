@@ -7,11 +7,11 @@ const CLOSES: &str = "}. Err: ";
 /// The field with the address.
 const ADDRESS: &str = "\"Addr\": \"";
 /// Maximum number of lines of an address: it has six fields, one of which may have nested fields.
-const MOST_LINES: usize = 16;
+const MAX_LINES: usize = 16;
 
 /// Joins the lines of a multi-line gRPC error.
 #[derive(Debug, Default)]
-pub struct Spread {
+pub struct GrpcErrorJoiner {
     open: Option<Open>,
 }
 
@@ -33,7 +33,7 @@ pub enum Part {
     Whole(String),
 }
 
-impl Spread {
+impl GrpcErrorJoiner {
     /// Whether no error is being joined.
     pub fn is_idle(&self) -> bool {
         self.open.is_none()
@@ -55,7 +55,7 @@ impl Spread {
         if let Some((address, _)) = text.split_once(ADDRESS).and_then(|(_, behind)| behind.split_once('"')) {
             open.address = address.to_owned();
         }
-        if open.lines >= MOST_LINES || !is_field(text) {
+        if open.lines >= MAX_LINES || !is_field(text) {
             self.open = None;
             return Part::None;
         }
@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn an_address_over_several_lines_becomes_one_sentence() {
-        let mut spread = Spread::default();
+        let mut spread = GrpcErrorJoiner::default();
         let first = format!("{HEADER}{OPENS}");
         for line in [
             &*first,
@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn another_line_in_between_ends_it_and_is_read_for_itself() {
-        let mut spread = Spread::default();
+        let mut spread = GrpcErrorJoiner::default();
         spread.line(&format!("{HEADER}{OPENS}"));
         assert_eq!(spread.line("I1202 06:35:02.000000       1 serving.go:1] all is well"), Part::None);
         assert_eq!(spread.line("  \"Addr\": \"127.0.0.1:2379\","), Part::None);

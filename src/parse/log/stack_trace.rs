@@ -15,11 +15,11 @@ pub fn is_stack(text: &str) -> bool {
 /// Whether the line is a call, a source location or a register, as most lines of a dump are.
 pub(in crate::parse) fn is_frame(text: &str) -> bool {
     let line = text.trim();
-    is_place(line) || is_call(line) || is_register(line)
+    is_source_location(line) || is_call(line) || is_register(line)
 }
 
 /// `/go/src/raft/log.go:237 +0x1ff`.
-fn is_place(line: &str) -> bool {
+fn is_source_location(line: &str) -> bool {
     if !line.contains(".go:") {
         return false;
     }

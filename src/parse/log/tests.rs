@@ -59,7 +59,7 @@ fn journald_and_syslog_give_host_process_and_number() {
 }
 
 #[test]
-fn of_two_dates_the_one_that_says_more_is_the_stamp_and_the_other_is_kept() {
+fn the_more_complete_of_two_dates_is_the_stamp_and_the_other_is_kept() {
     for (line, stamp, other) in [
         (
             "Oct 23 05:26:39 h etcd[1]: 2017-10-23 05:26:39.216525 I | rafthttp: t",
@@ -84,7 +84,7 @@ fn of_two_dates_the_one_that_says_more_is_the_stamp_and_the_other_is_kept() {
 }
 
 #[test]
-fn every_form_of_journald_and_of_syslog_gives_its_time_and_who_spoke() {
+fn every_journald_and_syslog_format_gives_time_host_and_process() {
     for (line, instant, pid) in [
         ("Nov 22 22:18:20.000022 h etcd[53]: t", None, Some(53)),
         ("2026-11-22T22:18:20.000022+0000 h etcd[53]: t", Some("2026-11-22T22:18:20.000022Z"), Some(53)),
@@ -108,7 +108,7 @@ fn every_form_of_journald_and_of_syslog_gives_its_time_and_who_spoke() {
 }
 
 #[test]
-fn talosctl_puts_the_node_before_what_its_kernel_said() {
+fn talosctl_prefixes_kernel_lines_with_the_node() {
     let read = read("db-1: kern:     err: [2026-11-22T15:46:32.123456Z]: I/O error, dev sda, sector 8");
     assert_eq!((read.host, read.process, read.words()), (Some("db-1"), Some("kernel"), "I/O error, dev sda, sector 8"));
     assert_eq!(read.stamp.map(|stamp| stamp.as_read()), Some("2026-11-22T15:46:32.123456Z"));
@@ -142,7 +142,7 @@ fn a_name_before_a_bar_is_peeled_and_a_level_is_not() {
 }
 
 #[test]
-fn a_name_that_a_tool_puts_before_a_record_tells_whose_it_is() {
+fn a_name_prefixed_by_a_tool_becomes_the_host() {
     let zap = r#"{"level":"warn","ts":"2022-08-09T14:30:26.289Z","caller":"a.go:1","msg":"t"}"#;
     let capnslog = "2021-06-23 10:51:14.007935 W | etcdserver: t";
     let journal = format!("Jun 23 10:51:14 localhost etcd[81]: {zap}");
@@ -288,7 +288,7 @@ proptest::proptest! {
     #![proptest_config(proptest::test_runner::Config { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..Default::default() })]
 
     #[test]
-    fn whatever_stands_in_a_line_reading_it_ends_well(
+    fn parsing_any_line_never_panics(
         text in r#"(Aug 28 |3月 03 |2021-03-01T|E0617 |\[Sun Nov 2)?[0-9: .Z+-]{0,12}(h etcd\[1\]: |\{"level":"|a \| |\t)?.{0,30}"#,
     ) {
         let _ = find_syslog(&text);
@@ -310,7 +310,7 @@ fn a_date_that_kubectl_puts_before_the_line_is_taken_off() {
 }
 
 #[test]
-fn the_kernel_speaks_with_seconds_since_the_boot_and_with_more_around_them() {
+fn kernel_lines_are_recognized_by_their_timestamps() {
     let words = "Out of memory: Killed process 23391 (etcd) total-vm:12504288kB";
     for text in [
         "[12345.678901] ",
@@ -337,7 +337,7 @@ fn the_kernel_speaks_with_seconds_since_the_boot_and_with_more_around_them() {
 }
 
 #[test]
-fn a_line_that_syslog_did_not_repeat_stands_for_as_many() {
+fn a_message_repeated_line_of_syslog_gives_the_repeat_count() {
     let one = "Dec 07 19:02:53 db-1 etcd[812]: failed to receive watch request from gRPC stream (\"x\")";
     let many =
         "Dec 07 19:02:53 db-1 etcd[812]: message repeated 8 times: [ failed to receive watch request from gRPC stream (\"x\")]";

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Maximum number of nested wrappers, such as a compose prefix around a syslog line that a shipper wrapped again.
-const MOST_WRAPPERS: usize = 5;
+const MAX_WRAPPERS: usize = 5;
 
 /// Metadata collected from the wrappers of a line.
 #[derive(Clone, Copy, Debug, Default)]
@@ -34,7 +34,7 @@ type Peel = for<'a> fn(&mut Outer<'a>, &'a str) -> Option<&'a str>;
 /// The wrappers, tried in this order. Add a function here for a new one; wrappers that split lines are in `container_runtime`.
 const PEELS: &[Peel] = &[
     colour,
-    mark,
+    markup,
     pod,
     tool,
     file,
@@ -43,7 +43,7 @@ const PEELS: &[Peel] = &[
     priority,
     compose,
     syslog,
-    full,
+    journal_short_full,
     epoch,
     monotonic,
     bare_process,
@@ -59,7 +59,7 @@ const PEELS: &[Peel] = &[
 /// Strips all wrappers.
 pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
     let (mut outer, mut rest) = (Outer::default(), text);
-    for _ in 0..MOST_WRAPPERS {
+    for _ in 0..MAX_WRAPPERS {
         match PEELS.iter().find_map(|peel| peel(&mut outer, rest)) {
             Some(inner) => rest = inner,
             None => break,
@@ -84,7 +84,7 @@ fn colour<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 }
 
 /// Strips markup left by a web page, chat or list: `* ` (minikube logs), `**` (bold), `> ` (quote), `- `, `msg: ` (a log service).
-fn mark<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+fn markup<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let trimmed = text.trim_start();
     let rest = ["* ", "**", "> ", "- ", "`", "msg: "].iter().find_map(|mark| trimmed.strip_prefix(mark)).map(str::trim_start);
     // Unless a log line follows, this is a list or prose.
@@ -92,7 +92,7 @@ fn mark<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
         rest.starts_with("{\"level\"") || date::iso(rest).is_some() || date::syslog(rest).is_some() || capnslog_undated(rest)
     };
     match rest {
-        Some(rest) if is_log(rest) || mark(&mut Outer::default(), rest).is_some() => Some(rest),
+        Some(rest) if is_log(rest) || markup(&mut Outer::default(), rest).is_some() => Some(rest),
         None if trimmed.len() < text.len() && is_log(trimmed) => Some(trimmed),
         _ => None,
     }
@@ -106,7 +106,7 @@ pub(super) fn capnslog_undated(text: &str) -> bool {
 
 /// Strips `etcd[812]: `, a journal header without date and host (`-o cat` with a name, or cut-off columns).
 fn bare_process<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    let (process, pid, message) = match speaker(text)? {
+    let (process, pid, message) = match parse_origin(text)? {
         (None, process, Some(pid), message) if outer.process.is_none() => (process, pid, message),
         _ => return None,
     };
@@ -145,31 +145,31 @@ pub(super) fn is_host(word: &str) -> bool {
 fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     if let Some((stamp, rest)) = date::syslog(text) {
         let rest = rest.strip_prefix(' ')?;
-        let Some(spoken) = speaker(rest) else {
+        let Some(origin) = parse_origin(rest) else {
             if outer.stamp.is_some() {
                 return None;
             }
             outer.stamp = Some(stamp);
             return Some(rest);
         };
-        return Some(outer.heard(Some(stamp), spoken));
+        return Some(outer.record_header(Some(stamp), origin));
     }
     let (stamp, rest) = date::iso(text)?;
-    let spoken = speaker(rest.strip_prefix(' ')?)?;
-    let (host, process, pid, _) = spoken;
+    let origin = parse_origin(rest.strip_prefix(' ')?)?;
+    let (host, process, pid, _) = origin;
     // `2015-09-03T10:00:00Z etcdserver: text` is etcd 2.1's own header, so require a PID, or a host and a known process.
-    if pid.is_none() && (host.is_none() || !NUMBERLESS.contains(&process)) {
+    if pid.is_none() && (host.is_none() || !PROCESSES_WITHOUT_PID.contains(&process)) {
         return None;
     }
-    Some(outer.heard(Some(stamp), spoken))
+    Some(outer.record_header(Some(stamp), origin))
 }
 
 /// Process names that are accepted without a PID.
-const NUMBERLESS: &[&str] = &["kernel", "etcd", "systemd", "k3s", "rke2", "kubelet"];
+const PROCESSES_WITHOUT_PID: &[&str] = &["kernel", "etcd", "systemd", "k3s", "rke2", "kubelet"];
 
 impl<'a> Outer<'a> {
     /// Records a parsed header and returns the message after it.
-    fn heard(&mut self, stamp: Option<Stamp<'a>>, (host, process, pid, message): Speaker<'a>) -> &'a str {
+    fn record_header(&mut self, stamp: Option<Stamp<'a>>, (host, process, pid, message): Origin<'a>) -> &'a str {
         self.stamp = better_of(stamp, self.stamp).0;
         // `-o with-unit` prints unit names. They match the program's name, except for PID 1.
         let unit = process.strip_suffix(".service").unwrap_or(process);
@@ -211,30 +211,30 @@ fn after_elements(text: &str) -> Option<&str> {
 }
 
 /// Strips the header of `journalctl -o short-full`: `Sun 2026-11-22 22:18:20 UTC host process[pid]: `. UTC is the only unambiguous zone name: CST names three zones.
-fn full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+fn journal_short_full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::full(text)?;
-    let spoken = speaker(rest.strip_prefix(' ')?)?;
-    Some(outer.heard(Some(stamp), spoken))
+    let origin = parse_origin(rest.strip_prefix(' ')?)?;
+    Some(outer.record_header(Some(stamp), origin))
 }
 
 /// Strips the header of `journalctl -o short-unix`: `1795385900.000022 host process[pid]: `.
 fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (number, rest) = text.split_once(' ')?;
     let (seconds, fraction) = number.split_once('.').filter(|(seconds, fraction)| seconds.len() == 10 && fraction.len() == 6)?;
-    let spoken = speaker(rest)?;
+    let origin = parse_origin(rest)?;
     let micros = seconds.parse::<i64>().ok()? * 1_000_000 + fraction.parse::<i64>().ok()?;
     let when = When::from_instant(Timestamp::from_microsecond(micros).ok()?);
-    Some(outer.heard(Some(Stamp::new(number, when)), spoken))
+    Some(outer.record_header(Some(Stamp::new(number, when)), origin))
 }
 
 /// Strips the header of `journalctl -o short-monotonic` and `short-delta`, which has seconds since boot instead of a date.
 fn monotonic<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (since, rest) = text.strip_prefix('[')?.split_once("] ")?;
     let is_since = since.contains('.') && since.bytes().all(|b| b.is_ascii_digit() || b" .<>".contains(&b));
-    let spoken @ (host, process, pid, _) = speaker(rest).filter(|_| is_since && outer.process.is_none())?;
+    let spoken @ (host, process, pid, _) = parse_origin(rest).filter(|_| is_since && outer.process.is_none())?;
     // Kernel messages contain colons too: `[   12.345678] XFS (sdb1): …`.
-    let is_spoken = host.is_some() && (pid.is_some() || NUMBERLESS.contains(&process));
-    is_spoken.then(|| outer.heard(None, spoken))
+    let is_journal_header = host.is_some() && (pid.is_some() || PROCESSES_WITHOUT_PID.contains(&process));
+    is_journal_header.then(|| outer.record_header(None, spoken))
 }
 
 /// Strips `2026-11-22 15:46:32.123: `, which NSSM puts before the lines of a Windows service.
@@ -246,20 +246,20 @@ fn service<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 }
 
 /// Strips the facility and level that `dmesg -x` prints: `kern  :err   : `.
-fn behind_level(text: &str) -> &str {
+fn strip_dmesg_level(text: &str) -> &str {
     text.strip_prefix("kern ").and_then(|rest| rest.split_once(" : ")).map_or(text, |(_, rest)| rest)
 }
 
 /// Strips the date of `dmesg -T`, with or without the prefix of `dmesg -x`.
 fn dmesg<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    let (stamp, rest) = date::dmesg(behind_level(text))?;
+    let (stamp, rest) = date::dmesg(strip_dmesg_level(text))?;
     *outer = Outer { stamp: Some(stamp), process: Some("kernel"), ..*outer };
     Some(rest)
 }
 
 /// Strips dmesg's seconds since boot, `[12345.678901] `, also after the prefix of `dmesg -x` or a journal header.
 fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    let (since, rest) = behind_level(text).trim_start().strip_prefix('[')?.split_once(']')?;
+    let (since, rest) = strip_dmesg_level(text).trim_start().strip_prefix('[')?.split_once(']')?;
     let rest = rest.strip_prefix(' ').or_else(|| rest.starts_with('[').then_some(rest))?;
     // The kernel prints six decimals; other programs with such a clock print a different number.
     let (seconds, fraction) = since.trim_start().split_once('.')?;
@@ -268,29 +268,30 @@ fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     }
     outer.process = Some("kernel");
     // The calling thread or CPU: `[T123] `, `[    C0] `.
-    let speaker =
+    let caller =
         rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).filter(|(who, _)| who.trim_start().starts_with(['T', 'C']));
-    Some(speaker.map_or(rest, |(_, rest)| rest))
+    Some(caller.map_or(rest, |(_, rest)| rest))
 }
 
 /// Strips the date added by `kubectl logs --timestamps` or a Windows service, if the rest has its own date, is JSON, or is a Go crash.
 fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    const OWN: [&str; 9] =
+    const RECORD_STARTS: [&str; 9] =
         ["{\"", "raft20", "INFO: 20", "WARNING: 20", "ERROR: 20", "FATAL: 20", "panic: ", "fatal error: ", "goroutine "];
     if outer.stamp.is_some() {
         return None;
     }
     let (stamp, rest) = date::iso(text)?;
     let rest = rest.strip_prefix(' ')?;
-    let has_own = OWN.iter().any(|start| rest.starts_with(start)) || date::iso(rest).is_some() || date::syslog(rest).is_some();
+    let has_own =
+        RECORD_STARTS.iter().any(|start| rest.starts_with(start)) || date::iso(rest).is_some() || date::syslog(rest).is_some();
     outer.stamp = has_own.then_some(stamp);
     has_own.then_some(rest)
 }
 
-pub(super) type Speaker<'a> = (Option<&'a str>, &'a str, Option<u64>, &'a str);
+pub(super) type Origin<'a> = (Option<&'a str>, &'a str, Option<u64>, &'a str);
 
 /// Parses `host process[pid]: message`. A pasted line may lack the host.
-pub(super) fn speaker(text: &str) -> Option<Speaker<'_>> {
+pub(super) fn parse_origin(text: &str) -> Option<Origin<'_>> {
     let text = text.trim_start();
     let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
     if let Some((process, pid)) = process_of(first) {
@@ -322,7 +323,7 @@ pub fn find_syslog(text: &str) -> Option<usize> {
     // `2026-11-22T22:14:33+0000 host etcd[545]: …`, as journalctl's short-iso and rsyslog have it.
     let iso = memchr::memchr_iter(b'T', bytes).filter_map(|t| t.checked_sub(10)).filter(|start| *start > 0).find(|start| {
         let from = text.get(*start..).and_then(date::iso);
-        from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(speaker).is_some_and(|(host, ..)| host.is_some())
+        from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
     });
     if iso.is_some() {
         return iso;
@@ -341,7 +342,7 @@ pub fn find_syslog(text: &str) -> Option<usize> {
         let word = before.rfind(' ').map_or(0, |blank| blank + 1);
         [word, english_tail(before)?].into_iter().filter(|&start| start > 0).find(|&start| {
             let from = text.get(start..).and_then(date::syslog);
-            from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(speaker).is_some_and(|(host, ..)| host.is_some())
+            from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
         })
     })
 }
@@ -353,7 +354,7 @@ fn english_tail(before: &str) -> Option<usize> {
 }
 
 /// Characters that can precede a record quoted in prose.
-const AROUND: [char; 9] = ['"', '`', '\'', '_', '*', '(', ' ', '“', ':'];
+const QUOTE_DELIMITERS: [char; 9] = ['"', '`', '\'', '_', '*', '(', ' ', '“', ':'];
 
 /// Returns the start and end of a log record quoted in prose: `{"level":…`, `2018-10-25 16:20:35.1 W | …`, `2015/04/22 03:59:10 …`. The delimiter that opens it also closes it.
 pub fn find_record(text: &str) -> Option<(usize, usize)> {
@@ -361,7 +362,7 @@ pub fn find_record(text: &str) -> Option<(usize, usize)> {
     let dates = memchr::memchr_iter(b':', text.as_bytes()).filter_map(|colon| colon.checked_sub(13));
     let is_date = |at: &usize| text.get(*at..).is_some_and(|rest| rest.starts_with("20") && date::iso(rest).is_some());
     let at = zap.into_iter().chain(dates.filter(is_date)).min()?;
-    let before = text.get(..at)?.chars().next_back().filter(|before| AROUND.contains(before))?;
+    let before = text.get(..at)?.chars().next_back().filter(|before| QUOTE_DELIMITERS.contains(before))?;
     let end = text.get(at..)?.rfind(if before == '“' { '”' } else { before }).filter(|_| !matches!(before, ' ' | '(' | ':'));
     // `__bold__` ends with two delimiters.
     let end = end.map_or(text.len(), |end| at + end);

@@ -56,7 +56,7 @@ impl<'a> Zap<'a> {
     }
 
     /// Parses a JSON record whose beginning was cut off before the message: `aller":"snap/db.go:92","msg":"…","error":"…`.
-    pub(super) fn torn(text: &'a str) -> Option<Self> {
+    pub(super) fn without_beginning(text: &'a str) -> Option<Self> {
         static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"msg\":\""));
         let at = MSG.find(text.as_bytes())?;
         let (before, object) = text.split_at_checked(at)?;
@@ -91,7 +91,7 @@ impl<'a> Zap<'a> {
     }
 
     /// Returns the message of a record that zap did not write. Programs that embed etcd 3.3 or older write capnslog's texts as JSON.
-    pub(super) fn carried(&self) -> Option<&'a str> {
+    pub(super) fn capnslog_text(&self) -> Option<&'a str> {
         match self.msg {
             Cow::Borrowed(msg) if self.ts.is_none() && self.caller.is_none() => Some(msg),
             _ => None,
@@ -106,11 +106,11 @@ impl<'a> Zap<'a> {
     /// Returns the first value of a field: a string unquoted and unescaped, anything else verbatim. Omits a truncated value, because half a number is wrong. The exception is `error`, which is useful even when truncated.
     pub fn field(&self, name: &str) -> Option<Cow<'a, str>> {
         let whole = self.fields().find(|(key, _)| *key == name).map(|(_, value)| value.text());
-        whole.or_else(|| self.torn_error().filter(|_| name == "error").map(Cow::Borrowed))
+        whole.or_else(|| self.truncated_error().filter(|_| name == "error").map(Cow::Borrowed))
     }
 
     /// Returns the start of the `error` value if the record is cut off inside it.
-    fn torn_error(&self) -> Option<&'a str> {
+    fn truncated_error(&self) -> Option<&'a str> {
         if self.object.trim_end().ends_with('}') {
             return None;
         }
@@ -127,7 +127,7 @@ impl<'a> Zap<'a> {
 
 impl<'a> From<Zap<'a>> for LogLine<'a> {
     fn from(zap: Zap<'a>) -> Self {
-        LogLine { stamp: zap.ts, level: zap.level, ..LogLine::of(super::Body::Zap(zap)) }
+        LogLine { stamp: zap.ts, level: zap.level, ..LogLine::from_body(super::Body::Zap(zap)) }
     }
 }
 
@@ -234,7 +234,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_gives_what_stands_before_its_fields_and_looks_fields_up() {
+    fn a_record_gives_its_header_and_looks_up_fields() {
         let zap = Zap::json(r#"{"level":"warn","ts":"2022-02-22T09:08:14.783-0700","caller":"etcdserver/util.go:123","msg":"failed to \"apply\"","took":"10.997µs","n":[1,{"a":"]"}],"from":"3.3","from":"3.4","last":7}"#).unwrap();
         assert_eq!((zap.level, &*zap.msg), (Some(Level::Warn), "failed to \"apply\""));
         assert_eq!(zap.caller.as_deref(), Some("etcdserver/util.go:123"));
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_cut_in_the_middle_gives_what_stood_before_the_cut() {
+    fn a_truncated_record_is_parsed_up_to_the_cut() {
         let whole = r#"{"level":"warn","ts":"2022-02-22T09:08:14.783Z","caller":"a.go:1","msg":"slow","error":"no \"space\""}"#;
         for cut in 0..whole.len() {
             let zap = Zap::json(&whole[..cut]);
@@ -260,12 +260,14 @@ mod tests {
 
     #[test]
     fn a_record_without_its_beginning_gives_its_message_and_what_is_left_of_its_fields() {
-        let zap = Zap::torn(r#"ller":"snap/db.go:92","msg":"no \"file\"","index":3700038,"error":"snap: none","path":"/var/li"#)
-            .unwrap();
+        let zap = Zap::without_beginning(
+            r#"ller":"snap/db.go:92","msg":"no \"file\"","index":3700038,"error":"snap: none","path":"/var/li"#,
+        )
+        .unwrap();
         assert_eq!((&*zap.msg, zap.level), ("no \"file\"", None));
         assert_eq!((zap.field("index").as_deref(), zap.field("error").as_deref()), (Some("3700038"), Some("snap: none")));
         for text in [r#"he wrote "msg":"x""#, r#""msg":"cut in the mid"#, r#"{"message":"x"}"#] {
-            assert_eq!(Zap::torn(text), None, "{text}");
+            assert_eq!(Zap::without_beginning(text), None, "{text}");
         }
     }
 

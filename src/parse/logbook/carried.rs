@@ -7,7 +7,7 @@ use memchr::memmem::Finder;
 use crate::{catalog::messages::Measures, parse::duration::go_duration};
 
 /// The catalogue's capture names that affect a sighting: measurements, the fields of [`NamedValues`], and those that distinguish sightings.
-pub(in crate::parse) const COUNTED: &[&str] = &[
+pub(in crate::parse) const SIGHTING_CAPTURES: &[&str] = &[
     "alarm",
     "count",
     "difference",
@@ -43,8 +43,8 @@ pub(in crate::parse) struct Amounts {
 
 impl Amounts {
     /// Parses the captured measurements.
-    pub(super) fn of(measures: &Measures<'_>) -> Self {
-        let (keys, bytes) = answer_size(measures);
+    pub(super) fn parse(measures: &Measures<'_>) -> Self {
+        let (keys, bytes) = response_size(measures);
         let term = measures.term.and_then(|term| term.parse().ok());
         Self { took: measures.took.and_then(go_duration), term, keys, bytes }
     }
@@ -52,7 +52,7 @@ impl Amounts {
 
 /// The text values of a line: IDs, indices, remote, user and error.
 #[derive(Debug, Default)]
-pub(in crate::parse) struct Named<'h> {
+pub(in crate::parse) struct NamedValues<'h> {
     pub want: Option<&'h str>,
     pub got: Option<&'h str>,
     pub tocommit: Option<&'h str>,
@@ -64,25 +64,25 @@ pub(in crate::parse) struct Named<'h> {
 }
 
 /// Returns the keys and bytes of a response, from `range_response_count:500 size:1048576` or from separate fields.
-fn answer_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
-    let told = measures.result.map(told_size).unwrap_or_default();
+fn response_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
+    let in_result = measures.result.map(parse_result_size).unwrap_or_default();
     let field = |text: Option<&str>| text.and_then(|text| text.parse().ok());
-    (told.0.or_else(|| field(measures.count)), told.1.or_else(|| field(measures.size)))
+    (in_result.0.or_else(|| field(measures.count)), in_result.1.or_else(|| field(measures.size)))
 }
 
-impl<'h> Named<'h> {
+impl<'h> NamedValues<'h> {
     /// Picks the values from all captures of a line.
-    pub(in crate::parse) fn of(captures: impl Iterator<Item = (&'static str, &'h str)>) -> Self {
+    pub(in crate::parse) fn from_captures(captures: impl Iterator<Item = (&'static str, &'h str)>) -> Self {
         let mut named = Self::default();
         for (name, text) in captures {
-            if let Some(place) = named.place(name) {
+            if let Some(place) = named.field_mut(name) {
                 place.get_or_insert(text);
             }
         }
         named
     }
 
-    fn place(&mut self, name: &str) -> Option<&mut Option<&'h str>> {
+    fn field_mut(&mut self, name: &str) -> Option<&mut Option<&'h str>> {
         Some(match name.as_bytes() {
             b"want" => &mut self.want,
             b"got" => &mut self.got,
@@ -98,7 +98,7 @@ impl<'h> Named<'h> {
 }
 
 /// Parses keys and bytes from a `result` capture.
-fn told_size(result: &str) -> (Option<u64>, Option<u64>) {
+fn parse_result_size(result: &str) -> (Option<u64>, Option<u64>) {
     const COUNT: &str = "range_response_count:";
     const SIZE: &str = "size:";
     static COUNTS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(COUNT));
@@ -134,11 +134,11 @@ fn number(text: &str) -> (Option<u64>, &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalog::messages::{self, Measured, NAMING};
+    use crate::catalog::messages::{self, MeasureIndexes, NAMING};
 
     #[test]
     fn sizes_of_answers_are_read_in_both_forms() {
-        let size = |result: &str| answer_size(&Measures { result: Some(result), ..Measures::default() });
+        let size = |result: &str| response_size(&Measures { result: Some(result), ..Measures::default() });
         for (result, told) in [
             ("range_response_count:500 size:1048576", (Some(500), Some(1_048_576))),
             ("range_response_count:0 size:7", (Some(0), Some(7))),
@@ -157,10 +157,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_carried_counts() {
-        let is_named = |name: &str| Named::default().place(name).is_some();
+    fn every_recorded_capture_is_listed() {
+        let is_named = |name: &str| NamedValues::default().field_mut(name).is_some();
         let is_measured = |name: &str| {
-            let measures = Measured::among(&[name]).of(|_| Some("7"));
+            let measures = MeasureIndexes::from_names(&[name]).extract(|_| Some("7"));
             [measures.took, measures.term, measures.result, measures.count, measures.size].iter().any(Option::is_some)
         };
         let is_carried = |name: &str| is_measured(name) || is_named(name);
@@ -168,7 +168,7 @@ mod tests {
         for wording in messages::all().flat_map(|message| message.wordings) {
             let holes = wording.text.split('{').skip(1).filter_map(|hole| hole.split_once('}')).map(|(name, _)| name);
             for name in holes.chain(wording.fields.iter().map(|(name, _)| *name)) {
-                assert!(!is_carried(name) || COUNTED.contains(&name), "{name} is carried, and would be left out");
+                assert!(!is_carried(name) || SIGHTING_CAPTURES.contains(&name), "{name} is carried, and would be left out");
                 assert_eq!(is_named(name), NAMING.contains(&name), "{name}");
                 seen += u32::from(is_carried(name));
             }

@@ -7,12 +7,12 @@ use super::{Log, Logbook, Mark, Sighting, When};
 impl Logbook {
     /// Puts all logs in chronological order, and returns whether the text was newest first.
     pub fn finish(&mut self) -> bool {
-        let steps: Vec<i64> = self.logs.iter_mut().map(Log::steps).collect();
+        let steps: Vec<i64> = self.logs.iter_mut().map(Log::net_forward_steps).collect();
         let is_backwards = steps.iter().sum::<i64>() < 0;
         for (log, steps) in self.logs.iter_mut().zip(steps) {
             // A log without a direction of its own follows the other logs of the text.
             if steps < 0 || steps == 0 && is_backwards {
-                log.turn();
+                log.reverse();
             }
             log.order_ends();
         }
@@ -22,7 +22,7 @@ impl Logbook {
 
 impl Log {
     /// Returns the number of forward time steps between stored lines minus the number of backward steps. Comparing only the ends is not enough: users paste the newest part first, with each part in chronological order.
-    fn steps(&mut self) -> i64 {
+    fn net_forward_steps(&mut self) -> i64 {
         let mut dated: Vec<(u64, When)> =
             self.marks().filter_map(|mark| Some((mark.quote.citation().line(), mark.when?))).collect();
         dated.sort_by_key(|(line, _)| *line);
@@ -30,14 +30,14 @@ impl Log {
         pairs.map(|((_, a), (_, b))| i64::from(b.is_surely_after(a)) - i64::from(a.is_surely_after(b))).sum()
     }
 
-    fn turn(&mut self) {
+    fn reverse(&mut self) {
         self.marks().for_each(|mark| mark.is_newest_first = true);
         self.unknown.reverse();
         self.start = take(&mut self.first_start).or(take(&mut self.start));
-        self.sightings.iter_mut().for_each(Sighting::turn);
-        self.raft.turn();
-        self.elections.turn();
-        self.membership.turn();
+        self.sightings.iter_mut().for_each(Sighting::reverse);
+        self.raft.reverse();
+        self.elections.reverse();
+        self.membership.reverse();
     }
 
     fn order_ends(&mut self) {
@@ -57,9 +57,9 @@ impl Sighting {
         of_reasons.chain([(&mut self.first, &mut self.last)])
     }
 
-    fn turn(&mut self) {
+    fn reverse(&mut self) {
         self.error = self.first_error.take().or(self.error.take());
         self.reach = self.first_reach;
-        self.pace.turn();
+        self.pace.reverse();
     }
 }

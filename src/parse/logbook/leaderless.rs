@@ -2,23 +2,23 @@
 
 use std::mem::swap;
 
-use super::{Mark, Moment};
-use crate::catalog::{MessageId, messages::Says, msg};
+use super::{CurrentLine, Mark};
+use crate::catalog::{MessageId, messages::MessageMatch, msg};
 
 /// The member has no contact with a leader and starts an election.
-const CALLED: MessageId = msg::RAFT_ELECTION_STARTED;
+const ELECTION_STARTED: MessageId = msg::RAFT_ELECTION_STARTED;
 
 /// The member requests a vote. The line includes the term of its last entry.
-const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
+const VOTE_REQUESTED: MessageId = msg::RAFT_VOTE_ASKED;
 
 /// Messages that report a leader.
 const ELECTED: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
 
 /// Minimum number of elections in a leaderless period. A normal leader change takes one or two timeouts (1 s by default).
-const FEWEST: u64 = 5;
+const MIN_ELECTIONS: u64 = 5;
 
 /// Maximum number of periods kept per log; the longest are kept.
-const MOST: usize = 16;
+const MAX_PERIODS: usize = 16;
 
 /// A period without a leader.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,13 +48,13 @@ pub struct Elections {
     open: Option<Leaderless>,
     over: Vec<Leaderless>,
     /// The number of terms since the last entry, at the first and at the last vote request.
-    unled: Option<(u64, u64)>,
+    leaderless_terms: Option<(u64, u64)>,
 }
 
 impl Elections {
     /// Whether a message is irrelevant to leaderless periods.
-    pub(in crate::parse) fn passes(id: MessageId) -> bool {
-        id != CALLED && id != ASKED && !ELECTED.contains(&id)
+    pub(in crate::parse) fn ignores(id: MessageId) -> bool {
+        id != ELECTION_STARTED && id != VOTE_REQUESTED && !ELECTED.contains(&id)
     }
 
     /// Returns all stored lines.
@@ -63,10 +63,10 @@ impl Elections {
     }
 
     /// Corrects the order for a newest-first log.
-    pub(in crate::parse) fn turn(&mut self) {
+    pub(in crate::parse) fn reverse(&mut self) {
         self.over.extend(self.open.take());
         self.over.reverse();
-        self.unled = self.unled.map(|(first, last)| (last, first));
+        self.leaderless_terms = self.leaderless_terms.map(|(first, last)| (last, first));
         for time in &mut self.over {
             swap(&mut time.before, &mut time.until);
             swap(&mut time.from, &mut time.last);
@@ -74,9 +74,9 @@ impl Elections {
     }
 
     /// Records a line.
-    pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
+    pub(in crate::parse) fn note(&mut self, says: &impl MessageMatch, moment: &dyn CurrentLine) {
         let id = says.message().id;
-        if id == CALLED {
+        if id == ELECTION_STARTED {
             match &mut self.open {
                 Some(time) => (time.last, time.elections) = (moment.mark(), time.elections + 1),
                 None => {
@@ -84,19 +84,19 @@ impl Elections {
                     self.open = Some(Leaderless { before: self.elected.clone(), from, last, elections: 1, until: None });
                 }
             }
-        } else if id == ASKED {
+        } else if id == VOTE_REQUESTED {
             let number = |name: &str| says.capture(name)?.parse::<u64>().ok();
             if let Some(terms) = number("term").zip(number("logterm")).map(|(now, written)| now.saturating_sub(written)) {
-                self.unled = Some((self.unled.map_or(terms, |(first, _)| first), terms));
+                self.leaderless_terms = Some((self.leaderless_terms.map_or(terms, |(first, _)| first), terms));
             }
         } else if ELECTED.contains(&id) {
             // An elected leader resets the count, in either line order.
-            self.unled = Some((self.unled.map_or(0, |(first, _)| first), 0));
+            self.leaderless_terms = Some((self.leaderless_terms.map_or(0, |(first, _)| first), 0));
             let mark = moment.mark();
-            if let Some(time) = self.open.take().filter(|time| time.elections >= FEWEST) {
+            if let Some(time) = self.open.take().filter(|time| time.elections >= MIN_ELECTIONS) {
                 self.over.push(Leaderless { until: Some(mark.clone()), ..time });
             }
-            if self.over.len() > MOST {
+            if self.over.len() > MAX_PERIODS {
                 let shortest = self.over.iter().enumerate().min_by_key(|(_, time)| time.elections).map(|(at, _)| at);
                 shortest.map(|at| self.over.remove(at));
             }
@@ -105,13 +105,13 @@ impl Elections {
     }
 
     /// Returns the number of leaderless terms at the last vote request. Every leader first writes an entry, so a few lines can prove hours without one.
-    pub fn terms_unled(&self) -> u64 {
-        self.unled.map_or(0, |(_, last)| last)
+    pub fn terms_without_leader(&self) -> u64 {
+        self.leaderless_terms.map_or(0, |(_, last)| last)
     }
 
     /// Returns the leaderless periods. A period that lasts to the end of the log has no `until`.
     pub fn leaderless(&self) -> impl Iterator<Item = &Leaderless> {
-        self.over.iter().chain(&self.open).filter(|time| time.elections >= FEWEST)
+        self.over.iter().chain(&self.open).filter(|time| time.elections >= MIN_ELECTIONS)
     }
 }
 
@@ -139,15 +139,16 @@ mod tests {
             book.finish();
             let (_, log) = book.logs().next().unwrap();
             let second = |mark: &super::Mark| mark.as_read.as_ref().unwrap().raw()[17..19].to_owned();
-            let told = log.elections.leaderless();
-            told.map(|time| {
-                [time.before.as_ref(), Some(&time.from), Some(&time.last), time.until.as_ref()]
-                    .into_iter()
-                    .flatten()
-                    .map(second)
-                    .collect()
-            })
-            .collect()
+            let periods = log.elections.leaderless();
+            periods
+                .map(|time| {
+                    [time.before.as_ref(), Some(&time.from), Some(&time.last), time.until.as_ref()]
+                        .into_iter()
+                        .flatten()
+                        .map(second)
+                        .collect()
+                })
+                .collect()
         };
         assert_eq!(times(&lines), [["12", "20", "29", "31"]]);
         lines.reverse();

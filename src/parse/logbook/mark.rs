@@ -32,13 +32,13 @@ fn legible(stamp: &Stamp<'_>) -> Untrusted {
 
 impl Mark {
     /// Quotes a line with its date.
-    pub(crate) fn of(line: Line<'_>, stamp: Option<&Stamp<'_>>) -> Self {
+    pub(crate) fn new(line: Line<'_>, stamp: Option<&Stamp<'_>>) -> Self {
         let (when, as_read) = (stamp.map(Stamp::when), stamp.map(legible));
         Self { quote: line.quote(), when, as_read, is_newest_first: false }
     }
 
     /// Returns the line's chronological position within its log.
-    pub fn place(&self) -> i64 {
+    pub fn position(&self) -> i64 {
         let line = i64::try_from(self.quote.citation().line()).unwrap_or(i64::MAX);
         if self.is_newest_first { -line } else { line }
     }
@@ -55,7 +55,7 @@ impl Mark {
         let dates = self.when.zip(other.when).filter(|(x, y)| !is_close(x, y));
         match dates.and_then(|(x, y)| x.order_within(&y)) {
             Some(order) if order.is_ne() => order == Ordering::Less,
-            _ => is_one_text && self.place() < other.place(),
+            _ => is_one_text && self.position() < other.position(),
         }
     }
 

@@ -2,27 +2,27 @@
 
 use std::{collections::BTreeMap, mem::swap};
 
-use super::{Mark, Moment};
+use super::{CurrentLine, Mark};
 use crate::{
-    catalog::{MessageId, messages::Says, msg},
+    catalog::{MessageId, messages::MessageMatch, msg},
     parse::etcdctl::hex_id,
     text::Untrusted,
 };
 
 /// Maximum number of members kept. A real cluster has at most seven.
-const MOST: usize = 64;
+const MAX_MEMBERS: usize = 64;
 
 /// Messages that report a member: at startup for each stored member, later for each added one.
-const COMES: &[MessageId] = &[msg::MEMBER_ADDED, msg::MEMBER_RECOVERED];
-const GOES: MessageId = msg::MEMBER_REMOVED;
+const MEMBER_ADDED: &[MessageId] = &[msg::MEMBER_ADDED, msg::MEMBER_RECOVERED];
+const MEMBER_REMOVED: MessageId = msg::MEMBER_REMOVED;
 
 /// The start of an election. A vote request to each other voter follows.
 const ELECTION: MessageId = msg::RAFT_ELECTION_STARTED;
-const ASKED: MessageId = msg::RAFT_VOTE_ASKED;
+const VOTE_REQUESTED: MessageId = msg::RAFT_VOTE_ASKED;
 
 /// The state of one member according to one log.
 #[derive(Clone, Debug)]
-struct Told {
+struct MemberRecord {
     urls: Vec<Untrusted>,
     /// Whether it is a member according to the first line about it; `last` is the same for the last line.
     first: bool,
@@ -32,7 +32,7 @@ struct Told {
 
 /// The first and the last election of the log in which a voter was asked for its vote.
 #[derive(Clone, Debug)]
-struct Asked {
+struct VoteRequests {
     first: u64,
     last: u64,
     mark: Mark,
@@ -41,53 +41,54 @@ struct Asked {
 /// The members that one log mentions, by ID.
 #[derive(Clone, Debug, Default)]
 pub struct Membership {
-    members: BTreeMap<Untrusted, Told>,
-    asked: BTreeMap<Untrusted, Asked>,
+    members: BTreeMap<Untrusted, MemberRecord>,
+    asked: BTreeMap<Untrusted, VoteRequests>,
     elections: u64,
 }
 
 impl Membership {
     /// Whether a message is irrelevant to membership.
-    pub(in crate::parse) fn passes(id: MessageId) -> bool {
-        !COMES.contains(&id) && id != GOES && id != ELECTION && id != ASKED
+    pub(in crate::parse) fn ignores(id: MessageId) -> bool {
+        !MEMBER_ADDED.contains(&id) && id != MEMBER_REMOVED && id != ELECTION && id != VOTE_REQUESTED
     }
 
     /// Records a line.
-    pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
+    pub(in crate::parse) fn note(&mut self, says: &impl MessageMatch, moment: &dyn CurrentLine) {
         let id = says.message().id;
         if id == ELECTION {
             self.elections += 1;
-        } else if id == ASKED {
+        } else if id == VOTE_REQUESTED {
             let (Some(voter), now) = (says.capture("voter"), self.elections) else { return };
             if let Some((_, asked)) = self.asked.iter_mut().find(|(known, _)| **known == voter) {
                 asked.last = now;
-            } else if self.asked.len() < MOST {
-                self.asked.insert(voter.into(), Asked { first: now, last: now, mark: moment.mark() });
+            } else if self.asked.len() < MAX_MEMBERS {
+                self.asked.insert(voter.into(), VoteRequests { first: now, last: now, mark: moment.mark() });
             }
-        } else if id == GOES || COMES.contains(&id) {
-            self.note_member(says, id != GOES, moment);
+        } else if id == MEMBER_REMOVED || MEMBER_ADDED.contains(&id) {
+            self.note_member(says, id != MEMBER_REMOVED, moment);
         }
     }
 
-    fn note_member(&mut self, says: &impl Says, comes: bool, moment: &dyn Moment) {
+    fn note_member(&mut self, says: &impl MessageMatch, is_added: bool, moment: &dyn CurrentLine) {
         let Some(id) = says.capture("member") else { return };
         let urls = || {
             let words = says.capture("urls").into_iter().flat_map(|urls| urls.split(['[', ']', '"', ',', ' ']));
             words.filter(|word| word.starts_with("http")).map(Untrusted::from).collect::<Vec<_>>()
         };
-        let is_full = self.members.len() >= MOST;
+        let is_full = self.members.len() >= MAX_MEMBERS;
         match self.members.iter_mut().find(|(known, _)| **known == id) {
-            Some((_, told)) => {
-                told.last = comes;
-                if !comes {
-                    told.mark = moment.mark();
+            Some((_, record)) => {
+                record.last = is_added;
+                if !is_added {
+                    record.mark = moment.mark();
                 }
-                if told.urls.is_empty() {
-                    told.urls = urls();
+                if record.urls.is_empty() {
+                    record.urls = urls();
                 }
             }
             None if !is_full => {
-                self.members.insert(id.into(), Told { urls: urls(), first: comes, last: comes, mark: moment.mark() });
+                self.members
+                    .insert(id.into(), MemberRecord { urls: urls(), first: is_added, last: is_added, mark: moment.mark() });
             }
             None => {}
         }
@@ -100,7 +101,7 @@ impl Membership {
     }
 
     /// Corrects the order for a newest-first log, in which the vote requests precede the start of their election.
-    pub(in crate::parse) fn turn(&mut self) {
+    pub(in crate::parse) fn reverse(&mut self) {
         self.members.values_mut().for_each(|told| swap(&mut told.first, &mut told.last));
         for asked in self.asked.values_mut() {
             (asked.first, asked.last) = (self.elections - asked.last, self.elections - asked.first);
@@ -119,14 +120,14 @@ impl Membership {
 
     /// Returns the line that reports a member's removal, unless it was added again.
     pub fn removal_of(&self, id: u64) -> Option<&Mark> {
-        let is_it = |(known, told): &(&Untrusted, &Told)| !told.last && hex_id(known.raw()) == Some(id);
-        self.members.iter().find(is_it).map(|(_, told)| &told.mark)
+        let is_match = |(known, told): &(&Untrusted, &MemberRecord)| !told.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_match).map(|(_, told)| &told.mark)
     }
 
     /// Returns the first line that reports a member, unless it was removed since.
     pub fn arrival_of(&self, id: u64) -> Option<&Mark> {
-        let is_it = |(known, told): &(&Untrusted, &Told)| told.first && told.last && hex_id(known.raw()) == Some(id);
-        self.members.iter().find(is_it).map(|(_, told)| &told.mark)
+        let is_match = |(known, told): &(&Untrusted, &MemberRecord)| told.first && told.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_match).map(|(_, told)| &told.mark)
     }
 
     /// Returns the other voters according to the last elections. Each election asks all of them.
@@ -166,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn who_came_and_did_not_go_belongs_to_the_cluster_in_both_directions() {
+    fn added_and_not_removed_members_are_listed_in_both_line_orders() {
         let mut lines = vec![
             "2026-12-21 04:58:28.666493 I | etcdserver/membership: added member a1 [http://10.0.0.1:2380] to cluster c1 from store",
             "2026-12-21 04:58:28.666494 I | etcdserver/membership: added member a2 [http://10.0.0.2:2380 http://10.1.0.2:2380] to cluster c1",
@@ -180,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn the_voters_are_those_whom_the_last_elections_asked() {
+    fn voters_come_from_the_last_elections() {
         let election = |second: u32, voters: &[&str]| {
             let at = format!("2026-12-21 04:58:{second:02}.666493 I | raft: a1");
             let asks =

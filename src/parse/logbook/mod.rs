@@ -11,10 +11,10 @@ pub mod raft;
 mod sighting;
 mod zone;
 
-pub(super) use carried::{Amounts, COUNTED, Named};
+pub(super) use carried::{Amounts, NamedValues, SIGHTING_CAPTURES};
 pub use mark::Mark;
-pub(super) use note::{Again, Tells, is_trouble, sounds_bad};
-pub use sighting::{MANY_BYTES, MANY_KEYS, Reasoned, Sighting};
+pub(super) use note::{ProvidedFacts, RepeatedLine, is_trouble, suggests_failure};
+pub use sighting::{MANY_BYTES, MANY_KEYS, ReasonLines, Sighting};
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -33,14 +33,14 @@ use crate::{
 };
 
 /// Maximum number of writers (host and process) per text.
-const MOST_WRITERS: usize = 64;
+const MAX_WRITERS: usize = 64;
 /// Maximum number of peers distinguished per message. A cluster has at most seven members; a wrong file could name thousands.
-const MOST_PEERS: usize = 32;
+const MAX_PEERS: usize = 32;
 /// Maximum number of quoted lines that match no known message.
-const MOST_UNKNOWN: usize = 5;
+const MAX_UNKNOWN_LINES: usize = 5;
 
 /// The current line. It is copied into a [`Mark`] only if it is stored.
-pub(super) trait Moment {
+pub(super) trait CurrentLine {
     /// Returns the line's date.
     fn when(&self) -> Option<When>;
     /// Copies the line for storage.
@@ -48,18 +48,18 @@ pub(super) trait Moment {
 }
 
 /// A line that was parsed in full, not as part of a run.
-struct Read<'a> {
+struct ParsedLine<'a> {
     line: Line<'a>,
     stamp: Option<&'a Stamp<'a>>,
 }
 
-impl Moment for Read<'_> {
+impl CurrentLine for ParsedLine<'_> {
     fn when(&self) -> Option<When> {
         self.stamp.map(Stamp::when)
     }
 
     fn mark(&self) -> Mark {
-        Mark::of(self.line, self.stamp)
+        Mark::new(self.line, self.stamp)
     }
 }
 
@@ -153,7 +153,7 @@ pub struct Log {
     /// The previous message, and whether it came from Go's `panic: ` line.
     told: Option<(MessageId, bool)>,
     /// Whether some message has reached, or almost reached, [`MAX_PEERS`].
-    is_crowded: bool,
+    is_near_peer_limit: bool,
 }
 impl Log {
     /// All messages that were seen, in the order of their names.
@@ -194,14 +194,14 @@ impl Logbook {
     /// Records a line and returns whether it is a log line: one with a logger's or journal's header, or a known message without a header. `host` is the host of the terminal it was pasted from.
     pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
         let hit = read.message();
-        let writer = Writer::of(read, host);
+        let writer = Writer::from_line(read, host);
         let is_bare = read.form == Form::Bare && read.host.is_none() && read.process.is_none();
         // A Go panic has no header and follows the log of the crashed process.
         let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(&writer);
         if is_bare && hit.is_none() && !is_end() {
             return false;
         }
-        let is_etcd = is_etcds(&writer, read.form);
+        let is_etcd = is_etcd_line(&writer, read.form);
         // Lines of other programs count only if they contain a known message.
         if !is_etcd && hit.is_none() {
             return true;
@@ -211,7 +211,7 @@ impl Logbook {
             return true;
         };
         let Some(log) = self.logs.get_mut(at) else { return true };
-        log.line(hit.as_ref(), read, is_etcd, &Read { line, stamp: read.stamp.as_ref() });
+        log.line(hit.as_ref(), read, is_etcd, &ParsedLine { line, stamp: read.stamp.as_ref() });
         true
     }
 
@@ -226,7 +226,7 @@ impl Logbook {
             return Some(*at);
         }
         let at = self.logs.len();
-        if at >= MOST_WRITERS {
+        if at >= MAX_WRITERS {
             return None;
         }
         self.index.insert(writer.clone(), at);
@@ -236,20 +236,20 @@ impl Logbook {
 }
 
 impl Writer {
-    pub(super) fn of(read: &LogLine<'_>, host: Option<&Untrusted>) -> Self {
+    pub(super) fn from_line(read: &LogLine<'_>, host: Option<&Untrusted>) -> Self {
         Writer { host: read.host.map(Untrusted::from).or_else(|| host.cloned()), process: read.process.map(Untrusted::from) }
     }
 }
 
 /// Whether etcd itself wrote a line. The format matters because k3s mixes Kubernetes' lines into the same file, also without a writer.
-pub(super) fn is_etcds(writer: &Writer, form: Form) -> bool {
+pub(super) fn is_etcd_line(writer: &Writer, form: Form) -> bool {
     is_etcd(writer) && !matches!(form, Form::Klog | Form::Logfmt)
 }
 
 fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
-    let is_it = |known: &Untrusted| is_equal(known.raw().as_bytes(), text.as_bytes());
+    let is_same = |known: &Untrusted| is_equal(known.raw().as_bytes(), text.as_bytes());
     // Most sets have one element, so check the first one before iterating.
-    if set.len() < MOST_PEERS && !set.first().is_some_and(is_it) && !text.is_empty() && !set.iter().any(is_it) {
+    if set.len() < MAX_PEERS && !set.first().is_some_and(is_same) && !text.is_empty() && !set.iter().any(is_same) {
         set.insert(text.into());
     }
 }
@@ -262,6 +262,6 @@ const SHELLS: &[&str] = &["bash", "sh"];
 
 /// Whether a writer's lines can come from etcd. True without a process name; the line's text then decides.
 pub fn is_etcd(writer: &Writer) -> bool {
-    let is_it = |process: &str| ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process);
-    writer.process.as_ref().is_none_or(|process| is_it(process.raw()))
+    let can_run_etcd = |process: &str| ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process);
+    writer.process.as_ref().is_none_or(|process| can_run_etcd(process.raw()))
 }

@@ -2,18 +2,20 @@
 
 use std::{cell::LazyCell, mem::take, sync::LazyLock};
 
-use super::{Amounts, Log, MOST_PEERS, MOST_UNKNOWN, Mark, Moment, Named, Read, Sighting, Start, insert_bounded};
+use super::{
+    Amounts, CurrentLine, Log, MAX_PEERS, MAX_UNKNOWN_LINES, Mark, NamedValues, ParsedLine, Sighting, Start, insert_bounded,
+};
 use crate::{
     bundle::Quote,
     catalog::{
         MessageId,
-        messages::{Automaton, Class, Hit, Message, Reason, Says},
+        messages::{Automaton, Class, Hit, Message, MessageMatch, Reason},
         msg,
     },
     parse::{
         config::{cmdline::etcd_flags, setup::Setup},
         duration::go_duration,
-        etcdctl::Said,
+        etcdctl::Quoted,
         log::{Body, Form, Level, LogLine, When, stack_trace::is_stack},
         logbook::{leaderless::Elections, membership::Membership, raft::Raft},
     },
@@ -28,20 +30,20 @@ const BAD_WORDS: &[&str] =
 static BAD: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(BAD_WORDS.iter().copied()));
 
 /// Whether an unknown line's text suggests a failure, regardless of its level.
-pub(in crate::parse) fn sounds_bad(words: &str) -> bool {
-    BAD.is_in(&words.to_ascii_lowercase()) && !is_stack(words)
+pub(in crate::parse) fn suggests_failure(words: &str) -> bool {
+    BAD.is_match(&words.to_ascii_lowercase()) && !is_stack(words)
 }
 
 /// Whether an unknown line may indicate an etcd problem. Go log lines without a package are excluded: other programs write `2026/08/28 09:36:01 text` too.
 pub(in crate::parse) fn is_trouble(read: &LogLine<'_>) -> bool {
-    let is_anybodys = read.form == Form::GoLog && read.package.is_none();
-    !is_anybodys && (read.level.is_some_and(|level| level >= Level::Warn) || sounds_bad(read.words()))
+    let is_generic_go_log = read.form == Form::GoLog && read.package.is_none();
+    !is_generic_go_log && (read.level.is_some_and(|level| level >= Level::Warn) || suggests_failure(read.words()))
 }
 
 /// Messages in which a member logs its own name. `OWN_ID_PREFIXES` has the ID prefixes of messages with its own member ID.
-const NAMES_ITSELF: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
-const PUBLISHES_ITSELF: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
-const IDS_ITSELF: &[&str] = &[
+const OWN_NAME_MESSAGES: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
+const PUBLISH_MESSAGES: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
+const OWN_ID_PREFIXES: &[&str] = &[
     "raft-",
     "serving-",
     msg::MEMBER_STARTING_NEW.as_str(),
@@ -76,7 +78,7 @@ const PEER_URLS: MessageId = msg::IDENTITY_ADVERTISE_PEER_URLS;
 
 impl Log {
     /// Records a line of this log. `hit` is its match in the catalogue.
-    pub(super) fn line(&mut self, hit: Option<&Hit<'_>>, read: &LogLine<'_>, is_etcd: bool, moment: &Read<'_>) {
+    pub(super) fn line(&mut self, hit: Option<&Hit<'_>>, read: &LogLine<'_>, is_etcd: bool, moment: &ParsedLine<'_>) {
         let mark = moment.mark();
         self.lines += 1;
         if mark.when.is_some() {
@@ -107,7 +109,7 @@ impl Log {
                 self.told = self.told.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
                     self.unknown_count += 1;
-                    if self.unknown.len() < MOST_UNKNOWN {
+                    if self.unknown.len() < MAX_UNKNOWN_LINES {
                         self.unknown.push(mark);
                     }
                 }
@@ -138,7 +140,7 @@ impl Log {
     }
 
     /// Records the member's own member and cluster IDs.
-    fn note_ids(&mut self, says: &impl Says) {
+    fn note_ids(&mut self, says: &impl MessageMatch) {
         if let Some(id) = says.capture("member") {
             insert_bounded(&mut self.ids, id);
         }
@@ -148,9 +150,9 @@ impl Log {
     }
 
     /// Records the member's name, peer URLs and settings.
-    fn note_setup(&mut self, hit: &Hit<'_>, moment: &dyn Moment) {
-        let told = hit.get("name").filter(|_| NAMES_ITSELF.contains(&hit.message.id));
-        if let Some(name) = told.or_else(|| published(hit)) {
+    fn note_setup(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) {
+        let own_name = hit.get("name").filter(|_| OWN_NAME_MESSAGES.contains(&hit.message.id));
+        if let Some(name) = own_name.or_else(|| published(hit)) {
             insert_bounded(&mut self.names, name);
         }
         for url in hit.get("urls").filter(|_| hit.message.id == PEER_URLS).into_iter().flat_map(|urls| urls.split(',')) {
@@ -159,7 +161,7 @@ impl Log {
         self.note_start(hit, moment);
     }
 
-    fn note_start(&mut self, hit: &Hit<'_>, moment: &dyn Moment) {
+    fn note_start(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) {
         let quote = LazyCell::new(|| moment.mark().quote);
         let known = |name: &str| {
             let duration = hit.get(name).and_then(go_duration).filter(|duration| !duration.is_zero())?;
@@ -183,15 +185,15 @@ impl Log {
         if version.is_none() && initial_cluster.is_none() && heartbeat.is_none() && election.is_none() && setup.0.is_empty() {
             return;
         }
-        let said = Start { version, initial_cluster, heartbeat, election, setup };
-        if !self.first_start.has_all_of(&said) {
-            self.first_start = take(&mut self.first_start).or(said.clone());
+        let logged = Start { version, initial_cluster, heartbeat, election, setup };
+        if !self.first_start.has_all_of(&logged) {
+            self.first_start = take(&mut self.first_start).or(logged.clone());
         }
-        self.start = said.or(take(&mut self.start));
+        self.start = logged.or(take(&mut self.start));
     }
 
-    fn note(&mut self, hit: &Hit<'_>, mark: Mark, moment: &dyn Moment, repeats: u64) {
-        if Tells::of(hit.message).ids {
+    fn note(&mut self, hit: &Hit<'_>, mark: Mark, moment: &dyn CurrentLine, repeats: u64) {
+        if ProvidedFacts::of(hit.message).ids {
             self.note_ids(hit);
         }
         self.note_setup(hit, moment);
@@ -200,18 +202,18 @@ impl Log {
         self.membership.note(hit, moment);
         let at = self.sighting(hit, moment);
         if let Some(sighting) = self.sightings.get_mut(at) {
-            if let Some(reason) = sighting.take(hit, moment, repeats) {
-                sighting.last_is(Some(reason), mark.clone());
+            if let Some(reason) = sighting.add_line(hit, moment, repeats) {
+                sighting.set_last(Some(reason), mark.clone());
             }
-            sighting.last_is(None, mark);
+            sighting.set_last(None, mark);
         }
     }
 
     /// Returns the index of the line's sighting, creating it if needed.
-    fn sighting(&mut self, hit: &Hit<'_>, moment: &dyn Moment) -> usize {
+    fn sighting(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) -> usize {
         let known_peers = self.index.keys().filter(|(id, _)| *id == hit.message.id).count();
-        self.is_crowded |= known_peers + 1 >= MOST_PEERS;
-        let peer = hit.peer().filter(|_| known_peers < MOST_PEERS).map(Untrusted::from);
+        self.is_near_peer_limit |= known_peers + 1 >= MAX_PEERS;
+        let peer = hit.peer().filter(|_| known_peers < MAX_PEERS).map(Untrusted::from);
         let next = self.sightings.len();
         let at = *self.index.entry((hit.message.id, peer.clone())).or_insert(next);
         if at == next {
@@ -223,7 +225,7 @@ impl Log {
 
 /// The name that a member publishes, or tries to: `{Name:db-1 ClientURLs:[http://10.0.0.1:2379]}`.
 fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
-    let attributes = hit.get("attributes").filter(|_| PUBLISHES_ITSELF.contains(&hit.message.id))?;
+    let attributes = hit.get("attributes").filter(|_| PUBLISH_MESSAGES.contains(&hit.message.id))?;
     let named = attributes.strip_prefix("{Name:")?;
     named.get(..memchr::memmem::find(named.as_bytes(), b" ClientURLs:")?)
 }
@@ -232,21 +234,21 @@ fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
 fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
     // A member that has data starts without an initial cluster.
     let is_founding = hit.message.id != msg::START_SERVER || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
-    if !is_founding || !SETTINGS.iter().chain(NAMES_ITSELF).any(|id| *id == hit.message.id) {
+    if !is_founding || !SETTINGS.iter().chain(OWN_NAME_MESSAGES).any(|id| *id == hit.message.id) {
         return Setup::default();
     }
     let known = |(capture, flag): &(&str, &'static str)| {
         let value = hit.get(capture).filter(|value| !value.is_empty())?;
         // zap writes a list.
         let value: String = value.trim_matches(['[', ']']).split('"').collect();
-        Some((*flag, Said { what: value.into(), quote: quote() }))
+        Some((*flag, Quoted { value: value.into(), quote: quote() }))
     };
     Setup(SETUP.iter().filter_map(known).collect())
 }
 
 /// The properties of a line that resembles an earlier one.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::parse) struct Again {
+pub(in crate::parse) struct RepeatedLine {
     /// The level.
     pub level: Option<Level>,
     /// The log format.
@@ -260,8 +262,8 @@ pub(in crate::parse) struct Again {
 /// The fast path for runs of similar lines. The last line is recorded only when the run ends.
 impl Log {
     /// Whether the fast path can be used. It cannot once there are too many peers to distinguish.
-    pub(in crate::parse) fn takes_runs(&self) -> bool {
-        !self.is_crowded
+    pub(in crate::parse) fn accepts_runs(&self) -> bool {
+        !self.is_near_peer_limit
     }
 
     /// Whether a line with this message duplicates the preceding Go panic.
@@ -270,7 +272,7 @@ impl Log {
     }
 
     /// Whether further lines with this message can only affect its sighting. A late heartbeat also provides the interval, until one is known.
-    pub(in crate::parse) fn knows_the_rest(&self, says: &impl Says) -> bool {
+    pub(in crate::parse) fn only_affects_sighting(&self, says: &impl MessageMatch) -> bool {
         let message = says.message();
         let is_known = match message.id {
             msg::HEARTBEAT_LATE => self.start.heartbeat.is_some(),
@@ -279,9 +281,9 @@ impl Log {
         let is_identity = |name: &str| matches!(name, "name" | "attributes" | "member" | "cluster" | "initial-cluster");
         is_known
             && message.class != Class::Start
-            && Raft::passes(message.id)
-            && Elections::passes(message.id)
-            && Membership::passes(message.id)
+            && Raft::ignores(message.id)
+            && Elections::ignores(message.id)
+            && Membership::ignores(message.id)
             && !says.captures().any(|(name, _)| is_identity(name))
     }
 
@@ -297,64 +299,64 @@ impl Log {
 
     /// Records a repeated line that matches no known message.
     #[inline]
-    pub(in crate::parse) fn unknown_again(&mut self, again: Again, moment: &impl Moment) {
-        self.count_again(again, moment);
+    pub(in crate::parse) fn note_repeated_unknown(&mut self, again: RepeatedLine, moment: &impl CurrentLine) {
+        self.count_repeated(again, moment);
         self.understood += u64::from(again.level.is_some());
         self.told = self.told.filter(|_| again.form == Form::Bare);
         if again.level.is_some_and(|level| level >= Level::Warn) || again.is_bad {
             self.unknown_count += 1;
-            if self.unknown.len() < MOST_UNKNOWN {
+            if self.unknown.len() < MAX_UNKNOWN_LINES {
                 self.unknown.push(moment.mark());
             }
         }
     }
 
     /// Records a repeated line with a known message. `at` is the index of its sighting, if known. Returns that index and the line's reason.
-    pub(in crate::parse) fn known_again(
+    pub(in crate::parse) fn note_repeated_known(
         &mut self,
-        says: &impl Says,
+        says: &impl MessageMatch,
         at: Option<usize>,
-        again: Again,
-        moment: &dyn Moment,
+        again: RepeatedLine,
+        moment: &dyn CurrentLine,
     ) -> (usize, Option<Reason>) {
         let message = says.message();
-        self.count_again(again, moment);
+        self.count_repeated(again, moment);
         self.understood += 1;
         self.told = Some((message.id, false));
         let seen = at.and_then(|at| self.sightings.get(at));
-        let tells = seen.map_or_else(|| Tells::of(message), |seen| seen.tells);
-        if tells.ids {
+        let provides = seen.map_or_else(|| ProvidedFacts::of(message), |seen| seen.provides);
+        if provides.ids {
             self.note_ids(says);
         }
-        if tells.setup {
+        if provides.setup {
             self.note_setup(&says.hit(), moment);
         }
-        if tells.raft {
+        if provides.raft {
             self.raft.note(says, moment);
             self.elections.note(says, moment);
             self.membership.note(says, moment);
         }
         let at = at.unwrap_or_else(|| self.sighting(&says.hit(), moment));
-        (at, self.sightings.get_mut(at).and_then(|sighting| sighting.take(says, moment, 1)))
+        (at, self.sightings.get_mut(at).and_then(|sighting| sighting.add_line(says, moment, 1)))
     }
 
     /// Records a line that differs from an earlier one only in its captured values. Returns the line's reason.
     #[inline]
-    pub(in crate::parse) fn same_again(
+    pub(in crate::parse) fn note_repeated_values(
         &mut self,
         message: &Message,
         at: usize,
-        (amounts, named): (&Amounts, Option<&Named<'_>>),
-        again: Again,
-        moment: &(impl Moment + ?Sized),
+        (amounts, named): (&Amounts, Option<&NamedValues<'_>>),
+        again: RepeatedLine,
+        moment: &(impl CurrentLine + ?Sized),
     ) -> Option<Reason> {
-        self.count_again(again, moment);
+        self.count_repeated(again, moment);
         self.understood += 1;
         self.told = Some((message.id, false));
-        self.sightings.get_mut(at)?.take_carried(amounts, named, moment, 1)
+        self.sightings.get_mut(at)?.add_values(amounts, named, moment, 1)
     }
 
-    fn count_again(&mut self, again: Again, moment: &(impl Moment + ?Sized)) {
+    fn count_repeated(&mut self, again: RepeatedLine, moment: &(impl CurrentLine + ?Sized)) {
         self.lines += 1;
         if again.is_dated && self.first.is_none() {
             self.first = Some(moment.mark());
@@ -364,7 +366,7 @@ impl Log {
     /// Records the last line of a run for the log, for one sighting, or for one reason of a sighting. Keeps a later line that was parsed in full in the meantime.
     pub(in crate::parse) fn last_of_run(&mut self, sighting: Option<usize>, reason: Option<Reason>, mark: Mark) {
         match sighting {
-            None if self.last.as_ref().is_some_and(|last| last.place() > mark.place()) => {}
+            None if self.last.as_ref().is_some_and(|last| last.position() > mark.position()) => {}
             None => self.last = Some(mark),
             Some(at) => {
                 if let Some(sighting) = self.sightings.get_mut(at) {
@@ -377,7 +379,7 @@ impl Log {
 
 /// The facts about a log that a message provides besides its sighting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::parse) struct Tells {
+pub(in crate::parse) struct ProvidedFacts {
     /// The member and cluster IDs.
     ids: bool,
     /// The member's name, addresses and settings.
@@ -386,21 +388,24 @@ pub(in crate::parse) struct Tells {
     raft: bool,
 }
 
-impl Tells {
+impl ProvidedFacts {
     pub(in crate::parse) const NOTHING: Self = Self { ids: false, setup: false, raft: false };
 
     pub(in crate::parse) fn of(message: &Message) -> Self {
         let id = message.id;
         let has_settings = id == msg::HEARTBEAT_LATE || SETTINGS.contains(&id);
         Self {
-            ids: IDS_ITSELF.iter().any(|begin| id.as_str().starts_with(begin)),
-            setup: NAMES_ITSELF.contains(&id) || PUBLISHES_ITSELF.contains(&id) || has_settings || message.class == Class::Start,
-            raft: !(Raft::passes(id) && Elections::passes(id) && Membership::passes(id)),
+            ids: OWN_ID_PREFIXES.iter().any(|begin| id.as_str().starts_with(begin)),
+            setup: OWN_NAME_MESSAGES.contains(&id)
+                || PUBLISH_MESSAGES.contains(&id)
+                || has_settings
+                || message.class == Class::Start,
+            raft: !(Raft::ignores(id) && Elections::ignores(id) && Membership::ignores(id)),
         }
     }
 }
 
-impl Moment for Mark {
+impl CurrentLine for Mark {
     fn when(&self) -> Option<When> {
         self.when
     }
@@ -411,7 +416,7 @@ impl Moment for Mark {
 }
 
 #[test]
-fn what_another_program_writes_with_a_date_is_no_trouble_of_etcd() {
+fn dated_lines_of_other_programs_are_not_etcd_problems() {
     let is_bad = |line: &str| is_trouble(&LogLine::read(line).unwrap());
     assert!(is_bad("2026/09/18 10:59:52 etcdserver: cannot do it") && is_bad("2026-09-18 10:59:52.1 W | wal: odd"));
     for other in [

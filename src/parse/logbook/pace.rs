@@ -10,10 +10,10 @@ use crate::{
 };
 
 /// Maximum number of occurrences kept per message. Only the recent ones matter.
-const MOST_BEATS: usize = 64;
+const MAX_OCCURRENCES: usize = 64;
 
 /// Lines closer than this are one occurrence: a stalled leader is late for every follower at once, and requests blocked by one stall finish together.
-const ONE_MOMENT_NANOS: i64 = 20_000_000;
+const SAME_OCCURRENCE_NANOS: i64 = 20_000_000;
 
 /// Messages whose pace is kept.
 const PACED: &[MessageId] = &[
@@ -48,11 +48,11 @@ pub(in crate::parse) fn is_paced(id: MessageId) -> bool {
 
 /// One occurrence of a message, which may span several lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Beat {
+pub struct Occurrence {
     /// The date of its first line.
     pub when: When,
     /// The longest duration in its lines.
-    pub long: Option<Duration>,
+    pub longest: Option<Duration>,
     /// The raft term in its lines.
     pub term: Option<u64>,
 }
@@ -61,46 +61,46 @@ pub struct Beat {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pace {
     /// The number of occurrences. Each undated line counts as one; without fractions, all lines of one second count as one.
-    pub moments: u64,
-    recent: VecDeque<Beat>,
+    pub occurrences: u64,
+    recent: VecDeque<Occurrence>,
 }
 
 impl Pace {
     /// Returns the newest occurrences in chronological order.
-    pub fn recent(&self) -> impl DoubleEndedIterator<Item = &Beat> {
+    pub fn recent(&self) -> impl DoubleEndedIterator<Item = &Occurrence> {
         self.recent.iter()
     }
 
     /// Corrects the order for a newest-first log.
-    pub(in crate::parse) fn turn(&mut self) {
+    pub(in crate::parse) fn reverse(&mut self) {
         self.recent.make_contiguous().reverse();
     }
 
     /// Sets the writer's time zone on dates that have none.
-    pub(in crate::parse) fn place_in(&mut self, zone: Offset) {
+    pub(in crate::parse) fn assume_zone(&mut self, zone: Offset) {
         self.recent.iter_mut().for_each(|beat| beat.when.place_in(zone));
     }
 
     /// Records a line.
-    pub(in crate::parse) fn note(&mut self, when: Option<When>, long: Option<Duration>, term: Option<u64>) {
+    pub(in crate::parse) fn note(&mut self, when: Option<When>, duration: Option<Duration>, term: Option<u64>) {
         let Some(when) = when else {
-            self.moments += 1;
+            self.occurrences += 1;
             return;
         };
-        let is_same = |beat: &Beat| beat.term == term && when.is_within(ONE_MOMENT_NANOS, &beat.when);
+        let is_same = |beat: &Occurrence| beat.term == term && when.is_within(SAME_OCCURRENCE_NANOS, &beat.when);
         if let Some(beat) = self.recent.back_mut().filter(|beat| is_same(beat)) {
-            beat.long = beat.long.max(long);
+            beat.longest = beat.longest.max(duration);
             return;
         }
-        self.moments += 1;
-        if self.recent.len() >= MOST_BEATS {
+        self.occurrences += 1;
+        if self.recent.len() >= MAX_OCCURRENCES {
             // In a log that runs backwards the first lines are the newest.
             if self.recent.back().and_then(|last| when.order_within(&last.when)).is_some_and(Ordering::is_lt) {
                 return;
             }
             self.recent.pop_front();
         }
-        self.recent.push_back(Beat { when, long, term });
+        self.recent.push_back(Occurrence { when, longest: duration, term });
     }
 }
 
@@ -118,8 +118,8 @@ mod tests {
         for (second, milli, ms) in [(1, 0, 300), (1, 5, 900), (1, 400, 100), (2, 0, 50)] {
             pace.note(Some(at(second, milli)), Some(Duration::from_millis(ms)), None);
         }
-        let long: Vec<_> = pace.recent().map(|beat| beat.long.unwrap().as_millis()).collect();
-        assert_eq!((pace.moments, long), (3, vec![900, 100, 50]));
+        let long: Vec<_> = pace.recent().map(|beat| beat.longest.unwrap().as_millis()).collect();
+        assert_eq!((pace.occurrences, long), (3, vec![900, 100, 50]));
     }
 
     #[test]
@@ -130,9 +130,9 @@ mod tests {
             backwards.note(Some(at(499 - second, 0)), None, None);
         }
         let newest = |pace: &Pace| pace.recent().map(|beat| beat.when.sort_key()).max();
-        assert_eq!((forwards.moments, backwards.moments), (500, 500));
+        assert_eq!((forwards.occurrences, backwards.occurrences), (500, 500));
         assert_eq!(newest(&forwards), newest(&backwards));
-        assert_eq!(forwards.recent().count(), MOST_BEATS);
+        assert_eq!(forwards.recent().count(), MAX_OCCURRENCES);
     }
 
     #[test]
@@ -141,6 +141,6 @@ mod tests {
         pace.note(Some(at(1, 0)), None, Some(2));
         pace.note(Some(at(1, 1)), None, Some(3));
         pace.note(None, None, None);
-        assert_eq!(pace.moments, 3);
+        assert_eq!(pace.occurrences, 3);
     }
 }

@@ -2,22 +2,22 @@
 
 use std::{collections::BTreeMap, mem::swap};
 
-use super::{Mark, Moment};
+use super::{CurrentLine, Mark};
 use crate::{
-    catalog::{MessageId, messages::Says, msg},
+    catalog::{MessageId, messages::MessageMatch, msg},
     parse::etcdctl::hex_id,
     text::Untrusted,
 };
 
 /// Maximum number of terms kept per log; the newest are kept. A cluster that loses its leader every minute has 60 an hour.
-const MOST_TERMS: usize = 64;
+const MAX_TERMS: usize = 64;
 
 /// Messages that name the leader of a term, with the capture that holds it.
 const NAMES_LEADER: &[(MessageId, &str)] =
     &[(msg::RAFT_BECAME_LEADER, "member"), (msg::RAFT_LEADER_ELECTED, "leader"), (msg::RAFT_LEADER_CHANGED, "leader")];
 
 /// The message that raft logs at startup, with the end of its log.
-const STARTS: MessageId = msg::RAFT_NEW;
+const RAFT_START: MessageId = msg::RAFT_NEW;
 
 /// The result of an election.
 #[derive(Clone, Debug, PartialEq)]
@@ -52,8 +52,8 @@ pub struct Raft {
 
 impl Raft {
     /// Whether a message is irrelevant to elections and to the end of the raft log.
-    pub(in crate::parse) fn passes(id: MessageId) -> bool {
-        id != STARTS && NAMES_LEADER.iter().all(|(names, _)| *names != id)
+    pub(in crate::parse) fn ignores(id: MessageId) -> bool {
+        id != RAFT_START && NAMES_LEADER.iter().all(|(names, _)| *names != id)
     }
 
     /// The leaders by term, the oldest first.
@@ -67,7 +67,7 @@ impl Raft {
     }
 
     /// Corrects the order for a newest-first log.
-    pub(in crate::parse) fn turn(&mut self) {
+    pub(in crate::parse) fn reverse(&mut self) {
         self.starts = self.starts.take().map(|(first, last)| (last, first));
         self.elections.values_mut().for_each(|election| swap(&mut election.mark, &mut election.last));
     }
@@ -79,9 +79,9 @@ impl Raft {
     }
 
     /// Records a line.
-    pub(in crate::parse) fn note(&mut self, says: &impl Says, moment: &dyn Moment) {
+    pub(in crate::parse) fn note(&mut self, says: &impl MessageMatch, moment: &dyn CurrentLine) {
         let number = |name| says.capture(name).and_then(|digits| digits.parse::<u64>().ok());
-        if says.message().id == STARTS
+        if says.message().id == RAFT_START
             && let Some(index) = number("last")
         {
             let end = LogEnd { index, term: number("lastterm"), mark: moment.mark() };
@@ -95,7 +95,7 @@ impl Raft {
             Some(election) => election.last = mark,
             None => drop(self.elections.insert(term, Election { leader: leader.into(), last: mark.clone(), mark })),
         }
-        if self.elections.len() > MOST_TERMS {
+        if self.elections.len() > MAX_TERMS {
             self.elections.pop_first();
             self.forgotten += 1;
         }

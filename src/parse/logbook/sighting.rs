@@ -6,14 +6,14 @@ use std::{
 };
 
 use super::{
-    MOST_PEERS, Mark, Moment,
-    carried::{Amounts, Named},
+    CurrentLine, MAX_PEERS, Mark,
+    carried::{Amounts, NamedValues},
     insert_bounded,
-    note::Tells,
+    note::ProvidedFacts,
 };
 use crate::{
     catalog::{
-        messages::{Hit, Message, Reason, Says, reason_of},
+        messages::{Hit, Message, MessageMatch, Reason, reason_of},
         msg,
     },
     parse::{
@@ -55,28 +55,28 @@ pub struct Sighting {
     /// Like `reach`, for the first line.
     pub(super) first_reach: Option<(u64, u64)>,
     /// Pairs of mismatched IDs as `(want, got)`; the writer's own ID comes first.
-    pub unequal: BTreeSet<(Untrusted, Untrusted)>,
+    pub mismatched_ids: BTreeSet<(Untrusted, Untrusted)>,
     /// The lines grouped by the reason for the connection failure; one message can have many reasons.
-    pub reasons: BTreeMap<Reason, Reasoned>,
+    pub reasons: BTreeMap<Reason, ReasonLines>,
     /// The raft message types in the lines; bounded.
     pub kinds: BTreeSet<Untrusted>,
     /// The remote addresses or users in the lines; bounded.
     pub remotes: BTreeSet<Untrusted>,
     /// The largest number of keys in a response, with its line.
-    pub most_keys: Option<(u64, Mark)>,
+    pub max_keys: Option<(u64, Mark)>,
     /// The largest response size in bytes, with its line.
-    pub most_bytes: Option<(u64, Mark)>,
+    pub max_bytes: Option<(u64, Mark)>,
     /// Whether `pace` is recorded for this message.
     is_paced: bool,
     /// The other facts about the log that this message provides.
-    pub(super) tells: Tells,
+    pub(super) provides: ProvidedFacts,
     /// The number of lines whose response reached [`MANY_KEYS`] or [`MANY_BYTES`].
     pub large: u64,
 }
 
 /// Lines of one message with one reason.
 #[derive(Clone, Debug)]
-pub struct Reasoned {
+pub struct ReasonLines {
     /// The number of lines.
     pub count: u64,
     /// The first line.
@@ -106,12 +106,12 @@ impl Sighting {
 }
 
 /// Whether a reason is independent of the source port, which differs for each attempt.
-fn is_of_link(reason: Reason) -> bool {
+fn is_port_independent(reason: Reason) -> bool {
     matches!(reason, Reason::Refused | Reason::DialTimeout | Reason::SilentTimeout | Reason::NoRoute | Reason::NameUnresolved)
 }
 
 /// Returns the length of the common prefix. Compares eight bytes at a time, because errors are long.
-fn same_begin(a: &[u8], b: &[u8]) -> usize {
+fn common_prefix_len(a: &[u8], b: &[u8]) -> usize {
     let words = a.as_chunks().0.iter().zip(b.as_chunks().0);
     let same = 8 * words.take_while(|(a, b)| u64::from_le_bytes(**a) == u64::from_le_bytes(**b)).count();
     let (a, b) = (a.get(same..).unwrap_or_default(), b.get(same..).unwrap_or_default());
@@ -124,7 +124,7 @@ fn differ_in_ports(a: &str, b: &str) -> bool {
     let (a, b) = (a.as_bytes(), b.as_bytes());
     let (mut at, mut to) = (0, 0);
     loop {
-        let same = same_begin(a.get(at..).unwrap_or_default(), b.get(to..).unwrap_or_default());
+        let same = common_prefix_len(a.get(at..).unwrap_or_default(), b.get(to..).unwrap_or_default());
         (at, to) = (at + same, to + same);
         if at == a.len() && to == b.len() {
             return true;
@@ -157,32 +157,32 @@ impl Sighting {
             alarm: hit.get("alarm").map(Untrusted::from),
             reach: None,
             first_reach: None,
-            unequal: BTreeSet::new(),
+            mismatched_ids: BTreeSet::new(),
             reasons: BTreeMap::new(),
             kinds: BTreeSet::new(),
             remotes: BTreeSet::new(),
             is_paced: pace::is_paced(hit.message.id),
-            tells: Tells::of(hit.message),
-            most_keys: None,
-            most_bytes: None,
+            provides: ProvidedFacts::of(hit.message),
+            max_keys: None,
+            max_bytes: None,
             large: 0,
         }
     }
 
     /// Adds a line and returns its reason. The caller sets the last line, overall and per reason, so that a run of lines needs only one update.
-    pub(super) fn take(&mut self, says: &impl Says, moment: &dyn Moment, repeats: u64) -> Option<Reason> {
+    pub(super) fn add_line(&mut self, says: &impl MessageMatch, moment: &dyn CurrentLine, repeats: u64) -> Option<Reason> {
         let measures = says.measures();
-        let named = measures.has_names.then(|| Named::of(says.captures()));
-        self.take_carried(&Amounts::of(&measures), named.as_ref(), moment, repeats)
+        let named = measures.has_names.then(|| NamedValues::from_captures(says.captures()));
+        self.add_values(&Amounts::parse(&measures), named.as_ref(), moment, repeats)
     }
 
     /// Like [`Self::add_line`], with the line's values already extracted.
     #[inline]
-    pub(super) fn take_carried(
+    pub(super) fn add_values(
         &mut self,
         amounts: &Amounts,
-        named: Option<&Named<'_>>,
-        moment: &(impl Moment + ?Sized),
+        named: Option<&NamedValues<'_>>,
+        moment: &(impl CurrentLine + ?Sized),
         repeats: u64,
     ) -> Option<Reason> {
         self.count += repeats;
@@ -192,20 +192,20 @@ impl Sighting {
         if let Some(took) = amounts.took.filter(|took| self.longest.as_ref().is_none_or(|(longest, _)| took > longest)) {
             self.longest = Some((took, moment.mark()));
         }
-        self.take_size(amounts, moment);
-        self.take_named(named?, moment, repeats)
+        self.add_size(amounts, moment);
+        self.add_named(named?, moment, repeats)
     }
 
     /// Returns all stored lines.
     pub(super) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
-        let most = self.most_keys.iter_mut().chain(&mut self.most_bytes).map(|(_, mark)| mark);
+        let most = self.max_keys.iter_mut().chain(&mut self.max_bytes).map(|(_, mark)| mark);
         let of_reasons = self.reasons.values_mut().flat_map(|seen| [&mut seen.first, &mut seen.last]);
         let longest = self.longest.iter_mut().map(|(_, mark)| mark);
         [&mut self.first, &mut self.last].into_iter().chain(most).chain(of_reasons).chain(longest)
     }
 
     /// Sets the last line for `reason`, or the overall last line if `reason` is `None`.
-    pub(super) fn last_is(&mut self, reason: Option<Reason>, mark: Mark) {
+    pub(super) fn set_last(&mut self, reason: Option<Reason>, mark: Mark) {
         match reason.map(|reason| self.reasons.get_mut(&reason)) {
             Some(reasoned) => reasoned.into_iter().for_each(|reasoned| reasoned.last = mark.clone()),
             None => self.last = mark,
@@ -215,16 +215,16 @@ impl Sighting {
     /// Like [`Self::set_last`], for the end of a run. Keeps a later line that was parsed in full in the meantime.
     pub(super) fn last_of_run(&mut self, reason: Option<Reason>, mark: Mark) {
         let last = reason.map_or(Some(&mut self.last), |reason| self.reasons.get_mut(&reason).map(|reasoned| &mut reasoned.last));
-        if let Some(last) = last.filter(|last| last.place() <= mark.place()) {
+        if let Some(last) = last.filter(|last| last.position() <= mark.position()) {
             *last = mark;
         }
     }
 
-    fn take_named(&mut self, named: &Named<'_>, moment: &(impl Moment + ?Sized), repeats: u64) -> Option<Reason> {
+    fn add_named(&mut self, named: &NamedValues<'_>, moment: &(impl CurrentLine + ?Sized), repeats: u64) -> Option<Reason> {
         if let (Some(want), Some(got)) = (named.want, named.got)
-            && self.unequal.len() < MOST_PEERS
+            && self.mismatched_ids.len() < MAX_PEERS
         {
-            self.unequal.insert((want.into(), got.into()));
+            self.mismatched_ids.insert((want.into(), got.into()));
         }
         let index = |digits: Option<&str>| digits.and_then(|digits| digits.parse().ok());
         let reach = index(named.tocommit).zip(index(named.last));
@@ -236,14 +236,22 @@ impl Sighting {
         if let Some(remote) = remote {
             insert_bounded(&mut self.remotes, remote);
         }
-        self.take_error(named.error?, remote, moment, repeats)
+        self.add_error(named.error?, remote, moment, repeats)
     }
 
-    fn take_error(&mut self, error: &str, remote: Option<&str>, moment: &(impl Moment + ?Sized), repeats: u64) -> Option<Reason> {
+    fn add_error(
+        &mut self,
+        error: &str,
+        remote: Option<&str>,
+        moment: &(impl CurrentLine + ?Sized),
+        repeats: u64,
+    ) -> Option<Reason> {
         // The error is usually the same as in the previous line.
         if self.error.as_ref().is_none_or(|last| *last != *error) {
             let before = self.error.replace(error.into());
-            if !before.as_ref().is_some_and(|before| self.reason.is_some_and(is_of_link) && differ_in_ports(before.raw(), error))
+            if !before
+                .as_ref()
+                .is_some_and(|before| self.reason.is_some_and(is_port_independent) && differ_in_ports(before.raw(), error))
             {
                 self.reason = reason_of(error);
             }
@@ -251,7 +259,7 @@ impl Sighting {
         }
         let reason = self.reason?;
         self.refused += u64::from(matches!(reason, Reason::Refused | Reason::PodAbsent));
-        let reasoned = self.reasons.entry(reason).or_insert_with(|| Reasoned {
+        let reasoned = self.reasons.entry(reason).or_insert_with(|| ReasonLines {
             count: 0,
             first: moment.mark(),
             last: moment.mark(),
@@ -264,13 +272,13 @@ impl Sighting {
         Some(reason)
     }
 
-    fn take_size(&mut self, Amounts { keys, bytes, .. }: &Amounts, moment: &(impl Moment + ?Sized)) {
+    fn add_size(&mut self, Amounts { keys, bytes, .. }: &Amounts, moment: &(impl CurrentLine + ?Sized)) {
         let (keys, bytes) = (*keys, *bytes);
         if keys.is_none() && bytes.is_none() {
             return;
         }
         self.large += u64::from(keys.is_some_and(|n| n >= MANY_KEYS) || bytes.is_some_and(|n| n >= MANY_BYTES));
-        for (most, seen) in [(&mut self.most_keys, keys), (&mut self.most_bytes, bytes)] {
+        for (most, seen) in [(&mut self.max_keys, keys), (&mut self.max_bytes, bytes)] {
             if let Some(seen) = seen.filter(|seen| most.as_ref().is_none_or(|(most, _)| seen > most)) {
                 *most = Some((seen, moment.mark()));
             }
@@ -279,7 +287,7 @@ impl Sighting {
 }
 
 #[test]
-fn errors_are_the_same_but_for_the_port_from_which_somebody_connected() {
+fn errors_that_differ_only_in_the_source_port_are_equal() {
     let error = |from: &str, dns: &str| {
         format!("dial tcp: lookup db-2 on 10.0.0.2:{dns}: read udp 10.0.0.1:{from}->10.0.0.2:{dns}: i/o timeout")
     };

@@ -6,8 +6,8 @@ use super::Log;
 
 impl Log {
     /// Sets `zone` on all dates that have no zone.
-    pub fn place_in(&mut self, zone: Offset) {
+    pub fn assume_zone(&mut self, zone: Offset) {
         self.marks().filter_map(|mark| mark.when.as_mut()).for_each(|when| when.place_in(zone));
-        self.sightings.iter_mut().for_each(|sighting| sighting.pace.place_in(zone));
+        self.sightings.iter_mut().for_each(|sighting| sighting.pace.assume_zone(zone));
     }
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{
     exposition::{Labels, label_name},
-    queried::figure,
+    queried::json_number,
 };
 
 /// The identifying keys of formats whose values are not used, because they are rounded, aggregated over members, or not attributed to a member.
@@ -95,25 +95,25 @@ impl Telemetry {
 
 impl DataPoint {
     fn samples(&self, name: &str) -> Vec<Sample> {
-        let at = self.time_unix_nano.as_ref().and_then(figure).map(|nanos| (nanos / 1e6) as i64);
+        let at = self.time_unix_nano.as_ref().and_then(json_number).map(|nanos| (nanos / 1e6) as i64);
         let labels = self.attributes.iter().filter_map(|attribute| Some((label_name(&attribute.key), attribute.text()?.into())));
         let labels: Labels = labels.collect();
         let mut samples = Vec::new();
-        let mut say = |suffix: &str, value: Option<f64>, le: Option<String>| {
+        let mut push = |suffix: &str, value: Option<f64>, le: Option<String>| {
             let Some(value) = value else { return };
             let mut labels = labels.clone();
             labels.extend(le.map(|le| (label_name("le"), le.as_str().into())));
             samples.push(Sample { name: format!("{name}{suffix}"), labels, value, at });
         };
-        say("", self.as_double.as_ref().and_then(figure), None);
-        say("_count", self.count.as_ref().and_then(figure), None);
-        say("_sum", self.sum.as_ref().and_then(figure), None);
+        push("", self.as_double.as_ref().and_then(json_number), None);
+        push("_count", self.count.as_ref().and_then(json_number), None);
+        push("_sum", self.sum.as_ref().and_then(json_number), None);
         // These buckets are not cumulative, and the last one has no bound.
         let bounds = self.explicit_bounds.iter().map(f64::to_string).chain(["+Inf".to_owned()]);
         let mut all = 0.0;
-        for (count, le) in self.bucket_counts.iter().filter_map(figure).zip(bounds) {
+        for (count, le) in self.bucket_counts.iter().filter_map(json_number).zip(bounds) {
             all += count;
-            say("_bucket", Some(all), Some(le));
+            push("_bucket", Some(all), Some(le));
         }
         samples
     }
@@ -130,7 +130,7 @@ pub(super) struct Datadog {
 impl Datadog {
     /// Returns the samples, or `None` if this is not an etcd metric.
     pub(super) fn samples(&self) -> Option<Vec<Sample>> {
-        let mut name = own_name(&self.metric.strip_prefix("etcd.")?.replace('.', "_"));
+        let mut name = etcd_metric_name(&self.metric.strip_prefix("etcd.")?.replace('.', "_"));
         let mut labels = Labels::new();
         for (tag, value) in self.tags.iter().filter_map(|tag| tag.split_once(':')) {
             match (tag, value) {
@@ -182,7 +182,7 @@ impl Beat {
 fn branch(path: &str, value: &Value, labels: &Labels, samples: &mut Vec<Sample>) {
     let sample = |name, labels, value| Sample { name, labels, value, at: None };
     let Some(parts) = value.as_object() else {
-        samples.extend(value.as_f64().map(|value| sample(own_name(path), labels.clone(), value)));
+        samples.extend(value.as_f64().map(|value| sample(etcd_metric_name(path), labels.clone(), value)));
         return;
     };
     let Some(buckets) = parts.get("bucket").and_then(Value::as_object) else {
@@ -203,7 +203,7 @@ fn branch(path: &str, value: &Value, labels: &Labels, samples: &mut Vec<Sample>)
 }
 
 /// Maps an agent's name for a metric, without the `etcd_` prefix, to etcd's own name.
-fn own_name(written: &str) -> String {
+fn etcd_metric_name(written: &str) -> String {
     let is_of_process = ["process_", "go_", "grpc_"].iter().any(|prefix| written.starts_with(prefix));
     match RENAMED.iter().find(|(name, _)| *name == written) {
         Some((_, own)) => (*own).to_owned(),

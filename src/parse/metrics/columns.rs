@@ -10,7 +10,7 @@ use super::{
 use crate::bundle::Line;
 
 /// The maximum number of columns, enough for the buckets of several histograms of seven members.
-const MOST_COLUMNS: usize = 10_000;
+const MAX_COLUMNS: usize = 10_000;
 
 /// A table whose header has been read.
 #[derive(Clone, Debug)]
@@ -19,25 +19,25 @@ pub(super) struct Columns {
     /// The series of each column whose header is a metric name.
     series: Vec<Option<(String, Labels)>>,
     /// The column layout, if the table has one row per value.
-    long: Option<Long>,
+    long: Option<LongLayout>,
     /// The header's line number and the reason, if the table's values are unusable.
     unread: Option<(u64, Unread)>,
     /// The index of the value column, if each row has one value and names its series in another column.
     value: Option<usize>,
     /// Whether the header mentions etcd or a term specific to it.
-    is_of_etcd: bool,
+    header_mentions_etcd: bool,
     rows: i64,
 }
 
 /// Words in a panel's legend that indicate etcd.
-const OF_ETCD: [&str; 7] = ["etcd", ":2379", "fsync", "leader", "raft", "proposal", "db size"];
+const ETCD_KEYWORDS: [&str; 7] = ["etcd", ":2379", "fsync", "leader", "raft", "proposal", "db size"];
 
 /// The column names of Zabbix's "Latest data" table.
-const OF_ZABBIX: [&str; 2] = ["Last check", "Last value"];
+const ZABBIX_COLUMNS: [&str; 2] = ["Last check", "Last value"];
 
 /// The column indexes of a table with one row per value. All other columns are labels.
 #[derive(Clone, Debug)]
-struct Long {
+struct LongLayout {
     heads: Vec<String>,
     name: usize,
     value: usize,
@@ -46,7 +46,7 @@ struct Long {
     time: Option<usize>,
 }
 
-impl Long {
+impl LongLayout {
     fn read(heads: Vec<String>) -> Option<Self> {
         let at = |names: &[&str]| heads.iter().position(|head| names.contains(&head.as_str()));
         let (name, value) = (at(&["__name__", "_measurement"])?, at(&["Value", "value", "_value"])?);
@@ -59,12 +59,12 @@ impl Long {
         let own = [Some(self.name), Some(self.value), self.field, self.time];
         let all = self.heads.iter().zip(cells).enumerate().filter(move |(at, _)| !own.contains(&Some(*at)));
         let labels = all.map(|(_, (head, cell))| (head.as_str(), cell.as_str()));
-        labels.filter(|(head, cell)| !cell.is_empty() && !head.is_empty() && !OF_INFLUX.contains(head))
+        labels.filter(|(head, cell)| !cell.is_empty() && !head.is_empty() && !INFLUX_METADATA_COLUMNS.contains(head))
     }
 }
 
 /// The columns with InfluxDB's query metadata.
-const OF_INFLUX: &[&str] = &["result", "table", "_start", "_stop"];
+const INFLUX_METADATA_COLUMNS: &[&str] = &["result", "table", "_start", "_stop"];
 
 impl Exposition {
     /// Parses a table header, or a row of the current table. Any other line ends the table.
@@ -72,12 +72,12 @@ impl Exposition {
         let text = line.text().trim();
         let Some(mut columns) = self.columns.take() else {
             self.columns = Columns::read(text);
-            let is_one = self.columns.is_some();
-            if is_one {
-                self.measures(line.number()..=line.number());
+            let is_header = self.columns.is_some();
+            if is_header {
+                self.record_metric_lines(line.number()..=line.number());
             }
             self.columns = self.columns.take().or_else(|| Columns::unreadable(line));
-            return is_one;
+            return is_header;
         };
         let cells = cells(text, columns.delimiter);
         if cells.len() != columns.series.len() {
@@ -85,16 +85,16 @@ impl Exposition {
         }
         if let Some((head, why)) = &columns.unread {
             // A log can have such a header too.
-            let has_value = |at: usize| cells.get(at).is_some_and(|cell| exposition::figure(cell).is_some());
+            let has_value = |at: usize| cells.get(at).is_some_and(|cell| exposition::parse_number(cell).is_some());
             if columns.rows == 0 && *why == Unread::Nameless && !columns.value.map_or_else(|| are_values(&cells), has_value) {
                 return false;
             }
-            self.measures(*head..=*head);
-            if columns.is_of_etcd || tells_of_etcd(text) {
+            self.record_metric_lines(*head..=*head);
+            if columns.header_mentions_etcd || mentions_etcd(text) {
                 self.unread.get_or_insert_with(|| (*why, line.quote()));
             }
         }
-        self.measures(line.number()..=line.number());
+        self.record_metric_lines(line.number()..=line.number());
         columns.rows += 1;
         // A date without a time zone is not a timestamp; fall back to the row number, since rows are in time order.
         let at = cells.first().and_then(|time| time.parse().ok()).unwrap_or(columns.rows);
@@ -103,7 +103,7 @@ impl Exposition {
         }
         for (series, cell) in columns.series.iter().zip(&cells) {
             let Some((name, labels)) = series else { continue };
-            match exposition::figure(cell) {
+            match exposition::parse_number(cell) {
                 Some(value) => self.keep(name, labels.clone(), value, Some(at), || line.quote()),
                 None if !cell.is_empty() => self.unread = self.unread.take().or_else(|| Some((Unread::Formatted, line.quote()))),
                 None => {}
@@ -114,12 +114,12 @@ impl Exposition {
     }
 
     /// Records the single value of a row.
-    fn long_row(&mut self, long: &Long, cells: &[String], line: Line<'_>) {
+    fn long_row(&mut self, long: &LongLayout, cells: &[String], line: Line<'_>) {
         let cell = |at: usize| cells.get(at).map(String::as_str).unwrap_or_default();
         let time = long.time.map(cell).unwrap_or_default();
         let time = time.parse::<Timestamp>().ok().map(Timestamp::as_millisecond).or_else(|| time.parse().ok());
         let name = cell(long.name);
-        let (field, value) = (long.field.map_or("value", cell), exposition::figure(cell(long.value)));
+        let (field, value) = (long.field.map_or("value", cell), exposition::parse_number(cell(long.value)));
         match value {
             Some(value) => drop(self.field(name, long.labels(cells), (field, value), time, || Some(line.quote()))),
             None if name.starts_with("etcd_") => {
@@ -143,11 +143,11 @@ impl Columns {
             return None;
         };
         let heads = cells(text, delimiter);
-        Some(Self { series: vec![None; heads.len()], long: Some(Long::read(heads)?), ..Self::new(delimiter) })
+        Some(Self { series: vec![None; heads.len()], long: Some(LongLayout::read(heads)?), ..Self::new(delimiter) })
     }
 
     fn new(delimiter: char) -> Self {
-        Self { delimiter, series: Vec::new(), long: None, unread: None, value: None, is_of_etcd: false, rows: 0 }
+        Self { delimiter, series: Vec::new(), long: None, unread: None, value: None, header_mentions_etcd: false, rows: 0 }
     }
 
     /// Recognises a table that lacks etcd's metric names: a Grafana panel with legend names, or Zabbix data.
@@ -166,17 +166,17 @@ impl Columns {
         }
         let (delimiter, why) = match delimiter_behind_time(text) {
             Some(delimiter) => (delimiter, Unread::Nameless),
-            None if OF_ZABBIX.iter().all(|head| text.contains(head)) => ('\t', Unread::Formatted),
+            None if ZABBIX_COLUMNS.iter().all(|head| text.contains(head)) => ('\t', Unread::Formatted),
             None => return None,
         };
         let series = vec![None; cells(text, delimiter).len()];
         let unread = Some((line.number(), why));
-        (series.len() > 1).then(|| Self { series, unread, is_of_etcd: tells_of_etcd(text), ..Self::new(delimiter) })
+        (series.len() > 1).then(|| Self { series, unread, header_mentions_etcd: mentions_etcd(text), ..Self::new(delimiter) })
     }
 
     fn wide(text: &str) -> Option<Self> {
         let delimiter = delimiter_behind_time(text)?;
-        let series: Vec<_> = cells(text, delimiter).iter().take(MOST_COLUMNS).map(|cell| series(cell)).collect();
+        let series: Vec<_> = cells(text, delimiter).iter().take(MAX_COLUMNS).map(|cell| series(cell)).collect();
         series.iter().any(Option::is_some).then_some(Self { series, ..Self::new(delimiter) })
     }
 }
@@ -186,9 +186,9 @@ fn delimiter_behind_time(text: &str) -> Option<char> {
     behind.chars().next().filter(|c| matches!(c, ',' | ';' | '\t'))
 }
 
-fn tells_of_etcd(text: &str) -> bool {
+fn mentions_etcd(text: &str) -> bool {
     let text = text.to_lowercase();
-    OF_ETCD.iter().any(|word| text.contains(word))
+    ETCD_KEYWORDS.iter().any(|word| text.contains(word))
 }
 
 /// Whether all cells after the time are numbers, with or without units.
@@ -205,7 +205,7 @@ fn are_values(cells: &[String]) -> bool {
 /// Parses a column header as a series.
 fn series(head: &str) -> Option<(String, Labels)> {
     match exposition::read(&format!("{head} 0"), false) {
-        Parsed::Sample { name, labels, mended: false, .. } => Some((name.to_owned(), labels)),
+        Parsed::Sample { name, labels, repaired: false, .. } => Some((name.to_owned(), labels)),
         _ => None,
     }
 }

@@ -6,18 +6,18 @@ use super::Exposition;
 use crate::{bundle::Line, text::Untrusted};
 
 /// The maximum number of endpoints in one report. A cluster has at most about nine.
-const MOST_ENDPOINTS: usize = 64;
+const MAX_ENDPOINTS: usize = 64;
 
 /// A line-by-line parser for a report's metrics. It ignores any other text.
 #[derive(Default)]
-pub(in crate::parse) struct Reported {
+pub(in crate::parse) struct ReportMetrics {
     is_report: bool,
     endpoint: Option<Untrusted>,
     found: Vec<(Untrusted, Exposition)>,
     is_open: bool,
 }
 
-impl Reported {
+impl ReportMetrics {
     /// Whether the following lines are an endpoint's metrics, which this parser handles.
     pub(in crate::parse) fn has_metrics(&self) -> bool {
         self.is_open
@@ -34,7 +34,7 @@ impl Reported {
         } else if let Some(endpoint) = text.strip_prefix("\"endpoint\": \"") {
             self.endpoint = endpoint.split('"').next().map(Untrusted::from);
             self.is_open = false;
-        } else if text.starts_with("\"epMetrics\": {") && self.found.len() < MOST_ENDPOINTS {
+        } else if text.starts_with("\"epMetrics\": {") && self.found.len() < MAX_ENDPOINTS {
             self.is_open = self.endpoint.is_some();
             self.found.extend(self.endpoint.take().map(|endpoint| (endpoint, Exposition::default())));
         } else if self.is_open

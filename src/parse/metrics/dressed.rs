@@ -7,43 +7,44 @@ use memchr::memmem;
 use super::{
     Exposition, Unread,
     exposition::{self, Parsed},
-    is_asked_for,
+    is_used_metric,
 };
 use crate::bundle::{Line, Quote};
 
 /// The number of metric names from which a text without readable values is assumed to be a metrics export. A question or an alert names only one or two.
-const FEWEST_NAMES: usize = 3;
+const MIN_METRIC_NAMES: usize = 3;
 
 /// A note that Datadog's agent appends to its output.
-const REMARK: &str = "Check has run only once, if some metrics are missing";
+const DATADOG_NOTE: &str = "Check has run only once, if some metrics are missing";
 
 /// The maximum number of lines between a histogram's name and the table of its buckets.
-const TITLE: u64 = 4;
+const MAX_LINES_AFTER_TITLE: u64 = 4;
 
 /// The maximum number of metric names checked in one line.
-const MOST_NAMES: usize = 64;
+const MAX_NAMES_PER_LINE: usize = 64;
 
 impl Exposition {
     /// Extracts an embedded sample, or one in the two-line format of `promtool query range`. Returns true if there was one. Does nothing if `is_reported`, meaning that a diagnosis report already has these metrics.
-    pub(in crate::parse) fn dressed_line(&mut self, line: Line<'_>, is_reported: bool) -> bool {
-        let is_one = !is_reported && self.undress(line);
-        if is_one {
-            self.measures(line.number()..=line.number());
+    pub(in crate::parse) fn embedded_line(&mut self, line: Line<'_>, is_reported: bool) -> bool {
+        let found = !is_reported && self.extract_embedded(line);
+        if found {
+            self.record_metric_lines(line.number()..=line.number());
         }
-        is_one
+        found
     }
 
-    fn undress(&mut self, line: Line<'_>) -> bool {
+    fn extract_embedded(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
-        if let Some((name, labels)) = self.headed.take()
+        if let Some((name, labels)) = self.range_series.take()
             && let Some((value, at)) = text.split_once(" @[")
-            && let (Some(value), Some(at)) = (exposition::figure(value), at.strip_suffix(']').and_then(exposition::figure))
+            && let (Some(value), Some(at)) =
+                (exposition::parse_number(value), at.strip_suffix(']').and_then(exposition::parse_number))
         {
             self.keep(&name, labels.clone(), value, Some((at * 1e3) as i64), || line.quote());
-            self.headed = Some((name, labels));
+            self.range_series = Some((name, labels));
             return true;
         }
-        if text.starts_with(REMARK) || self.influx_line(line) || self.influx_shows(line) {
+        if text.starts_with(DATADOG_NOTE) || self.influx_line(line) || self.influx_shell_line(line) {
             return true;
         }
         let named = memmem::find(text.as_bytes(), b"etcd_");
@@ -54,17 +55,17 @@ impl Exposition {
             return false;
         }
         // OpenTelemetry's collector prints the values below the name, one part per line.
-        if text.strip_prefix("-> Name: ").is_some_and(is_asked_for) {
+        if text.strip_prefix("-> Name: ").is_some_and(is_used_metric) {
             self.unread.get_or_insert_with(|| (Unread::Unknown, line.quote()));
             return true;
         }
         if let Some(series) = text.strip_suffix(" =>")
             && let Parsed::Sample { name, labels, .. } = exposition::read(&format!("{series} 0"), false)
         {
-            self.headed = Some((name.to_owned(), labels));
+            self.range_series = Some((name.to_owned(), labels));
             return true;
         }
-        if let Some(plain) = undressed(text)
+        if let Some(plain) = to_exposition_line(text)
             && let Parsed::Sample { name, labels, value, at, .. } = exposition::read(&plain, false)
         {
             self.keep(name, labels, value, at, || line.quote());
@@ -81,24 +82,24 @@ impl Exposition {
             // A name with labels is a sample, not a title.
             if name.ends_with("_bucket")
                 && !rest.get(name.len()..).is_some_and(|rest| rest.starts_with('{'))
-                && is_asked_for(name)
+                && is_used_metric(name)
             {
                 self.title = Some((line.number(), name.into()));
             }
-            self.has_bounds = false;
+            self.in_bucket_table = false;
             return false;
         };
         let cells: Vec<&str> = row.trim_end_matches('|').split('|').map(str::trim).collect();
         let [bound, count] = cells.as_slice() else { return false };
         if *bound == "le" || bound.starts_with("le (") {
-            self.title.take_if(|(at, _)| *at + TITLE < line.number());
-            self.has_bounds = true;
+            self.title.take_if(|(at, _)| *at + MAX_LINES_AFTER_TITLE < line.number());
+            self.in_bucket_table = true;
             return true;
         }
-        if !self.has_bounds {
+        if !self.in_bucket_table {
             return false;
         }
-        if let (Some(_), Some(count)) = (exposition::figure(bound), exposition::figure(count)) {
+        if let (Some(_), Some(count)) = (exposition::parse_number(bound), exposition::parse_number(count)) {
             match self.title.clone() {
                 Some((_, name)) => {
                     self.keep(&name, vec![(exposition::label_name("le"), (*bound).into())], count, None, || line.quote())
@@ -110,25 +111,25 @@ impl Exposition {
     }
 
     /// Records the metrics that a text mentions without a readable value.
-    pub(in crate::parse) fn names_only(&mut self, text: &str, quote: impl FnOnce() -> Option<Quote>) {
-        if self.named.len() >= FEWEST_NAMES {
+    pub(in crate::parse) fn record_mentions(&mut self, text: &str, quote: impl FnOnce() -> Option<Quote>) {
+        if self.named.len() >= MIN_METRIC_NAMES {
             return;
         }
-        for at in memmem::find_iter(text.as_bytes(), b"etcd_").take(MOST_NAMES) {
+        for at in memmem::find_iter(text.as_bytes(), b"etcd_").take(MAX_NAMES_PER_LINE) {
             let name = text.get(at..).unwrap_or_default();
             let name = name.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next().unwrap_or_default();
-            if is_asked_for(name) {
+            if is_used_metric(name) {
                 self.named.insert(name.into());
             }
         }
-        if self.named.len() >= FEWEST_NAMES {
+        if self.named.len() >= MIN_METRIC_NAMES {
             self.unread = self.unread.take().or_else(|| Some((Unread::Unknown, quote()?)));
         }
     }
 }
 
 /// Converts an embedded sample to the format that etcd writes.
-fn undressed(text: &str) -> Option<Cow<'_, str>> {
+fn to_exposition_line(text: &str) -> Option<Cow<'_, str>> {
     if let Some(row) = text.strip_prefix('|') {
         let cells: Vec<&str> = row.split('|').map(|cell| cell.trim().trim_matches('`')).filter(|cell| !cell.is_empty()).collect();
         // Jira escapes braces with `\`.
@@ -137,7 +138,7 @@ fn undressed(text: &str) -> Option<Cow<'_, str>> {
     // A spreadsheet's columns: `metric`, `le`, `value`.
     if let [name, bound, count] = text.split('\t').collect::<Vec<_>>().as_slice()
         && name.ends_with("_bucket")
-        && exposition::figure(bound).is_some()
+        && exposition::parse_number(bound).is_some()
     {
         return Some(format!("{name}{{le=\"{bound}\"}} {count}").into());
     }

@@ -4,7 +4,7 @@
 
 mod plain;
 
-pub(in crate::parse) use plain::{Before, Plain, plain};
+pub(in crate::parse) use plain::{Plain, PreviousSample, plain};
 
 use std::borrow::Cow;
 
@@ -17,10 +17,10 @@ const PREFIXES: [&str; 7] = ["etcd_", "process_", "go_", "grpc_", "promhttp_", "
 const TYPES: [&str; 9] = ["counter", "gauge", "histogram", "summary", "untyped", "unknown", "info", "stateset", "gaugehistogram"];
 
 /// The maximum number of labels in one sample. gRPC's metrics have five.
-const MOST_LABELS: usize = 64;
+const MAX_LABELS: usize = 64;
 
 /// The labels with which databases and collectors identify a sample's source, most reliable first. etcd itself writes none of them.
-pub(in crate::parse) const SUBJECTS: [&str; 5] = ["instance", "pod", "node", "host", "hostname"];
+pub(in crate::parse) const INSTANCE_LABELS: [&str; 5] = ["instance", "pod", "node", "host", "hostname"];
 
 /// Parsed labels. Names are plain identifiers; values can contain anything.
 pub(in crate::parse) type Labels = Vec<(Cow<'static, str>, Untrusted)>;
@@ -35,9 +35,9 @@ pub(in crate::parse) fn label_name(name: &str) -> Cow<'static, str> {
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::parse) enum Parsed<'a> {
     /// A `# HELP` or `# TYPE` line.
-    Comment { mended: bool },
+    Comment { repaired: bool },
     /// One sample. `at` is its timestamp in milliseconds since 1970, which databases write but etcd does not.
-    Sample { name: &'a str, labels: Labels, value: f64, at: Option<i64>, mended: bool },
+    Sample { name: &'a str, labels: Labels, value: f64, at: Option<i64>, repaired: bool },
     /// A metric line that cannot be used.
     Broken,
     /// Anything else.
@@ -45,27 +45,27 @@ pub(in crate::parse) enum Parsed<'a> {
 }
 
 /// Parses one line. `after_metric_line` is true if the previous line was a metric line.
-pub(in crate::parse) fn read(text: &str, flowing: bool) -> Parsed<'_> {
+pub(in crate::parse) fn read(text: &str, after_metric_line: bool) -> Parsed<'_> {
     let text = text.trim();
-    if let Some(sample) = read_named_within(text) {
+    if let Some(sample) = read_with_name_label(text) {
         return sample;
     }
     let (head, rest) = split_meter(text);
-    let mended = !head.is_empty();
+    let repaired = !head.is_empty();
     if let Some(comment) = rest.strip_prefix('#') {
         // OpenMetrics ends with `# EOF`.
-        let is_end = flowing && comment.trim() == "EOF";
-        return if is_end { Parsed::Comment { mended } } else { read_comment(comment, mended) };
+        let is_end = after_metric_line && comment.trim() == "EOF";
+        return if is_end { Parsed::Comment { repaired } } else { read_comment(comment, repaired) };
     }
     let (name, after) = split_name(rest);
-    if is_known(name) && !holds_date(head) {
-        return read_sample(name, after, flowing, mended);
+    if is_known(name) && !contains_date(head) {
+        return read_sample(name, after, after_metric_line, repaired);
     }
     Parsed::NotMetric
 }
 
 /// Parses a sample from `promtool tsdb dump`, which has the name among the labels: `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
-fn read_named_within(text: &str) -> Option<Parsed<'_>> {
+fn read_with_name_label(text: &str) -> Option<Parsed<'_>> {
     let behind = text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
     let (name, _) = behind.split_once('"').filter(|(name, _)| is_known(name))?;
     let mut sample = read_sample(name, text, true, false);
@@ -84,7 +84,7 @@ pub fn is_progress_meter(text: &str) -> bool {
     if text.starts_with("Dload") {
         return text.contains("Upload") && text.contains("Speed");
     }
-    is_meter(text) && !holds_date(text) && (text.contains(":--") || text.contains("--:") || is_meter_start(text))
+    is_meter(text) && !contains_date(text) && (text.contains(":--") || text.contains("--:") || is_meter_start(text))
 }
 
 /// Whether a line is a meter row cut off before its time columns: `100 33358  100 33358`, where every second number is a percentage.
@@ -118,7 +118,7 @@ fn split_meter(text: &str) -> (&str, &str) {
 }
 
 /// Whether a text contains a date such as `2018-08-28`. A meter never does, so such a line is from a log.
-fn holds_date(text: &str) -> bool {
+fn contains_date(text: &str) -> bool {
     text.as_bytes().windows(3).any(|three| match three {
         [before, b'-', behind] => before.is_ascii_digit() && behind.is_ascii_digit(),
         _ => false,
@@ -142,46 +142,46 @@ pub(in crate::parse) fn is_known(name: &str) -> bool {
     PREFIXES.iter().any(|prefix| name.len() > prefix.len() && name.starts_with(prefix))
 }
 
-fn read_comment(comment: &str, mended: bool) -> Parsed<'_> {
+fn read_comment(comment: &str, repaired: bool) -> Parsed<'_> {
     let words = comment.trim_start();
-    let told = ["HELP ", "UNIT "].iter().find_map(|word| words.strip_prefix(word)).map(|rest| (rest, false));
-    let told = told.or_else(|| words.strip_prefix("TYPE ").map(|rest| (rest, true)));
-    let Some((rest, is_type)) = told else { return Parsed::NotMetric };
+    let keyword = ["HELP ", "UNIT "].iter().find_map(|word| words.strip_prefix(word)).map(|rest| (rest, false));
+    let keyword = keyword.or_else(|| words.strip_prefix("TYPE ").map(|rest| (rest, true)));
+    let Some((rest, is_type)) = keyword else { return Parsed::NotMetric };
     let (name, after) = split_name(rest.trim_start());
     if !is_known(name) {
         return Parsed::NotMetric;
     }
-    if is_type { read_type(after, mended) } else { Parsed::Comment { mended } }
+    if is_type { read_type(after, repaired) } else { Parsed::Comment { repaired } }
 }
 
-fn read_type(after: &str, mended: bool) -> Parsed<'_> {
+fn read_type(after: &str, repaired: bool) -> Parsed<'_> {
     let (word, behind) = split_name(after.trim_start());
     match TYPES.contains(&word) {
-        true => Parsed::Comment { mended: mended || !behind.trim().is_empty() },
+        true => Parsed::Comment { repaired: repaired || !behind.trim().is_empty() },
         false => Parsed::Broken,
     }
 }
 
-fn read_sample<'a>(name: &'a str, after: &'a str, flowing: bool, mended: bool) -> Parsed<'a> {
+fn read_sample<'a>(name: &'a str, after: &'a str, after_metric_line: bool, repaired: bool) -> Parsed<'a> {
     let labelled = after.starts_with('{');
     let (labels, rest) = match read_labels(after) {
         Ok(read) => read,
         Err(Unreadable::Cut) => return Parsed::Broken,
-        Err(Unreadable::Foreign) => return words(after),
+        Err(Unreadable::Foreign) => return prose_or_broken(after),
     };
     match read_value(rest, labelled) {
-        Value::Read { value, at, junk } if fits(name, &labels, value) => {
-            Parsed::Sample { name, labels, value, at, mended: mended || junk }
+        Value::Read { value, at, junk } if is_valid_sample(name, &labels, value) => {
+            Parsed::Sample { name, labels, value, at, repaired: repaired || junk }
         }
-        Value::Read { .. } | Value::Torn => Parsed::Broken,
-        Value::Absent | Value::Cut if labelled || flowing => Parsed::Broken,
+        Value::Read { .. } | Value::Garbled => Parsed::Broken,
+        Value::Absent | Value::Cut if labelled || after_metric_line => Parsed::Broken,
         Value::Absent | Value::Cut => Parsed::NotMetric,
-        Value::Words => words(rest),
+        Value::Words => prose_or_broken(rest),
     }
 }
 
 /// Classifies text after a name. It is prose, unless it ends like a sample, in which case the name was garbled.
-fn words(rest: &str) -> Parsed<'static> {
+fn prose_or_broken(rest: &str) -> Parsed<'static> {
     let ends_as_sample = rest.rfind("\"}").and_then(|at| rest.get(at + 2..)).is_some_and(|value| {
         value.starts_with(char::is_whitespace) && number(value.trim_start()).is_some_and(|(_, behind)| behind.is_empty())
     });
@@ -189,14 +189,15 @@ fn words(rest: &str) -> Parsed<'static> {
 }
 
 /// Whether the value is valid for the metric's name, and all bounds and quantiles are numbers.
-fn fits(name: &str, labels: &Labels, value: f64) -> bool {
-    let is_figure =
-        |(label, text): &(Cow<'static, str>, Untrusted)| !matches!(&**label, "le" | "quantile") || figure(text.raw()).is_some();
-    can_be(name, value) && labels.iter().all(is_figure)
+fn is_valid_sample(name: &str, labels: &Labels, value: f64) -> bool {
+    let is_figure = |(label, text): &(Cow<'static, str>, Untrusted)| {
+        !matches!(&**label, "le" | "quantile") || parse_number(text.raw()).is_some()
+    };
+    is_valid_value(name, value) && labels.iter().all(is_figure)
 }
 
 /// Whether a value is valid for the metric's name: counts are integers, and counts and sums are not negative.
-fn can_be(name: &str, value: f64) -> bool {
+fn is_valid_value(name: &str, value: f64) -> bool {
     let is_count = name.ends_with("_bucket") || (name.ends_with("_count") && is_known(name));
     let is_sum = name.ends_with("_sum") && is_known(name);
     let counts = value >= 0.0 && value.fract() == 0.0 && value.is_finite();
@@ -204,7 +205,7 @@ fn can_be(name: &str, value: f64) -> bool {
 }
 
 /// Parses a text that consists of a single number, such as a bound or a quantile.
-pub(in crate::parse) fn figure(text: &str) -> Option<f64> {
+pub(in crate::parse) fn parse_number(text: &str) -> Option<f64> {
     number(text).filter(|(_, behind)| behind.is_empty()).map(|(value, _)| value)
 }
 
@@ -229,7 +230,7 @@ fn read_labels(text: &str) -> Result<(Labels, &str), Unreadable> {
         }
         let (name, after) = split_name(rest);
         let value = quoted(after.trim_start())?;
-        if name.is_empty() || labels.len() == MOST_LABELS {
+        if name.is_empty() || labels.len() == MAX_LABELS {
             return Err(Unreadable::Foreign);
         }
         labels.push((label_name(name), value.0));
@@ -284,7 +285,7 @@ enum Value {
     /// A truncated number: `2.5e-`.
     Cut,
     /// Meter output interrupts or replaces the value.
-    Torn,
+    Garbled,
     /// Not a value: prose, PromQL.
     Words,
 }
@@ -296,46 +297,46 @@ fn read_value(rest: &str, labelled: bool) -> Value {
     }
     if field.len() == rest.len() {
         // Without a space this is a sentence's `.` or YAML's `:`. It is meter output only if it follows labels and contains a digit or a dash.
-        let torn = labelled && is_meter(field) && field.contains(|c: char| c.is_ascii_digit() || c == '-');
-        return if torn { Value::Torn } else { Value::Words };
+        let garbled = labelled && is_meter(field) && field.contains(|c: char| c.is_ascii_digit() || c == '-');
+        return if garbled { Value::Garbled } else { Value::Words };
     }
     // `promtool query` writes `NAME{…} => 5 @[1781000000.123]`.
     let field = field.strip_prefix("=> ").filter(|field| field.contains(" @[")).unwrap_or(field);
     let Some((value, behind)) = number(field) else {
-        return if is_meter(field) { Value::Torn } else { Value::Words };
+        return if is_meter(field) { Value::Garbled } else { Value::Words };
     };
     // OpenMetrics appends an exemplar to a bucket: `# {trace_id="…"} 0.05`.
     let behind = behind.split_once(" # {").map_or(behind, |(behind, _)| behind);
     let read = |at, junk| Value::Read { value, at, junk };
-    match Behind::of(behind) {
-        Behind::Nothing => read(None, false),
-        Behind::Time(at) => read(Some(at), false),
-        Behind::Meter => read(None, true),
-        Behind::Torn => Value::Torn,
-        Behind::Glued => Value::Cut,
+    match Trailer::classify(behind) {
+        Trailer::Nothing => read(None, false),
+        Trailer::Time(at) => read(Some(at), false),
+        Trailer::Meter => read(None, true),
+        Trailer::Garbled => Value::Garbled,
+        Trailer::Glued => Value::Cut,
         // `292001 <= 99.95%`: the author annotated the line that matters most.
-        Behind::Words if labelled => read(None, true),
-        Behind::Words => Value::Words,
+        Trailer::Words if labelled => read(None, true),
+        Trailer::Words => Value::Words,
     }
 }
 
 /// The text that follows a value.
-enum Behind {
+enum Trailer {
     Nothing,
     /// The sample's timestamp.
     Time(i64),
     /// Meter fragments that cannot be part of the value.
     Meter,
     /// Meter fragments whose end may be the rest of the value, or another sample.
-    Torn,
+    Garbled,
     /// Letters directly after the value.
     Glued,
     /// Words after a space.
     Words,
 }
 
-impl Behind {
-    fn of(text: &str) -> Self {
+impl Trailer {
+    fn classify(text: &str) -> Self {
         let words = text.trim();
         let gap = text.starts_with(char::is_whitespace);
         if words.is_empty() {
@@ -344,13 +345,13 @@ impl Behind {
         if let Some(at) = time_of(words).filter(|_| gap) {
             return Self::Time(at);
         }
-        if is_meter(words) && !holds_date(words) {
+        if is_meter(words) && !contains_date(words) {
             // `k`, `.` and `:` are parts of the meter's numbers, so if they touch the value, the meter has added digits to it.
             let apart = gap || words.starts_with('-');
-            return if apart && !can_end_value(words) { Self::Meter } else { Self::Torn };
+            return if apart && !can_end_value(words) { Self::Meter } else { Self::Garbled };
         }
         if words.split_whitespace().any(|word| is_known(split_name(split_meter(word).1).0)) {
-            return Self::Torn;
+            return Self::Garbled;
         }
         if gap { Self::Words } else { Self::Glued }
     }
@@ -363,7 +364,7 @@ fn time_of(word: &str) -> Option<i64> {
     let is_seconds = behind.starts_with('.') && (word.len() - behind.len() == 10 || word.ends_with("e+09"));
     match behind {
         "" if word.len() == 13 => word.parse().ok(),
-        _ if is_seconds => figure(word).map(|seconds| (seconds * 1e3).round() as i64),
+        _ if is_seconds => parse_number(word).map(|seconds| (seconds * 1e3).round() as i64),
         _ => None,
     }
 }
@@ -403,8 +404,8 @@ fn number(text: &str) -> Option<(f64, &str)> {
 
 /// A fast path for most values: a text that is only an integer, small enough to be exact as a float.
 fn small_count(text: &str) -> Option<(f64, &str)> {
-    const MOST_DIGITS: usize = 9;
-    if text.is_empty() || text.len() > MOST_DIGITS || (text.len() > 1 && text.starts_with('0')) {
+    const MAX_DIGITS: usize = 9;
+    if text.is_empty() || text.len() > MAX_DIGITS || (text.len() > 1 && text.starts_with('0')) {
         return None;
     }
     let mut count = 0_u32;

@@ -13,18 +13,18 @@ fn passages(text: &str) -> Vec<Passage> {
 }
 
 /// The instance, its number of fsyncs, and how many of them took at most 8 ms.
-type Told = (String, u64, Option<(u64, u64)>);
+type FsyncSummary = (String, u64, Option<(u64, u64)>);
 
-fn told(text: &str) -> Vec<Told> {
-    let of = |passage: &Passage| {
+fn fsync_summaries(text: &str) -> Vec<FsyncSummary> {
+    let summarize = |passage: &Passage| {
         let syncs = passage.metrics.histogram(Metric::WalFsync, &[])?;
-        let whose = passage.instance.as_ref().map_or("", |instance| instance.name.raw());
-        Some((whose.to_owned(), syncs.count(), syncs.within(0.008)))
+        let instance_name = passage.instance.as_ref().map_or("", |instance| instance.name.raw());
+        Some((instance_name.to_owned(), syncs.count(), syncs.within(0.008)))
     };
-    passages(text).iter().filter_map(of).collect()
+    passages(text).iter().filter_map(summarize).collect()
 }
 
-const NAMED: &str = "10.0.0.1:2379";
+const INSTANCE: &str = "10.0.0.1:2379";
 
 /// Formats with one scrape of a named member.
 const ONCE: &[(&str, &str)] = &[
@@ -164,32 +164,32 @@ const TWICE: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn each_form_says_the_same_of_the_same_member() {
+fn every_format_gives_the_same_values_for_the_same_member() {
     for (form, text) in ONCE {
-        assert_eq!(told(text), [(NAMED.to_owned(), 9, Some((7, 9)))], "{form}");
+        assert_eq!(fsync_summaries(text), [(INSTANCE.to_owned(), 9, Some((7, 9)))], "{form}");
     }
     for (form, text) in TWICE {
-        let both = [(NAMED.to_owned(), 0, Some((0, 0))), (NAMED.to_owned(), 9, Some((7, 9)))];
-        assert_eq!(told(text), both, "{form}");
+        let both = [(INSTANCE.to_owned(), 0, Some((0, 0))), (INSTANCE.to_owned(), 9, Some((7, 9)))];
+        assert_eq!(fsync_summaries(text), both, "{form}");
     }
     let prom2json = "[{\"name\":\"etcd_disk_wal_fsync_duration_seconds\",\"type\":\"HISTOGRAM\",\"metrics\":[{\"buckets\":{\"0.008\":\"7\"},\"count\":\"9\",\"sum\":\"0.5\"}]}]";
-    assert_eq!(told(prom2json), [(String::new(), 9, Some((7, 9)))]);
+    assert_eq!(fsync_summaries(prom2json), [(String::new(), 9, Some((7, 9)))]);
 }
 
 #[test]
-fn members_in_one_text_are_told_apart_and_labels_of_those_who_asked_do_not_count() {
+fn members_in_one_text_are_separated_and_scraper_labels_are_ignored() {
     let row = |ip: &str, le: &str, n: u32| {
         format!(
             "etcd_disk_wal_fsync_duration_seconds_bucket{{instance=\"{ip}:9979\",job=\"etcd\",pod=\"etcd-{ip}\",le=\"{le}\"}} {n}\n"
         )
     };
     let text = [row("10.0.0.1", "0.008", 7), row("10.0.0.2", "0.008", 1), row("10.0.0.1", "+Inf", 9), row("10.0.0.2", "+Inf", 5)];
-    let of = |ip: &str, n, all| (format!("{ip}:9979"), all, Some((n, all)));
-    assert_eq!(told(&text.concat()), [of("10.0.0.1", 7, 9), of("10.0.0.2", 1, 5)]);
+    let expected = |ip: &str, n, all| (format!("{ip}:9979"), all, Some((n, all)));
+    assert_eq!(fsync_summaries(&text.concat()), [expected("10.0.0.1", 7, 9), expected("10.0.0.2", 1, 5)]);
 }
 
 #[test]
-fn what_is_known_and_tells_too_little_is_said_to_be_so() {
+fn recognised_but_unusable_formats_are_reported() {
     let unread = |text: &str| passages(text).iter().find_map(|passage| passage.metrics.unread().map(|(why, _)| *why));
     let computed = "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[{\"metric\":{\"instance\":\"a\"},\"value\":[1781000000,\"0.6\"]}]}}";
     assert_eq!(unread(computed), Some(Unread::Nameless));
@@ -209,7 +209,7 @@ fn what_is_known_and_tells_too_little_is_said_to_be_so() {
 }
 
 #[test]
-fn measurements_are_told_from_what_somebody_says() {
+fn metric_lines_are_distinguished_from_prose() {
     let measured = |text: &str| {
         let (source, mut reader) = (Source::new("metrics.txt"), Reader::default());
         (1..).zip(text.lines()).for_each(|(number, line)| reader.line(source.line(number, line)));
@@ -223,7 +223,7 @@ fn measurements_are_told_from_what_somebody_says() {
 }
 
 #[test]
-fn json_of_others_holds_no_metrics() {
+fn unrelated_json_has_no_metrics() {
     let mut metrics = Exposition::default();
     let source = Source::new("x");
     for text in

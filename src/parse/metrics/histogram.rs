@@ -5,7 +5,7 @@
 use crate::bundle::Citation;
 
 /// The maximum number of buckets kept for one histogram. etcd's largest has 26.
-const MOST_BUCKETS: usize = 256;
+const MAX_BUCKETS: usize = 256;
 
 /// The number of observations at or below a bound.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -33,7 +33,7 @@ pub struct Histogram {
     sum: Option<f64>,
     broken: u64,
     /// Whether the total is missing, so that the highest bucket is only a lower bound for it.
-    is_cut: bool,
+    is_truncated: bool,
     citation: Citation,
 }
 
@@ -71,12 +71,12 @@ impl Histogram {
         buckets.sort_by(|a, b| a.le.total_cmp(&b.le));
         let all = buckets.len();
         buckets.dedup_by(|a, b| a.le == b.le);
-        buckets.truncate(MOST_BUCKETS);
+        buckets.truncate(MAX_BUCKETS);
         let is_cut = parts.count.or(infinite).is_none();
         let infinite = infinite.or_else(|| buckets.iter().map(|bucket| bucket.count).max().filter(|_| is_cut));
-        let (count, kept, misfit) = agree(&buckets, parts.count, infinite)?;
+        let (count, kept, misfit) = reconcile_total(&buckets, parts.count, infinite)?;
         let broken = u64::from(misfit) + (all - kept.len()) as u64;
-        Some(Self { buckets: kept, count, sum: parts.sum.filter(|sum| !sum.is_nan()), broken, is_cut, citation })
+        Some(Self { buckets: kept, count, sum: parts.sum.filter(|sum| !sum.is_nan()), broken, is_truncated: is_cut, citation })
     }
 
     /// How many observations were made.
@@ -91,12 +91,12 @@ impl Histogram {
 
     /// Returns the mean observation, or `None` without a sum, a total or any observations.
     pub fn mean(&self) -> Option<f64> {
-        self.sum.filter(|_| self.count > 0 && !self.is_cut).map(|sum| sum / self.count as f64)
+        self.sum.filter(|_| self.count > 0 && !self.is_truncated).map(|sum| sum / self.count as f64)
     }
 
     /// Whether the total is missing. If so, counts, shares over a bound and lower bounds of quantiles are minimum values.
-    pub fn is_cut(&self) -> bool {
-        self.is_cut
+    pub fn is_truncated(&self) -> bool {
+        self.is_truncated
     }
 
     /// The buckets that agree with each other, by bound, without `+Inf`.
@@ -121,8 +121,8 @@ impl Histogram {
 
     /// The share of observations above a bound, 0 to 1. Only for a bound that the histogram has, and if there were observations.
     pub fn share_over(&self, bound: f64) -> Option<f64> {
-        let (within, of) = self.within(bound)?;
-        (of > 0).then(|| (of - within) as f64 / of as f64)
+        let (within, total) = self.within(bound)?;
+        (total > 0).then(|| (total - within) as f64 / total as f64)
     }
 
     /// Returns the bucket that contains a quantile (0 to 1), using the same rank as `histogram_quantile`. Missing buckets widen the result. Returns `None` without observations.
@@ -132,7 +132,7 @@ impl Histogram {
         }
         let rank = (quantile * self.count as f64).max(f64::MIN_POSITIVE);
         let reaches = |bucket: &&Bucket| bucket.count as f64 >= rank;
-        let le = self.buckets.iter().find(reaches).filter(|_| !self.is_cut).map_or(f64::INFINITY, |bucket| bucket.le);
+        let le = self.buckets.iter().find(reaches).filter(|_| !self.is_truncated).map_or(f64::INFINITY, |bucket| bucket.le);
         let gt = self.buckets.iter().rfind(|bucket| !reaches(bucket)).map_or(0.0, |bucket| bucket.le);
         Some(Bounds { gt, le })
     }
@@ -140,7 +140,7 @@ impl Histogram {
     /// The observations made after an earlier sample of the same process. Bounds that only one of the two has are left out.
     /// The result cites this sample, not the earlier one.
     pub fn since(&self, earlier: &Self) -> Difference {
-        let is_less = self.count < earlier.count && !self.is_cut && !earlier.is_cut;
+        let is_less = self.count < earlier.count && !self.is_truncated && !earlier.is_truncated;
         if is_less || self.sum.zip(earlier.sum).is_some_and(|(now, then)| now < then) {
             return Difference::Reset;
         }
@@ -154,14 +154,14 @@ impl Histogram {
             return Difference::Incomparable;
         }
         let sum = self.sum.zip(earlier.sum).map(|(now, then)| now - then);
-        let count = (!self.is_cut && !earlier.is_cut).then(|| self.count - earlier.count);
+        let count = (!self.is_truncated && !earlier.is_truncated).then(|| self.count - earlier.count);
         let parts = Parts { buckets, count, sum };
         Self::build(parts, self.citation.clone()).map_or(Difference::Incomparable, Difference::Histogram)
     }
 }
 
 /// Chooses the total from `_count` and `+Inf`, which are equal unless one is garbled. Returns the total, the buckets that fit it, and whether the two differed. A total that most buckets exceed is rejected as garbled.
-fn agree(buckets: &[Bucket], count: Option<u64>, infinite: Option<u64>) -> Option<(u64, Vec<Bucket>, bool)> {
+fn reconcile_total(buckets: &[Bucket], count: Option<u64>, infinite: Option<u64>) -> Option<(u64, Vec<Bucket>, bool)> {
     let total = count.or(infinite)?;
     let kept = rising(buckets, total);
     let other = infinite.unwrap_or(total);
@@ -229,20 +229,20 @@ mod tests {
     }
 
     #[test]
-    fn a_count_torn_short_leaves_and_its_neighbours_stay() {
+    fn a_count_with_missing_digits_is_dropped_and_its_neighbours_are_kept() {
         let histogram = build(&[(0.001, 291808), (0.002, 291899), (0.004, 29), (0.008, 292001)], Some(292136)).unwrap();
         assert_eq!(les(&histogram), [0.001, 0.002, 0.008]);
         assert_eq!((histogram.broken(), histogram.within(0.004)), (1, None));
     }
 
     #[test]
-    fn a_count_torn_long_leaves() {
+    fn a_count_with_extra_digits_is_dropped() {
         let histogram = build(&[(0.001, 5), (0.002, 60), (0.004, 7), (0.008, 1000)], Some(100)).unwrap();
         assert_eq!((les(&histogram), histogram.broken()), (vec![0.001, 0.004], 2));
     }
 
     #[test]
-    fn of_count_and_infinity_the_one_that_fits_the_buckets_is_the_total() {
+    fn the_total_is_whichever_of_count_and_infinity_fits_the_buckets() {
         let torn_infinity = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 8)], Some(10)).unwrap();
         assert_eq!((torn_infinity.count(), torn_infinity.broken()), (10, 1));
         let torn_count = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 10)], Some(1)).unwrap();
@@ -252,15 +252,15 @@ mod tests {
     }
 
     #[test]
-    fn where_the_total_was_cut_off_bad_news_counts_and_good_news_does_not() {
+    fn a_truncated_histogram_gives_only_lower_bounds() {
         let cut = build(&[(0.008, 50), (0.256, 60), (1.024, 100)], None).unwrap();
-        assert!(cut.is_cut() && cut.mean().is_none());
+        assert!(cut.is_truncated() && cut.mean().is_none());
         assert_eq!(cut.quantile_bounds(0.5), Some(Bounds { gt: 0.0, le: f64::INFINITY }));
         assert_eq!(cut.quantile_bounds(0.99), Some(Bounds { gt: 0.256, le: f64::INFINITY }));
         assert_eq!(cut.share_over(0.256), Some(0.4));
         let later = build(&[(0.008, 60), (0.256, 70), (1.024, 190)], None).unwrap();
         let Difference::Histogram(between) = later.since(&cut) else { panic!("not comparable") };
-        assert_eq!((between.count(), between.is_cut(), between.share_over(0.256)), (90, true, Some(80.0 / 90.0)));
+        assert_eq!((between.count(), between.is_truncated(), between.share_over(0.256)), (90, true, Some(80.0 / 90.0)));
         assert_eq!(build(&[], None), None);
     }
 
@@ -326,6 +326,6 @@ mod tests {
     fn thousands_of_buckets_are_cut_to_a_bound() {
         let buckets: Vec<_> = (0..10_000).map(|n| (f64::from(n), 1)).collect();
         let histogram = build(&buckets, Some(1)).unwrap();
-        assert_eq!((histogram.buckets().len(), histogram.broken()), (MOST_BUCKETS, 10_000 - MOST_BUCKETS as u64));
+        assert_eq!((histogram.buckets().len(), histogram.broken()), (MAX_BUCKETS, 10_000 - MAX_BUCKETS as u64));
     }
 }

@@ -10,16 +10,16 @@ use crate::bundle::{Line, Quote};
 
 /// A measurement as the influx shell prints it: the name and tags, the column names, then one row per timestamp.
 #[derive(Clone, Debug)]
-pub(super) struct Shown {
+pub(super) struct ShellTable {
     name: String,
     /// The number of the line with the measurement's name.
-    place: u64,
+    name_line: u64,
     tags: Vec<(String, String)>,
     heads: Vec<String>,
 }
 
 /// The names used for the single field of a gauge or counter.
-const SINGLE: &[&str] = &["gauge", "counter", "value"];
+const SINGLE_FIELD_NAMES: &[&str] = &["gauge", "counter", "value"];
 
 impl Exposition {
     /// Parses a line of InfluxDB line protocol. Returns true if it has an etcd metric, or any metric with a timestamp.
@@ -34,32 +34,33 @@ impl Exposition {
     }
 
     /// Parses a line of influx shell output. Returns true if it belongs to a table of an etcd metric.
-    pub(super) fn influx_shows(&mut self, line: Line<'_>) -> bool {
+    pub(super) fn influx_shell_line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(name) = text.strip_prefix("name: ").filter(|name| exposition::is_known(name) && !name.contains(' ')) {
             // Other things have such names too; the column header decides.
-            self.shown = Some(Shown { name: name.to_owned(), place: line.number(), tags: Vec::new(), heads: Vec::new() });
+            self.influx_table =
+                Some(ShellTable { name: name.to_owned(), name_line: line.number(), tags: Vec::new(), heads: Vec::new() });
             return false;
         }
-        let Some(mut shown) = self.shown.take() else { return false };
+        let Some(mut table) = self.influx_table.take() else { return false };
         let cells: Vec<&str> = text.split_whitespace().collect();
         if let Some(tags) = text.strip_prefix("tags: ") {
             let tags = tags.split(", ").filter_map(|tag| tag.split_once('='));
-            shown.tags = tags.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+            table.tags = tags.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         } else if cells.first() == Some(&"time") {
-            self.measures(shown.place..=line.number());
-            shown.heads = cells.into_iter().map(str::to_owned).collect();
-        } else if cells.len() != shown.heads.len() {
+            self.record_metric_lines(table.name_line..=line.number());
+            table.heads = cells.into_iter().map(str::to_owned).collect();
+        } else if cells.len() != table.heads.len() {
             return false;
         } else if !text.starts_with('-') {
             let Some(at) = cells.first().and_then(|time| time.parse::<i64>().ok()) else { return false };
-            for (head, value) in shown.heads.iter().zip(&cells).skip(1) {
-                let Some(value) = exposition::figure(value) else { continue };
-                let tags = shown.tags.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-                self.field(&shown.name, tags, (head, value), Some(at / 1_000_000), || Some(line.quote()));
+            for (head, value) in table.heads.iter().zip(&cells).skip(1) {
+                let Some(value) = exposition::parse_number(value) else { continue };
+                let tags = table.tags.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+                self.field(&table.name, tags, (head, value), Some(at / 1_000_000), || Some(line.quote()));
             }
         }
-        self.shown = Some(shown);
+        self.influx_table = Some(table);
         true
     }
 
@@ -75,11 +76,11 @@ impl Exposition {
         let mut labels: Labels = tags.map(|(name, value)| (label_name(name), value.into())).collect();
         let name = if !exposition::is_known(measurement) {
             field.to_owned()
-        } else if SINGLE.contains(&field) {
+        } else if SINGLE_FIELD_NAMES.contains(&field) {
             measurement.to_owned()
         } else if matches!(field, "count" | "sum") {
             format!("{measurement}_{field}")
-        } else if exposition::figure(field).is_some() {
+        } else if exposition::parse_number(field).is_some() {
             labels.push((label_name("le"), field.into()));
             format!("{measurement}_bucket")
         } else {
@@ -109,7 +110,7 @@ fn read(text: &str) -> Option<Point> {
     let (measurement, tags) = series.split_once(',')?;
     let tags = tags.split(',').map(pair).collect::<Option<_>>()?;
     // Integers have an `i` or `u` suffix.
-    let number = |(name, value): (String, String)| Some((name, exposition::figure(value.trim_end_matches(['i', 'u']))?));
+    let number = |(name, value): (String, String)| Some((name, exposition::parse_number(value.trim_end_matches(['i', 'u']))?));
     let fields = fields.split(',').map(|field| pair(field).and_then(number)).collect::<Option<_>>()?;
     Some((measurement.to_owned(), tags, fields, at))
 }

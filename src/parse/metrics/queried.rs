@@ -9,12 +9,12 @@ use serde_json::{Value, value::RawValue};
 use super::{
     Exposition,
     agents::{self, Attribute, Beat, Datadog, Telemetry},
-    exposition::{self, Labels, Parsed, SUBJECTS, label_name},
+    exposition::{self, INSTANCE_LABELS, Labels, Parsed, label_name},
 };
 use crate::{
     bundle::Line,
     parse::{
-        alerts::are_all_quiet,
+        alerts::has_only_inactive_alerts,
         etcdctl::{Place, elements},
     },
 };
@@ -36,7 +36,7 @@ pub enum Unread {
 const MARKS: [&str; 7] = ["etcd_", "\"resultType\"", "\"__name__\"", "\"fields\"", "\"etcd.", "\"metricset\"", "\"lastvalue\""];
 
 /// The maximum JSON nesting depth that is searched. Grafana's values are six levels deep.
-const DEEPEST: usize = 12;
+const MAX_DEPTH: usize = 12;
 
 type Object<'a> = BTreeMap<String, &'a RawValue>;
 
@@ -80,7 +80,7 @@ struct Columns {
 #[derive(Deserialize)]
 struct Family {
     name: String,
-    metrics: Vec<Member>,
+    metrics: Vec<FamilyMetric>,
 }
 
 /// A metric in Telegraf's JSON format.
@@ -99,7 +99,7 @@ struct Resource {
 }
 
 #[derive(Deserialize)]
-struct Member {
+struct FamilyMetric {
     #[serde(default)]
     labels: BTreeMap<String, String>,
     value: Option<String>,
@@ -119,26 +119,26 @@ impl Exposition {
     /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns true if the format was recognised, even if its values are unusable.
     pub(in crate::parse) fn json(&mut self, text: &str, place: &Place<'_>) -> bool {
         let has = |words: &str| memmem::find(text.as_bytes(), words.as_bytes()).is_some();
-        if are_all_quiet(text) {
+        if has_only_inactive_alerts(text) {
             let all = place.cite();
-            self.measures(all.line()..=all.end_line());
+            self.record_metric_lines(all.line()..=all.end_line());
             return true;
         }
         if !MARKS.iter().any(|words| has(words)) {
             return has("\"events\"") && counts_objects(text);
         }
-        let mut walk = Walk { metrics: self, place, subject: None, is_known: false, is_mixed: false };
+        let mut walk = Walk { metrics: self, place, instance: None, is_known: false, has_prose: false };
         if serde_json::from_str::<&RawValue>(text.trim()).is_ok() {
             walk.value(text.trim(), 0);
         } else {
             elements(text).into_iter().filter_map(|span| text.get(span)).for_each(|part| walk.value(part, 1));
         }
-        let (is_known, is_mixed) = (walk.is_known, walk.is_mixed);
+        let (is_known, is_mixed) = (walk.is_known, walk.has_prose);
         if !is_known {
-            self.names_only(text, || place.quote_part(text, text));
+            self.record_mentions(text, || place.quote_part(text, text));
         } else if !is_mixed {
             let all = place.cite();
-            self.measures(all.line()..=all.end_line());
+            self.record_metric_lines(all.line()..=all.end_line());
         }
         is_known
     }
@@ -153,15 +153,15 @@ struct Walk<'w> {
     metrics: &'w mut Exposition,
     place: &'w Place<'w>,
     /// The instance or host named by an enclosing object.
-    subject: Option<String>,
+    instance: Option<String>,
     is_known: bool,
     /// Whether the JSON contains prose or messages as well as metrics.
-    is_mixed: bool,
+    has_prose: bool,
 }
 
 impl Walk<'_> {
     fn value(&mut self, raw: &str, depth: usize) {
-        if depth > DEEPEST {
+        if depth > MAX_DEPTH {
             return;
         }
         match raw.as_bytes().first() {
@@ -171,7 +171,7 @@ impl Walk<'_> {
                 items.into_iter().for_each(|item| self.value(item.get(), depth + 1));
             }
             Some(b'"') if memmem::find(raw.as_bytes(), b"etcd_").is_some() => self.text(raw),
-            Some(b'"') => self.is_mixed |= raw.contains(' '),
+            Some(b'"') => self.has_prose |= raw.contains(' '),
             _ => {}
         }
     }
@@ -203,11 +203,11 @@ impl Walk<'_> {
             return;
         }
         let of_resource = || agents::resource(&serde_json::from_str::<Resource>(object.get("resource")?.get()).ok()?.attributes);
-        let told = SUBJECTS.iter().find_map(|name| serde_json::from_str::<String>(object.get(*name)?.get()).ok());
-        let before = self.subject.clone();
-        self.subject = told.or_else(of_resource).or(self.subject.take());
+        let labelled = INSTANCE_LABELS.iter().find_map(|name| serde_json::from_str::<String>(object.get(*name)?.get()).ok());
+        let before = self.instance.clone();
+        self.instance = labelled.or_else(of_resource).or(self.instance.take());
         object.values().for_each(|value| self.value(value.get(), depth + 1));
-        self.subject = before;
+        self.instance = before;
     }
 
     /// Parses an object from a monitoring agent. Returns true if it is one.
@@ -243,7 +243,7 @@ impl Walk<'_> {
     fn samples(&mut self, raw: &str, samples: Vec<agents::Sample>) {
         for agents::Sample { name, mut labels, value, at } in samples {
             let Some(quote) = self.place.quote_part(raw, raw) else { continue };
-            if let Some(subject) = self.subject.as_deref().filter(|_| super::stored::subject(&labels).is_none()) {
+            if let Some(subject) = self.instance.as_deref().filter(|_| super::stored::instance_label(&labels).is_none()) {
                 labels.push((label_name("instance"), subject.into()));
             }
             labels.sort();
@@ -259,12 +259,12 @@ impl Walk<'_> {
             return;
         };
         let times = series.timestamps.iter().map(|at| Some(*at));
-        let with_times = series.values.iter().zip(times).filter_map(|(value, at)| Some((at, figure(value)?)));
+        let with_times = series.values.iter().zip(times).filter_map(|(value, at)| Some((at, json_number(value)?)));
         let pairs = series.values.iter().filter_map(|pair| {
             let [at, value] = pair.as_array()?.as_slice() else { return None };
-            Some((at.as_f64().map(in_ms), figure(value)?))
+            Some((at.as_f64().map(in_ms), json_number(value)?))
         });
-        let alone = series.value.iter().filter_map(|(at, value)| Some((Some(in_ms(*at)), exposition::figure(value)?)));
+        let alone = series.value.iter().filter_map(|(at, value)| Some((Some(in_ms(*at)), exposition::parse_number(value)?)));
         for (at, value) in alone.chain(with_times).chain(pairs) {
             self.sample(&name, &series.metric, value, at, raw);
         }
@@ -289,7 +289,7 @@ impl Walk<'_> {
             let name = labels.get("__name__").unwrap_or(&field.name);
             for (at, value) in values.iter().enumerate() {
                 let time = times.get(at).and_then(Value::as_i64);
-                if let Some(value) = figure(value) {
+                if let Some(value) = json_number(value) {
                     self.sample(name, labels, value, time, raw);
                 }
             }
@@ -298,17 +298,17 @@ impl Walk<'_> {
 
     fn family(&mut self, raw: &str, family: Family) {
         for member in family.metrics {
-            let mut say = |suffix: &str, le: Option<&String>, value: &String| {
+            let mut push = |suffix: &str, le: Option<&String>, value: &String| {
                 let mut labels = member.labels.clone();
                 labels.extend(le.map(|le| ("le".to_owned(), le.clone())));
-                if let Some(value) = exposition::figure(value) {
+                if let Some(value) = exposition::parse_number(value) {
                     self.sample(&format!("{}{suffix}", family.name), &labels, value, None, raw);
                 }
             };
-            member.buckets.iter().for_each(|(le, count)| say("_bucket", Some(le), count));
-            member.value.iter().for_each(|value| say("", None, value));
-            member.count.iter().for_each(|value| say("_count", None, value));
-            member.sum.iter().for_each(|value| say("_sum", None, value));
+            member.buckets.iter().for_each(|(le, count)| push("_bucket", Some(le), count));
+            member.value.iter().for_each(|value| push("", None, value));
+            member.count.iter().for_each(|value| push("_count", None, value));
+            member.sum.iter().for_each(|value| push("_sum", None, value));
         }
     }
 
@@ -316,7 +316,7 @@ impl Walk<'_> {
         // Telegraf writes seconds unless configured otherwise.
         let at = point.timestamp.map(|at| if at < 100_000_000_000 { at * 1000 } else { at });
         for (field, value) in &point.fields {
-            let Some(value) = figure(value) else { continue };
+            let Some(value) = json_number(value) else { continue };
             let tags = point.tags.iter().map(|(name, value)| (name.as_str(), value.as_str()));
             let place = self.place;
             self.is_known |= self.metrics.field(&point.name, tags, (field, value), at, || place.quote_part(raw, raw));
@@ -342,12 +342,12 @@ impl Walk<'_> {
                 other => {
                     // A query does not count as prose either.
                     let is_query = || line.contains("rate(") || line.contains("histogram_quantile(");
-                    self.is_mixed |= other == Parsed::NotMetric && !line.trim().is_empty() && !is_query();
+                    self.has_prose |= other == Parsed::NotMetric && !line.trim().is_empty() && !is_query();
                     continue;
                 }
             };
             let Some(quote) = self.place.quote_part(raw, line) else { continue };
-            if let Some(subject) = self.subject.as_deref().filter(|_| super::stored::subject(&labels).is_none()) {
+            if let Some(subject) = self.instance.as_deref().filter(|_| super::stored::instance_label(&labels).is_none()) {
                 labels.push((label_name("host"), subject.into()));
             }
             self.is_known = true;
@@ -361,6 +361,6 @@ fn in_ms(seconds: f64) -> i64 {
 }
 
 /// Parses a value that is a JSON number or, as Prometheus writes it, a string.
-pub(super) fn figure(value: &Value) -> Option<f64> {
-    value.as_f64().or_else(|| exposition::figure(value.as_str()?))
+pub(super) fn json_number(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| exposition::parse_number(value.as_str()?))
 }

@@ -6,12 +6,12 @@ use jiff::Timestamp;
 
 use super::{
     Exposition,
-    exposition::{Labels, SUBJECTS},
+    exposition::{INSTANCE_LABELS, Labels},
 };
 use crate::{bundle::Quote, parse::log::When, text::Untrusted};
 
 /// The labels that etcd writes itself. All others were added by the scraper and differ between sites.
-const OWN: &[&str] = &[
+const ETCD_LABELS: &[&str] = &[
     "le",
     "quantile",
     "To",
@@ -33,7 +33,7 @@ const OWN: &[&str] = &[
 ];
 
 /// The maximum number of series kept from one text. The rules use about 150 per member.
-const MOST_SERIES: usize = 20_000;
+const MAX_SERIES: usize = 20_000;
 
 /// The source of a set of metrics, as labelled by the scraper.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,7 +46,7 @@ pub struct Instance {
 
 /// The metrics of one member at one time.
 #[derive(Clone, Debug)]
-pub struct OfMember {
+pub struct MemberMetrics {
     /// The member's instance, if known.
     pub instance: Option<Instance>,
     /// The time of the scrape, if known.
@@ -80,8 +80,8 @@ pub(super) struct Stored {
 }
 
 /// Returns the label value that identifies a sample's source.
-pub(super) fn subject(labels: &Labels) -> Option<&Untrusted> {
-    SUBJECTS.iter().find_map(|name| labels.iter().find(|(label, _)| label == name)).map(|(_, value)| value)
+pub(super) fn instance_label(labels: &Labels) -> Option<&Untrusted> {
+    INSTANCE_LABELS.iter().find_map(|name| labels.iter().find(|(label, _)| label == name)).map(|(_, value)| value)
 }
 
 impl Stored {
@@ -90,8 +90,8 @@ impl Stored {
         if value.is_nan() {
             return;
         }
-        let series = self.members.entry(subject(&labels).cloned()).or_default();
-        labels.retain(|(label, _)| OWN.contains(&&**label));
+        let series = self.members.entry(instance_label(&labels).cloned()).or_default();
+        labels.retain(|(label, _)| ETCD_LABELS.contains(&&**label));
         let key = (name.into(), labels);
         if let Some(ends) = series.get_mut(&key) {
             if at >= ends.last.at {
@@ -99,7 +99,7 @@ impl Stored {
             } else if at < ends.first.at {
                 ends.first = Point { at, value, quote: quote() };
             }
-        } else if self.series < MOST_SERIES {
+        } else if self.series < MAX_SERIES {
             self.series += 1;
             let first = Point { at, value, quote: quote() };
             series.insert(key, Ends { last: first.clone(), first });
@@ -109,7 +109,7 @@ impl Stored {
     }
 
     /// Returns the metrics of each member, the earlier scrape first.
-    pub(super) fn finish(self) -> Vec<OfMember> {
+    pub(super) fn finish(self) -> Vec<MemberMetrics> {
         let is_only = self.members.len() == 1;
         let mut all = Vec::new();
         for (name, series) in self.members {
@@ -118,10 +118,14 @@ impl Stored {
             let last = series.values().filter_map(|ends| ends.last.at).max();
             if first != last {
                 let earlier = |ends: &Ends| (ends.first.at != ends.last.at).then(|| ends.first.clone());
-                all.push(OfMember { instance: instance.clone(), taken: instant(first), metrics: exposition(&series, earlier) });
+                all.push(MemberMetrics {
+                    instance: instance.clone(),
+                    taken: instant(first),
+                    metrics: exposition(&series, earlier),
+                });
             }
             let metrics = exposition(&series, |ends| Some(ends.last.clone()));
-            all.push(OfMember { instance, taken: instant(last), metrics });
+            all.push(MemberMetrics { instance, taken: instant(last), metrics });
         }
         if let Some(last) = all.last_mut() {
             last.metrics.dropped += self.dropped;
@@ -131,17 +135,17 @@ impl Stored {
 }
 
 /// A value below this, a time in 2001, is a row number rather than a timestamp.
-const FIRST_INSTANT: i64 = 1_000_000_000_000;
+const MIN_TIMESTAMP_MILLIS: i64 = 1_000_000_000_000;
 
 fn instant(at: Option<i64>) -> Option<When> {
-    Timestamp::from_millisecond(at.filter(|at| *at >= FIRST_INSTANT)?).ok().map(When::from_instant)
+    Timestamp::from_millisecond(at.filter(|at| *at >= MIN_TIMESTAMP_MILLIS)?).ok().map(When::from_instant)
 }
 
 fn exposition(series: &Series, point: impl Fn(&Ends) -> Option<Point>) -> Exposition {
     let mut metrics = Exposition::default();
     for ((name, labels), ends) in series {
         if let Some(point) = point(ends) {
-            metrics.keep_asked(name, || labels.clone(), point.value, || point.quote);
+            metrics.keep_used(name, || labels.clone(), point.value, || point.quote);
         }
     }
     metrics

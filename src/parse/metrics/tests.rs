@@ -43,9 +43,9 @@ fn fragment(text: &str) -> Exposition {
 }
 
 #[test]
-fn the_article_s_histogram_is_read_despite_the_tears() {
+fn the_articles_histogram_is_read_despite_the_progress_meter() {
     let article = fragment(ARTICLE);
-    assert_eq!((article.taken(), article.mended(), article.broken_count(), article.len()), (9, 10, 0, 17));
+    assert_eq!((article.intact(), article.repaired(), article.broken_count(), article.len()), (9, 10, 0, 17));
     let fsync = article.histogram(Metric::WalFsync, &[]).unwrap();
     assert_eq!((fsync.buckets().len() + 1, fsync.count(), fsync.broken()), (15, 292136, 0));
     assert_eq!(fsync.sum(), Some(104.93636339099864));
@@ -57,7 +57,7 @@ fn the_article_s_histogram_is_read_despite_the_tears() {
 }
 
 #[test]
-fn what_stands_around_the_paste_is_no_metric() {
+fn text_around_the_metrics_is_ignored() {
     let mut exposition = Exposition::default();
     let source = Source::new("x");
     for (number, line) in (1..).zip(ARTICLE.lines()) {
@@ -67,7 +67,7 @@ fn what_stands_around_the_paste_is_no_metric() {
 }
 
 #[test]
-fn a_terminal_torn_by_single_characters_is_mended() {
+fn single_characters_of_the_progress_meter_are_removed() {
     let torn = fragment(
         "100 33358  100 # HELP etcd_storage_db_total_size_in_bytes Total size of the underlying database in bytes.\n\
          33358 # TYPE etcd_storage_db_total_size_in_bytes gauge\n \
@@ -80,7 +80,7 @@ fn a_terminal_torn_by_single_characters_is_mended() {
          -etcd_wal_fsync_durations_seconds_sum 2.5465495319999953\n\
          --:--:-- --:--:-- 10.6M",
     );
-    assert_eq!((torn.taken(), torn.mended(), torn.broken_count()), (1, 8, 0));
+    assert_eq!((torn.intact(), torn.repaired(), torn.broken_count()), (1, 8, 0));
     assert_eq!(torn.gauge(Metric::DbTotalSize).unwrap().0, 0.0);
     let fsync = torn.histogram(Metric::WalFsync, &[]).unwrap();
     assert_eq!((fsync.within(0.016), fsync.within(0.008)), (Some((2816, 2825)), None));
@@ -97,7 +97,7 @@ fn broken_lines_are_counted_and_the_first_cited() {
 #[test]
 fn a_last_line_that_was_cut_off_is_broken() {
     let cut = fragment("etcd_server_has_leader 1\netcd_server_leader_chan");
-    assert_eq!((cut.taken(), cut.broken_count()), (1, 1));
+    assert_eq!((cut.intact(), cut.broken_count()), (1, 1));
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn the_newest_name_that_is_present_is_read() {
 }
 
 #[test]
-fn info_metrics_tell_by_their_labels() {
+fn info_metrics_are_read_from_their_labels() {
     let info = fragment("etcd_server_id{server_id=\"8211f1d0f64f3269\"} 1\netcd_server_version{server_version=\"3.5.30\"} 1");
     assert_eq!(info.label(Metric::ServerId, "server_id").unwrap().0, &"8211f1d0f64f3269");
     assert_eq!(info.label(Metric::ServerVersion, "server_version").unwrap().0, &"3.5.30");
@@ -127,7 +127,7 @@ fn alarms_are_listed_with_their_labels() {
 }
 
 #[test]
-fn a_histogram_of_one_peer_is_told_by_its_label() {
+fn a_peers_histogram_is_selected_by_its_label() {
     let mut text = String::new();
     for (to, first, all) in [("a", 3, 9), ("b", 1, 2)] {
         for (le, count) in [("0.0001", first), ("+Inf", all)] {
@@ -143,7 +143,7 @@ fn a_histogram_of_one_peer_is_told_by_its_label() {
 }
 
 #[test]
-fn of_a_command_pasted_twice_the_last_answer_counts() {
+fn the_last_output_of_a_command_pasted_twice_wins() {
     let paste = |first: u64, all: u64| {
         format!(
             "etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"0.001\"}} {first}\netcd_disk_wal_fsync_duration_seconds_count {all}\n"
@@ -158,13 +158,13 @@ fn of_a_command_pasted_twice_the_last_answer_counts() {
 }
 
 #[test]
-fn a_gauge_of_several_members_is_none_of_theirs() {
+fn a_gauge_with_several_instances_has_no_single_value() {
     let federated = fragment(
         "etcd_server_has_leader{instance=\"a\"} 1 1535420161000\netcd_server_has_leader{instance=\"b\"} 0 1535420161000",
     );
     assert_eq!(federated.gauge(Metric::HasLeader), None);
     // Each instance gets its own exposition; see the tests in `forms`.
-    assert_eq!(federated.taken(), 2);
+    assert_eq!(federated.intact(), 2);
 }
 
 #[test]
@@ -180,16 +180,16 @@ fn the_summary_of_old_releases_is_no_histogram() {
 }
 
 #[test]
-fn only_what_is_asked_for_is_kept() {
+fn only_used_metrics_are_kept() {
     let text = "node_load1 0.5\ngo_threads 12\netcd_server_has_leader 1";
-    assert_eq!((fragment(text).taken(), fragment(text).len()), (2, 1));
+    assert_eq!((fragment(text).intact(), fragment(text).len()), (2, 1));
     assert!(fragment("").is_empty());
 }
 
 #[test]
 fn samples_beyond_the_bound_are_dropped_and_counted() {
-    let many = fragment(&"etcd_server_has_leader 1\n".repeat(MOST_SAMPLES + 3));
-    assert_eq!((many.len(), many.dropped()), (MOST_SAMPLES, 3));
+    let many = fragment(&"etcd_server_has_leader 1\n".repeat(MAX_SAMPLES + 3));
+    assert_eq!((many.len(), many.dropped()), (MAX_SAMPLES, 3));
 }
 
 #[test]
@@ -205,11 +205,11 @@ fn every_metric_has_names_from_the_newest_to_the_oldest() {
 }
 
 #[test]
-fn of_answers_that_were_never_given_one_shows_that_the_process_answered() {
+fn only_the_first_zero_grpc_counter_is_kept() {
     let row = |code: &str, n: u32| format!("grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"Put\"}} {n}\n");
     let none = fragment(&(row("OK", 0) + &row("Aborted", 0) + &row("Canceled", 0)));
-    assert_eq!((none.taken(), none.len()), (3, 1));
+    assert_eq!((none.intact(), none.len()), (3, 1));
     let some = fragment(&(row("OK", 7) + &row("Aborted", 0) + &row("Canceled", 2)));
     let values: Vec<f64> = some.labelled(Metric::GrpcHandled).iter().map(Sample::value).collect();
-    assert_eq!((some.taken(), values), (3, vec![7.0, 2.0]));
+    assert_eq!((some.intact(), values), (3, vec![7.0, 2.0]));
 }

@@ -1,21 +1,21 @@
 //! Matches the text between a line's date and its record: host, process, and a PID that changes with each start.
 
-use super::words::Words;
-use crate::{catalog::messages::compare::behind, line::digits::leading_digits};
+use super::words::Literal;
+use crate::{catalog::messages::compare::strip_prefix, line::digits::leading_digits};
 
 /// Maximum number of digits in a PID.
-const MOST_DIGITS: usize = 10;
+const MAX_PID_DIGITS: usize = 10;
 
 /// A pattern of literal text and bracketed numbers: ` db-1 sshd[`, a number, `]: `.
 #[derive(Debug)]
-pub(super) struct After {
+pub(super) struct AfterDate {
     first: Box<[u8]>,
     more: Vec<(Number, Box<[u8]>)>,
     /// The last matched text, tried first because the PID rarely changes.
-    often: Words,
+    last_match: Literal,
 }
 
-impl PartialEq for After {
+impl PartialEq for AfterDate {
     fn eq(&self, other: &Self) -> bool {
         (&self.first, &self.more) == (&other.first, &other.more)
     }
@@ -30,9 +30,9 @@ enum Number {
     Boot,
 }
 
-impl After {
+impl AfterDate {
     /// Builds the pattern from the text of a fully parsed line.
-    pub(super) fn of(text: &str) -> Self {
+    pub(super) fn new(text: &str) -> Self {
         let mut words: Box<[u8]> = [].into();
         let mut more: Vec<(Number, Box<[u8]>)> = Vec::new();
         let mut begin = 0;
@@ -53,7 +53,7 @@ impl After {
             (begin, at) = (inside + length, inside + length);
         }
         close(text.len(), &mut more, begin);
-        Self { first: words, more, often: Words::new(text.as_bytes()) }
+        Self { first: words, more, last_match: Literal::new(text.as_bytes()) }
     }
 
     /// Whether the pattern is empty.
@@ -63,18 +63,18 @@ impl After {
 
     /// Returns the rest of a text that begins with this pattern.
     #[inline]
-    pub(super) fn behind<'t>(&mut self, text: &'t [u8]) -> Option<&'t [u8]> {
-        self.often.behind(text).or_else(|| self.behind_parts(text))
+    pub(super) fn strip_from<'t>(&mut self, text: &'t [u8]) -> Option<&'t [u8]> {
+        self.last_match.strip_from(text).or_else(|| self.strip_by_parts(text))
     }
 
     #[inline(never)]
-    fn behind_parts<'t>(&mut self, text: &'t [u8]) -> Option<&'t [u8]> {
-        let mut rest = behind(text, &self.first)?;
+    fn strip_by_parts<'t>(&mut self, text: &'t [u8]) -> Option<&'t [u8]> {
+        let mut rest = strip_prefix(text, &self.first)?;
         for (kind, words) in &self.more {
             let (number, length) = number(rest)?;
-            rest = behind(rest.get(length..)?, words).filter(|_| number == *kind)?;
+            rest = strip_prefix(rest.get(length..)?, words).filter(|_| number == *kind)?;
         }
-        self.often = Words::new(text.get(..text.len() - rest.len())?);
+        self.last_match = Literal::new(text.get(..text.len() - rest.len())?);
         Some(rest)
     }
 }
@@ -83,7 +83,7 @@ impl After {
 fn number(text: &[u8]) -> Option<(Number, usize)> {
     let digits = leading_digits(text);
     if digits > 0 && text.get(digits) == Some(&b']') {
-        return (digits <= MOST_DIGITS).then_some((Number::Process, digits));
+        return (digits <= MAX_PID_DIGITS).then_some((Number::Process, digits));
     }
     let blanks = text.iter().take_while(|b| **b == b' ').count();
     let seconds = leading_digits(text.get(blanks..)?);
@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_process_and_another_second_are_met_and_another_name_is_not() {
+    fn pid_and_uptime_may_differ_but_names_may_not() {
         for (one, other, is_met) in [
             (" db-1 sshd[812]: ", " db-1 sshd[7]: ", true),
             (" db-1 sshd[812]: ", " db-1 sshd[4294967295]: ", true),
@@ -114,8 +114,8 @@ mod tests {
             ("", "", true),
         ] {
             let line = format!("{other}words");
-            assert_eq!(After::of(one).behind(line.as_bytes()), is_met.then_some(&b"words"[..]), "{one:?} {other:?}");
-            assert_eq!(After::of(one) == After::of(other), is_met, "{one:?} {other:?}");
+            assert_eq!(AfterDate::new(one).strip_from(line.as_bytes()), is_met.then_some(&b"words"[..]), "{one:?} {other:?}");
+            assert_eq!(AfterDate::new(one) == AfterDate::new(other), is_met, "{one:?} {other:?}");
         }
     }
 }

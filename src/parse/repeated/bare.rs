@@ -12,7 +12,7 @@ pub(super) static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"ms
 static ARGS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"args\":["));
 
 /// Starts of etcd and Go messages that begin with punctuation but are not headers.
-const SIGNED: [&str; 3] = ["[WARNING] ", "[signal ", "/health "];
+const PUNCTUATED_STARTS: [&str; 3] = ["[WARNING] ", "[signal ", "/health "];
 
 /// Whether a text begins with a message rather than a header or date. A header's first word has no lowercase letter or is followed by a digit, and compose puts `|` after its names. Programs other than etcd may begin with an address.
 pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
@@ -31,14 +31,16 @@ pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
                 begins_with_address(text)
             }
         }
-        [b'[' | b'/', ..] => SIGNED.iter().any(|word| text.starts_with(word.as_bytes())) && behind_word() != Some(b'|'),
-        [b' ' | b'\t', ..] => is_place(text.trim_ascii_start()),
+        [b'[' | b'/', ..] => {
+            PUNCTUATED_STARTS.iter().any(|word| text.starts_with(word.as_bytes())) && behind_word() != Some(b'|')
+        }
+        [b' ' | b'\t', ..] => is_source_location(text.trim_ascii_start()),
         _ => false,
     }
 }
 
 /// Whether a stack line is a source location: `raft/log.go:237 +0x1ff`, `sync/once.go:45`.
-fn is_place(text: &[u8]) -> bool {
+fn is_source_location(text: &[u8]) -> bool {
     let blank = memchr::memchr(b' ', text).unwrap_or(text.len());
     let number = text.get(..blank).and_then(|place| place.rsplit(|byte| *byte == b':').next()).unwrap_or_default();
     let file = text.get(..blank - number.len()).unwrap_or_default();
@@ -50,7 +52,7 @@ fn is_place(text: &[u8]) -> bool {
 
 /// Whether no other parser needs the line: it has no JSON after a date, starts no multi-line error, and has no etcd flags.
 pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
-    const LONGEST_DATE: usize = 41;
+    const MAX_DATE_LEN: usize = 41;
     let is_whole = match (words.as_bytes().last(), words.chars().next_back()) {
         (Some(last), _) if last.is_ascii_graphic() => true,
         (_, last) => last.is_some_and(|last| !last.is_whitespace()),
@@ -60,7 +62,7 @@ pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
         return is_whole;
     }
     let line = line.as_bytes();
-    let is_shipped = memchr::memchr(b'{', line.get(..LONGEST_DATE).unwrap_or(line)).is_some();
+    let is_shipped = memchr::memchr(b'{', line.get(..MAX_DATE_LEN).unwrap_or(line)).is_some();
     let is_open = line.last() == Some(&b'{');
     is_whole && !is_shipped && !is_open && ARGS.find(words.as_bytes()).is_none()
 }

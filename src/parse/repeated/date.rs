@@ -1,7 +1,7 @@
 //! Matches the dates of similar lines quickly: parses the part that changed since the last line and compares the rest.
 
 use crate::{
-    catalog::messages::compare::behind,
+    catalog::messages::compare::strip_prefix,
     line::digits::leading_digits,
     parse::log::{When, read_date},
 };
@@ -12,7 +12,7 @@ pub(super) struct Dates {
     /// The last date up to its seconds. A text with this prefix needs no further validation of it.
     minute: Box<[u8]>,
     /// The pattern for the next date in that minute; `None` until one has matched.
-    next: Option<Stencil>,
+    next: Option<DatePattern>,
     /// The length of `minute` and its parsed value. Taken from a complete date, because a truncated one may lack its zone.
     when: Option<(usize, When)>,
     /// The decimal separator, if the seconds have a fraction.
@@ -26,7 +26,7 @@ pub(super) type Layout<'a> = (usize, Option<u8>, &'a [u8]);
 
 impl Dates {
     /// Learns the layout of a date. Returns `None` if the seconds cannot be separated from the minute.
-    pub(super) fn of(date: &str) -> Option<Self> {
+    pub(super) fn from_date(date: &str) -> Option<Self> {
         // `10:15:02`: the seconds follow the second colon; a zone may have a third.
         let (second, _) = date.match_indices(':').nth(1)?;
         let (minute, rest) = date.split_at_checked(second + 1)?;
@@ -35,44 +35,44 @@ impl Dates {
         let fraction = rest.get(usize::from(point.is_some())..)?;
         let zone = fraction.trim_start_matches(|c: char| c.is_ascii_digit());
         let has_digits = zone.len() < fraction.len();
-        let is_one = seconds.bytes().all(|b| b.is_ascii_digit()) && has_digits == point.is_some();
+        let is_valid = seconds.bytes().all(|b| b.is_ascii_digit()) && has_digits == point.is_some();
         // The whole string must be the date.
-        let when = read_date(date).filter(|stamp| is_one && stamp.as_read() == date)?.when().round_down(MINUTE);
+        let when = read_date(date).filter(|stamp| is_valid && stamp.as_read() == date)?.when().round_down(MINUTE);
         let (minute, zone) = (minute.as_bytes(), zone.as_bytes());
         Some(Self { minute: minute.into(), next: None, when: Some((minute.len(), when)), point, zone: zone.into() })
     }
 
     /// Returns the length of the leading date, if it has this layout.
     #[inline]
-    pub(super) fn meet(&mut self, text: &[u8]) -> Option<usize> {
-        self.next.as_ref().and_then(|next| next.meet(text)).or_else(|| self.read(text))
+    pub(super) fn match_len(&mut self, text: &[u8]) -> Option<usize> {
+        self.next.as_ref().and_then(|next| next.match_len(text)).or_else(|| self.read(text))
     }
 
     /// The slow path of [`Self::match_len`], for a date that differs from the last in more than its seconds.
     #[inline(never)]
     fn read(&mut self, text: &[u8]) -> Option<usize> {
-        let seconds = behind(text, &self.minute).or_else(|| self.next_minute(text))?;
+        let seconds = strip_prefix(text, &self.minute).or_else(|| self.next_minute(text))?;
         let [b'0'..=b'5', b'0'..=b'9', rest @ ..] = seconds else { return None };
         let fraction = match (self.point, rest) {
             (Some(point), [first, fraction @ ..]) if *first == point => 1 + Some(leading_digits(fraction)).filter(|n| *n > 0)?,
             (Some(_), _) => return None,
             (None, _) => 0,
         };
-        let length = text.len() - self.behind_zone(rest.get(fraction..)?)?.len();
+        let length = text.len() - self.strip_zone(rest.get(fraction..)?)?.len();
         if self.when.is_none() {
             let date = text.get(..length).and_then(|date| std::str::from_utf8(date).ok());
             self.when = date.and_then(read_date).map(|stamp| (self.minute.len(), stamp.when().round_down(MINUTE)));
         }
-        self.next = Stencil::of(text, self.minute.len(), fraction, length);
+        self.next = DatePattern::of(text, self.minute.len(), fraction, length);
         Some(length)
     }
 
     /// Returns the text after the zone, or `None` if the date continues beyond this layout.
-    fn behind_zone<'t>(&self, rest: &'t [u8]) -> Option<&'t [u8]> {
+    fn strip_zone<'t>(&self, rest: &'t [u8]) -> Option<&'t [u8]> {
         let after = match (&*self.zone, rest) {
             ([], _) => rest,
             ([b'Z'], [b'Z', rest @ ..]) => rest,
-            (zone, _) => behind(rest, zone)?,
+            (zone, _) => strip_prefix(rest, zone)?,
         };
         let is_over = match after.first() {
             Some(b'.' | b',') => self.point.is_some(),
@@ -84,8 +84,8 @@ impl Dates {
 
     /// Whether a text has this layout's separator between day and time. The date before another format may have a `T`.
     pub(super) fn may_begin(&self, text: &[u8]) -> bool {
-        const SIGN: usize = "2026-11-22".len();
-        text.get(SIGN) == self.minute.get(SIGN)
+        const SEPARATOR_OFFSET: usize = "2026-11-22".len();
+        text.get(SEPARATOR_OFFSET) == self.minute.get(SEPARATOR_OFFSET)
     }
 
     /// Returns the length of a date up to its seconds, and the start of the last date's minute.
@@ -104,9 +104,11 @@ impl Dates {
     }
 
     /// Advances to the text's minute if it is in the same hour, which needs no date parsing.
-    fn is_later_in_hour(&mut self, text: &[u8]) -> Option<()> {
+    fn advance_within_hour(&mut self, text: &[u8]) -> Option<()> {
         let hour = self.minute.len().checked_sub(b"46:".len())?;
-        let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] = behind(text, self.minute.get(..hour)?)? else { return None };
+        let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] = strip_prefix(text, self.minute.get(..hour)?)? else {
+            return None;
+        };
         let minute = u16::from((tens - b'0') * 10 + (ones - b'0'));
         self.when = self.when.map(|(length, when)| (length, when.round_down(HOUR).after(minute * 60, 0)));
         self.minute.get_mut(hour..hour + 2)?.copy_from_slice(&[*tens, *ones]);
@@ -116,10 +118,10 @@ impl Dates {
 
     /// Advances to the minute of the text's date, and returns the text from its seconds on.
     fn next_minute<'a>(&mut self, text: &'a [u8]) -> Option<&'a [u8]> {
-        if self.is_later_in_hour(text).is_some() {
+        if self.advance_within_hour(text).is_some() {
             return text.get(self.minute.len()..);
         }
-        let end = text.len().min(LONGEST);
+        let end = text.len().min(MAX_DATE_LEN);
         let head = text.get(..end).and_then(|head| head.utf8_chunks().next()).map(|chunk| chunk.valid())?;
         let date = read_date(head)?.as_read();
         let (second, _) = date.match_indices(':').nth(1)?;
@@ -134,29 +136,29 @@ impl Dates {
 
 /// A byte pattern for equally long dates of one minute and the character after them. All bytes are checked at once.
 #[derive(Debug)]
-struct Stencil {
+struct DatePattern {
     /// The minimum of each byte.
-    least: [u8; LONGEST],
+    min: [u8; MAX_DATE_LEN],
     /// The allowed excess of each byte over its minimum.
-    more: [u8; LONGEST],
+    range: [u8; MAX_DATE_LEN],
     length: usize,
 }
 
-impl Stencil {
+impl DatePattern {
     /// Builds the pattern for the leading date from the offset of its seconds, the length of its fraction with the separator, and its total length.
     fn of(text: &[u8], seconds: usize, fraction: usize, length: usize) -> Option<Self> {
-        let (mut least, mut more) = (*text.first_chunk()?, [u8::MAX; LONGEST]);
+        let (mut least, mut more) = (*text.first_chunk()?, [u8::MAX; MAX_DATE_LEN]);
         more.get_mut(..=length)?.fill(0);
         for at in [seconds, seconds + 1].into_iter().chain(seconds + 3..seconds + 2 + fraction) {
             (*least.get_mut(at)?, *more.get_mut(at)?) = (b'0', if at == seconds { 5 } else { 9 });
         }
-        Some(Self { least, more, length })
+        Some(Self { min: least, range: more, length })
     }
 
     /// Returns the length of the leading date, if it matches.
     #[inline]
-    fn meet(&self, text: &[u8]) -> Option<usize> {
-        let bytes = text.first_chunk::<LONGEST>()?.iter().zip(&self.least).zip(&self.more);
+    fn match_len(&self, text: &[u8]) -> Option<usize> {
+        let bytes = text.first_chunk::<MAX_DATE_LEN>()?.iter().zip(&self.min).zip(&self.range);
         let beyond = bytes.fold(0, |beyond, ((byte, least), more)| beyond | byte.wrapping_sub(*least).saturating_sub(*more));
         (beyond == 0).then_some(self.length)
     }
@@ -166,4 +168,4 @@ const MINUTE: i64 = 60;
 const HOUR: i64 = 3600;
 
 /// Longer than any date.
-const LONGEST: usize = 48;
+const MAX_DATE_LEN: usize = 48;

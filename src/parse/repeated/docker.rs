@@ -5,12 +5,12 @@ use super::{
     quotes::{copy_plain, plain},
     record,
 };
-use crate::catalog::messages::compare::behind;
+use crate::catalog::messages::compare::strip_prefix;
 
 pub(super) const BEGIN: &[u8] = b"{\"log\":\"";
 
 /// Whether a line is in Docker's json-file format.
-pub(super) fn is_one(line: &[u8]) -> bool {
+pub(super) fn is_docker_line(line: &[u8]) -> bool {
     line.starts_with(BEGIN)
 }
 
@@ -57,7 +57,7 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
         (rest, to) = (behind, behind_place);
     }
     let length = room - to.len();
-    let rest = STREAMS.iter().find_map(|begin| behind(rest, begin))?;
+    let rest = STREAMS.iter().find_map(|begin| strip_prefix(rest, begin))?;
     let from = line.len() - rest.len();
     let end = memchr::memchr(b'"', rest).filter(|end| rest.get(*end..) == Some(b"\"}"))?;
     // Require a zone: without one, the inner line's date may be more complete.
@@ -65,8 +65,8 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
     if !date.ends_with(b"Z") && !date.contains(&b'+') {
         return None;
     }
-    if dates.as_mut().and_then(|dates| dates.meet(rest)) != Some(end) {
-        *dates = Some(Dates::of(std::str::from_utf8(date).ok()?)?);
+    if dates.as_mut().and_then(|dates| dates.match_len(rest)) != Some(end) {
+        *dates = Some(Dates::from_date(std::str::from_utf8(date).ok()?)?);
     }
     Some(Unwrapped { length, date: (from, from + end) })
 }
@@ -124,16 +124,16 @@ pub(super) fn value_end(text: &[u8]) -> Option<usize> {
 
 /// Like [`super::quotes::text_before`], for a text and `words` inside Docker's string.
 pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize> {
-    const TORN: &[u8] = b"\\\"msg\\\":\\\"";
+    const MSG_KEY: &[u8] = b"\\\"msg\\\":\\\"";
     let begin = words.first()?;
     let mut at = 0;
     loop {
         let rest = text.get(at..)?;
-        if rest.first() == Some(begin) && behind(rest, words).is_some() {
+        if rest.first() == Some(begin) && strip_prefix(rest, words).is_some() {
             return Some(at);
         }
         at += match rest {
-            [b'\\', b'"' | b'\\', ..] if !rest.starts_with(TORN) => 2,
+            [b'\\', b'"' | b'\\', ..] if !rest.starts_with(MSG_KEY) => 2,
             [b'\\', b'u', b'0', b'0', b'3', b'c' | b'e', ..] | [b'\\', b'u', b'0', b'0', b'2', b'6', ..] => 6,
             [b'\\' | b'"' | b'{' | b'[', ..] => return None,
             [sign, ..] if *sign >= below => 1,
@@ -144,11 +144,11 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
 
 /// Matches the end of a Docker line after the inner line. Returns its length and the byte range of Docker's date.
 pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usize))> {
-    let rest = behind(text, b"\\n\"")?;
-    let rest = STREAMS.iter().find_map(|begin| behind(rest, begin))?;
+    let rest = strip_prefix(text, b"\\n\"")?;
+    let rest = STREAMS.iter().find_map(|begin| strip_prefix(rest, begin))?;
     let from = text.len() - rest.len();
-    let date = dates.meet(rest)?;
-    behind(rest.get(date..)?, b"\"}")?;
+    let date = dates.match_len(rest)?;
+    strip_prefix(rest.get(date..)?, b"\"}")?;
     Some((from + date + 2, (from, from + date)))
 }
 
@@ -156,7 +156,7 @@ pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usiz
 const STREAMS: [&[u8]; 2] = [b",\"stream\":\"stderr\",\"time\":\"", b",\"stream\":\"stdout\",\"time\":\""];
 
 /// Maps an offset in the inner line to the outer line. `shift` caches the number of bytes that escapes added last time.
-pub(super) fn place_in(line: &str, inner: usize, shift: &mut usize) -> Option<usize> {
+pub(super) fn outer_offset(line: &str, inner: usize, shift: &mut usize) -> Option<usize> {
     let bytes = line.as_bytes();
     if is_shifted_by(bytes, inner, *shift) {
         return Some(BEGIN.len() + inner + *shift);
@@ -209,7 +209,7 @@ mod tests {
         }
     }
     #[test]
-    fn a_sign_is_found_in_the_line_around_it_wherever_the_last_one_stood() {
+    fn inner_offsets_map_to_outer_offsets_with_any_cached_shift() {
         for inner in
             ["{\"level\":\"warn\",\"ts\":\"2026\"}", "a > b \\ \"c\"", "\\\\\\\\n", "plain", "\"\"\"\"\"\"u\"u", "<<<<\t\"<"]
         {
@@ -220,14 +220,14 @@ mod tests {
                 let there = BEGIN.len() + before.len() - 2;
                 for last in 0..12 {
                     let mut shift = last;
-                    assert_eq!(place_in(&line, at, &mut shift), Some(there), "{line} {at} {last}");
+                    assert_eq!(outer_offset(&line, at, &mut shift), Some(there), "{line} {at} {last}");
                 }
             }
         }
     }
 
     #[test]
-    fn what_stands_in_the_string_ends_where_it_ends_by_itself() {
+    fn the_end_of_a_nested_value_is_found() {
         let values =
             [r#""a \"b\" > c \\ d""#, r#""plain""#, r#"["a","b \"c\" [d]"]"#, "[]", "1234", "true", r#""""#, r#""ends with \\""#];
         for value in values {

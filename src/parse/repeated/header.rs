@@ -5,18 +5,18 @@ use std::{cell::Cell, rc::Rc};
 use std::net::Ipv4Addr;
 
 use super::{
-    after::After,
+    after::AfterDate,
     date::{Dates, Layout},
     docker,
-    shape::{Room, Shape, ShapeSays, Shapes, Tells},
-    telling::Telling,
+    shape::{ReservedBucket, Shape, ShapeMeaning, ShapeMessage, Shapes},
+    telling::HashKey,
     varying_parts::VaryingParts,
 };
 use crate::{
-    catalog::messages::compare::{behind, is_equal},
+    catalog::messages::compare::{is_equal, strip_prefix},
     parse::{
-        log::{Body, Form, LogLine, others_line},
-        logbook::{Logbook, Writer, is_etcds},
+        log::{Body, Form, LogLine, parse_klog_or_logrus},
+        logbook::{Logbook, Writer, is_etcd_line},
     },
     text::Untrusted,
 };
@@ -30,11 +30,11 @@ pub(super) struct Header {
     before: Box<[u8]>,
     dates: Option<Dates>,
     /// The pattern that follows the date.
-    pub after: After,
+    pub after: AfterDate,
     /// Whether the header contains `{`, which could start JSON.
     pub has_brace: bool,
     /// The format of the record after the header.
-    pub own: Own,
+    pub format: RecordFormat,
     /// Whether the record's own date is used instead of the header's.
     pub is_inner_date: bool,
     /// The host and process.
@@ -62,7 +62,7 @@ pub(in crate::parse) enum Wrap {
 
 /// The format of the record after a header, with the layout of its dates.
 #[derive(Debug)]
-pub(super) enum Own {
+pub(super) enum RecordFormat {
     /// zap's JSON.
     Zap(Dates),
     /// capnslog.
@@ -77,33 +77,35 @@ pub(super) enum Own {
     Dated(Dates),
 }
 
-impl Own {
+impl RecordFormat {
     /// Returns the offset and layout of the record's date. `is_wrapped` means the record is inside Docker's string.
     #[inline]
     pub(super) fn dates(&mut self, record: &[u8], is_wrapped: bool) -> Option<(usize, &mut Dates)> {
         match self {
-            Own::Zap(dates) => Some((date_of_zap(record, is_wrapped)?, dates)),
-            Own::Capnslog(dates) | Own::Dated(dates) => Some((0, dates)),
-            Own::Raft(dates) => Some((RAFT.len(), dates)),
-            Own::Words | Own::Others => None,
+            RecordFormat::Zap(dates) => Some((date_of_zap(record, is_wrapped)?, dates)),
+            RecordFormat::Capnslog(dates) | RecordFormat::Dated(dates) => Some((0, dates)),
+            RecordFormat::Raft(dates) => Some((RAFT.len(), dates)),
+            RecordFormat::Words | RecordFormat::Others => None,
         }
     }
 
     /// Returns the key that distinguishes records of this format.
-    fn telling(&self, wrap: Wrap) -> Telling {
+    fn hash_key(&self, wrap: Wrap) -> HashKey {
         match self {
-            Own::Zap(_) if wrap == Wrap::Docker => Telling::CallerTwice,
-            Own::Zap(_) => Telling::Caller,
-            Own::Capnslog(_) => Telling::BehindLevel,
-            Own::Raft(_) => Telling::BehindId,
-            Own::Words | Own::Others | Own::Dated(_) => Telling::Words,
+            RecordFormat::Zap(_) if wrap == Wrap::Docker => HashKey::CallerInDocker,
+            RecordFormat::Zap(_) => HashKey::Caller,
+            RecordFormat::Capnslog(_) => HashKey::AfterLevel,
+            RecordFormat::Raft(_) => HashKey::AfterId,
+            RecordFormat::Words | RecordFormat::Others | RecordFormat::Dated(_) => HashKey::Words,
         }
     }
 
     fn layout(&self) -> Option<Layout<'_>> {
         match self {
-            Own::Zap(dates) | Own::Capnslog(dates) | Own::Raft(dates) | Own::Dated(dates) => Some(dates.layout()),
-            Own::Words | Own::Others => None,
+            RecordFormat::Zap(dates) | RecordFormat::Capnslog(dates) | RecordFormat::Raft(dates) | RecordFormat::Dated(dates) => {
+                Some(dates.layout())
+            }
+            RecordFormat::Words | RecordFormat::Others => None,
         }
     }
 }
@@ -123,8 +125,8 @@ fn date_of_zap(record: &[u8], is_wrapped: bool) -> Option<usize> {
 
 /// Whether a text begins with an IPv4 address, as proxy logs do. Other leading digits are taken for a date.
 pub(super) fn begins_with_address(text: &[u8]) -> bool {
-    const LONGEST: usize = 16;
-    let begin = text.get(..LONGEST).unwrap_or(text);
+    const MAX_ADDRESS_LEN: usize = 16;
+    let begin = text.get(..MAX_ADDRESS_LEN).unwrap_or(text);
     let end = begin.iter().position(|b| !b.is_ascii_digit() && *b != b'.').unwrap_or(begin.len());
     let address = begin.get(..end).and_then(|address| std::str::from_utf8(address).ok());
     address.is_some_and(|address| address.parse::<Ipv4Addr>().is_ok())
@@ -134,17 +136,17 @@ pub(super) fn begins_with_address(text: &[u8]) -> bool {
 pub(super) const RAFT: &str = "raft";
 
 /// Whether a text begins like a line of raft's own logger.
-fn is_rafts(text: &[u8]) -> bool {
+fn is_raft_line(text: &[u8]) -> bool {
     text.strip_prefix(RAFT.as_bytes()).and_then(<[u8]>::first).is_some_and(u8::is_ascii_digit)
 }
 
 /// Whether a text begins with a member ID, which can start with a digit like a date.
 pub(super) fn begins_with_id(text: &[u8]) -> bool {
-    const SHORTEST: usize = 12;
+    const MIN_ID_LEN: usize = 12;
     let id = text.iter().take_while(|byte| byte.is_ascii_hexdigit());
     let (length, letters) =
         id.fold((0, 0), |(length, letters), byte| (length + 1, letters + usize::from(!byte.is_ascii_digit())));
-    length >= SHORTEST && letters > 0 && text.get(length) == Some(&b' ')
+    length >= MIN_ID_LEN && letters > 0 && text.get(length) == Some(&b' ')
 }
 
 /// The start of a logrus `key=value` line.
@@ -152,7 +154,7 @@ const FIELDS: &[u8] = b"time=";
 
 /// Whether a text may begin with a klog or logrus header: `E1122 15:46:43.826693`, `time="2026-11-22T15:46:43Z"`.
 #[inline]
-fn may_be_others(text: &[u8]) -> bool {
+fn may_be_klog_or_logrus(text: &[u8]) -> bool {
     match text {
         [b'I' | b'W' | b'E' | b'F', digit, ..] => digit.is_ascii_digit(),
         _ => text.starts_with(FIELDS),
@@ -161,7 +163,7 @@ fn may_be_others(text: &[u8]) -> bool {
 
 impl Header {
     /// Learns the header of a fully parsed line.
-    pub(super) fn of(
+    pub(super) fn from_line(
         number: usize,
         text: &str,
         read: &LogLine<'_>,
@@ -181,14 +183,21 @@ impl Header {
             [read.stamp, read.other].into_iter().flatten().filter_map(|s| Some((place(s.as_read())?, s.as_read()))).collect();
         let inner = dates.iter().max_by_key(|(from, _)| *from).copied();
         let (own, begin) = match (&read.body, read.form) {
-            (Body::Zap(zap), Form::Zap) => (Own::Zap(Dates::of(inner?.1)?), place(zap.record())?),
-            (Body::Text(_), Form::Capnslog) if read.repeats == 1 => (Own::Capnslog(Dates::of(inner?.1)?), inner?.0),
+            (Body::Zap(zap), Form::Zap) => (RecordFormat::Zap(Dates::from_date(inner?.1)?), place(zap.record())?),
+            (Body::Text(_), Form::Capnslog) if read.repeats == 1 => {
+                (RecordFormat::Capnslog(Dates::from_date(inner?.1)?), inner?.0)
+            }
             (Body::Text(_), Form::GoLog) if read.package == Some(RAFT) => {
                 let begin = inner?.0.checked_sub(RAFT.len())?;
-                (Own::Raft(Dates::of(inner?.1)?), text.get(begin..).filter(|own| own.starts_with(RAFT)).map(|_| begin)?)
+                (
+                    RecordFormat::Raft(Dates::from_date(inner?.1)?),
+                    text.get(begin..).filter(|own| own.starts_with(RAFT)).map(|_| begin)?,
+                )
             }
-            (Body::Text(words), Form::Bare) if read.process.is_some() && read.level.is_none() => (Own::Words, place(words)?),
-            (Body::Text(_), Form::Dated) => (Own::Dated(Dates::of(inner?.1)?), inner?.0),
+            (Body::Text(words), Form::Bare) if read.process.is_some() && read.level.is_none() => {
+                (RecordFormat::Words, place(words)?)
+            }
+            (Body::Text(_), Form::Dated) => (RecordFormat::Dated(Dates::from_date(inner?.1)?), inner?.0),
             (Body::Text(_), Form::Klog | Form::Logfmt) => {
                 let before = text.get(..inner?.0)?;
                 // A letter before klog's date, and the key before logrus's.
@@ -196,36 +205,36 @@ impl Header {
                     Some(outer) => outer.len(),
                     None => before.len().checked_sub(1)?,
                 };
-                (Own::Others, text.get(begin..).filter(|own| others_line(own).is_some()).map(|_| begin)?)
+                (RecordFormat::Others, text.get(begin..).filter(|own| parse_klog_or_logrus(own).is_some()).map(|_| begin)?)
             }
             _ => return None,
         };
         let has_inner = inner.is_some_and(|(from, _)| from >= begin);
-        if !has_inner && !matches!(own, Own::Words) {
+        if !has_inner && !matches!(own, RecordFormat::Words) {
             return None;
         }
         let outer = dates.iter().find(|(from, _)| *from < begin).copied();
         let outer_dates = match outer {
-            Some((_, date)) => Some(Dates::of(date)?),
+            Some((_, date)) => Some(Dates::from_date(date)?),
             None => None,
         };
         let (from, to) = outer.map_or((0, 0), |(from, date)| (from, from + date.len()));
         let is_inner_date = has_inner && read.stamp.and_then(|s| place(s.as_read())).is_some_and(|from| from >= begin);
-        let writer = Writer::of(read, host);
-        let is_etcd = is_etcds(&writer, read.form);
-        if matches!(own, Own::Zap(_)) && !is_etcd {
+        let writer = Writer::from_line(read, host);
+        let is_etcd = is_etcd_line(&writer, read.form);
+        if matches!(own, RecordFormat::Zap(_)) && !is_etcd {
             return None;
         }
-        let shapes = Shapes::new(own.telling(wrap), bytes_of_shapes);
+        let shapes = Shapes::new(own.hash_key(wrap), bytes_of_shapes);
         Some(Self {
             number,
             wrap,
             shapes,
             before: text.get(..from)?.as_bytes().into(),
             dates: outer_dates,
-            after: After::of(text.get(to..begin)?),
+            after: AfterDate::new(text.get(to..begin)?),
             has_brace: text.get(..begin)?.contains('{'),
-            own,
+            format: own,
             is_inner_date,
             is_etcd,
             writer,
@@ -237,75 +246,85 @@ impl Header {
 
     /// Whether `other` matches the same lines.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        let is_same_own = std::mem::discriminant(&self.own) == std::mem::discriminant(&other.own);
+        let is_same_own = std::mem::discriminant(&self.format) == std::mem::discriminant(&other.format);
         is_same_own
             && self.wrap == other.wrap
             && self.before == other.before
             && self.after == other.after
             && self.dates.as_ref().map(Dates::layout) == other.dates.as_ref().map(Dates::layout)
-            && self.own.layout() == other.own.layout()
+            && self.format.layout() == other.format.layout()
     }
 
     /// Matches a line against this header. Returns the offset of the record and the range of the outer date, which is empty if there is none.
     #[inline(always)]
-    pub(super) fn meet(&mut self, line: &[u8]) -> Option<(usize, (usize, usize))> {
-        let rest = if self.before.is_empty() { line } else { behind(line, &self.before)? };
+    pub(super) fn match_line(&mut self, line: &[u8]) -> Option<(usize, (usize, usize))> {
+        let rest = if self.before.is_empty() { line } else { strip_prefix(line, &self.before)? };
         let from = self.before.len();
         let (own, date) = match &mut self.dates {
             Some(dates) => {
                 // Writers of one journal share the date layout. If dates have a fixed length, check the writer first to fail early.
                 let expected = dates.fixed_length();
                 let own = match expected {
-                    Some(length) => self.after.behind(rest.get(length..)?)?,
+                    Some(length) => self.after.strip_from(rest.get(length..)?)?,
                     None => rest,
                 };
-                let length = dates.meet(rest)?;
-                let own = if expected == Some(length) { own } else { self.after.behind(rest.get(length..)?)? };
+                let length = dates.match_len(rest)?;
+                let own = if expected == Some(length) { own } else { self.after.strip_from(rest.get(length..)?)? };
                 (own, (from, from + length))
             }
-            None => (self.after.behind(rest)?, (0, 0)),
+            None => (self.after.strip_from(rest)?, (0, 0)),
         };
-        let begins = match &self.own {
-            Own::Zap(_) => own.first() == Some(&b'{'),
-            Own::Capnslog(dates) | Own::Dated(dates) => own.first().is_some_and(u8::is_ascii_digit) && dates.may_begin(own),
-            Own::Words => {
+        let begins = match &self.format {
+            RecordFormat::Zap(_) => own.first() == Some(&b'{'),
+            RecordFormat::Capnslog(dates) | RecordFormat::Dated(dates) => {
+                own.first().is_some_and(u8::is_ascii_digit) && dates.may_begin(own)
+            }
+            RecordFormat::Words => {
                 let may_begin = if self.is_etcd { begins_with_id } else { begins_with_address };
                 let is_dated = own.first().is_some_and(u8::is_ascii_digit) && !may_begin(own);
-                !is_dated && own.first() != Some(&b'{') && !may_be_others(own) && !is_rafts(own)
+                !is_dated && own.first() != Some(&b'{') && !may_be_klog_or_logrus(own) && !is_raft_line(own)
             }
-            Own::Raft(_) => is_rafts(own),
-            Own::Others => may_be_others(own),
+            RecordFormat::Raft(_) => is_raft_line(own),
+            RecordFormat::Others => may_be_klog_or_logrus(own),
         };
         begins.then_some((line.len() - own.len(), date))
     }
 
     /// Reserves a bucket for the shape of a record whose date ends at `date_to`, if the limits allow.
-    pub(super) fn room(&mut self, record: &str, date_to: usize) -> Option<Room> {
+    pub(super) fn reserve_bucket(&mut self, record: &str, date_to: usize) -> Option<ReservedBucket> {
         /// The number of bytes needed to compute the bucket.
-        const TELLING: usize = 128;
+        const HASHED_BYTES: usize = 128;
         let text = record.as_bytes().get(date_to..)?;
-        let text = text.get(..TELLING).unwrap_or(text);
-        if self.wrap == Wrap::Docker { self.shapes.room(&docker::escaped(text)?) } else { self.shapes.room(text) }
+        let text = text.get(..HASHED_BYTES).unwrap_or(text);
+        if self.wrap == Wrap::Docker {
+            self.shapes.reserve_bucket(&docker::escaped(text)?)
+        } else {
+            self.shapes.reserve_bucket(text)
+        }
     }
 
     /// Stores the shape of a record. `mark_varying` marks the parts that may differ in other records.
     pub(super) fn learn(
         &mut self,
-        room: Room,
+        bucket: ReservedBucket,
         record: &str,
         date: (usize, usize),
-        tells: Tells,
-        teach: impl FnOnce(&mut VaryingParts<'_>) -> Option<()>,
+        meaning: ShapeMeaning,
+        mark_varying: impl FnOnce(&mut VaryingParts<'_>) -> Option<()>,
     ) -> Option<()> {
         let is_wrapped = self.wrap == Wrap::Docker;
         // The message would have to be unescaped from Docker's string.
-        if is_wrapped && matches!(tells.says, ShapeSays::Words(..)) {
+        if is_wrapped && matches!(meaning.message, ShapeMessage::Words(..)) {
             return None;
         }
         let mut varying = VaryingParts::new(record);
-        teach(&mut varying)?;
+        mark_varying(&mut varying)?;
         let names = (!varying.names.is_empty() || varying.spans.iter().any(|span| span.named.is_some())).then_some(varying.names);
-        self.shapes.learn(room, Shape::of(record, date, &varying.spans, Tells { names, ..tells }, is_wrapped)?, record.len());
+        self.shapes.learn(
+            bucket,
+            Shape::new(record, date, &varying.spans, ShapeMeaning { names, ..meaning }, is_wrapped)?,
+            record.len(),
+        );
         Some(())
     }
 

@@ -3,7 +3,7 @@
 use super::{
     super::{
         log::{Span, Stamp, When, read_date, within_minute},
-        logbook::{Mark, Moment},
+        logbook::{CurrentLine, Mark},
     },
     date::Dates,
     docker,
@@ -12,7 +12,7 @@ use crate::bundle::Source;
 
 /// The position of a line in a run.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Place {
+pub(super) struct LinePosition {
     pub number: u64,
     pub from: usize,
     pub to: usize,
@@ -30,25 +30,25 @@ pub(super) struct Run<'a> {
 }
 
 /// The current line of a run.
-pub(super) struct Here<'a> {
+pub(super) struct RunLine<'a> {
     pub run: &'a Run<'a>,
-    pub place: Place,
+    pub position: LinePosition,
     /// The length of the date up to its seconds, and the start of its minute.
     pub minute: Option<(usize, When)>,
 }
 
-impl<'a> Here<'a> {
+impl<'a> RunLine<'a> {
     pub(super) fn line(&self) -> Option<&'a str> {
-        self.run.text.get(self.place.from..self.place.to)
+        self.run.text.get(self.position.from..self.position.to)
     }
 
     /// Uses the date at offset `from` of the unwrapped line. For Docker lines, `shift` is passed to [`docker::outer_offset`].
-    pub(super) fn date_at(&mut self, dates: &Dates, from: usize, length: usize, shift: Option<&mut usize>) -> Option<()> {
+    pub(super) fn use_date_at(&mut self, dates: &Dates, from: usize, length: usize, shift: Option<&mut usize>) -> Option<()> {
         let from = match shift {
-            Some(shift) => docker::place_in(self.line()?, from, shift)?,
+            Some(shift) => docker::outer_offset(self.line()?, from, shift)?,
             None => from,
         };
-        self.place.date = (from, from + length);
+        self.position.date = (from, from + length);
         self.minute = dates.minute();
         Some(())
     }
@@ -58,11 +58,11 @@ impl<'a> Here<'a> {
     fn within_minute(&self) -> Option<When> {
         let (seconds, minute) = self.minute.filter(|_| self.run.span.is_none())?;
         // The character after the date is never a digit.
-        within_minute(&minute, self.run.text.as_bytes().get(self.place.from + self.place.date.0 + seconds..)?)
+        within_minute(&minute, self.run.text.as_bytes().get(self.position.from + self.position.date.0 + seconds..)?)
     }
 
     fn stamp(&self) -> Option<Stamp<'a>> {
-        let (from, to) = self.place.date;
+        let (from, to) = self.position.date;
         let date = self.line()?.get(from..to)?;
         if let Some(when) = self.within_minute() {
             return Some(Stamp::new(date, when));
@@ -72,13 +72,13 @@ impl<'a> Here<'a> {
     }
 }
 
-impl Moment for Here<'_> {
+impl CurrentLine for RunLine<'_> {
     fn when(&self) -> Option<When> {
         self.within_minute().or_else(|| self.stamp().map(|stamp| stamp.when()))
     }
 
     fn mark(&self) -> Mark {
         let text = self.line().unwrap_or_default();
-        Mark::of(self.run.source.line(self.place.number, text), self.stamp().as_ref())
+        Mark::new(self.run.source.line(self.position.number, text), self.stamp().as_ref())
     }
 }

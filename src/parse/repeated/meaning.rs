@@ -5,15 +5,15 @@ use std::borrow::Cow;
 use super::{
     super::{
         log::Level,
-        logbook::{COUNTED, Tells, sounds_bad},
+        logbook::{ProvidedFacts, SIGHTING_CAPTURES, suggests_failure},
     },
     record::{Kind, Value, bare, name_of},
-    shape::{Hole, Span},
+    shape::{Placeholder, Span},
     varying_parts::VaryingParts,
 };
 use crate::{
     catalog::messages::{
-        Hit, Measured, Measures, Message, Role, Says, ToldByMsg, Wording, Wordings, peer_among, wordings_of_zap,
+        Hit, MeasureIndexes, Measures, Message, MessageMatch, MsgCapture, Role, Wording, Wordings, peer_among, wordings_of_zap,
     },
     line::digits::leading_digits,
 };
@@ -38,7 +38,7 @@ const KEYS_OF_OTHERS: &[&str] = &[
 ];
 
 /// Fields that rarely have more than one value in a log. They are compared as constant text.
-const STEADY: &[&str] = &["expected-duration", "heartbeat-interval", "prefix", "server-name", "stream-reader-type"];
+const CONSTANT_FIELDS: &[&str] = &["expected-duration", "heartbeat-interval", "prefix", "server-name", "stream-reader-type"];
 
 /// The logger names of etcdctl's client, and its message where it has no logger name.
 const CLIENTS: &[&str] = &["\"logger\":\"etcd-client\"", "\"logger\":\"client\"", "\"msg\":\"retrying of unary invoker failed\""];
@@ -56,20 +56,20 @@ pub(super) struct Meaning {
     args: Option<usize>,
     wordings: Wordings,
     /// The message and its captures, if `msg` alone determines it.
-    only: Option<Only>,
+    fixed: Option<FixedMessage>,
 }
 
 #[derive(Debug)]
-struct Only {
+struct FixedMessage {
     message: &'static Message,
     wording: &'static Wording,
     captures: Vec<(&'static str, usize)>,
     /// The captures from `msg` itself, which are the same in all such records.
-    told: Vec<ToldByMsg>,
+    msg_captures: Vec<MsgCapture>,
     /// The field that names a peer.
     peer: Option<usize>,
     /// The captures that are measurements.
-    measured: Measured,
+    measured: MeasureIndexes,
 }
 
 /// The current record.
@@ -86,57 +86,57 @@ pub(super) enum Known<'r, 'a> {
     /// No known message.
     Nothing,
     /// A known message whose values have no escapes.
-    Plain(Told<'r, 'a>),
+    Plain(PlainMatch<'r, 'a>),
     /// A known message that needed unescaping or a lookup by field.
     Hit(Hit<'a>),
 }
 
 /// The message of a record, and its values.
-pub(super) struct Told<'r, 'a> {
-    only: &'r Only,
+pub(super) struct PlainMatch<'r, 'a> {
+    only: &'r FixedMessage,
     values: &'r [Value],
     opened: &'a str,
 }
 
-impl Told<'_, '_> {
+impl PlainMatch<'_, '_> {
     pub(super) fn wording(&self) -> &'static Wording {
         self.only.wording
     }
 }
 
-impl Says for Told<'_, '_> {
+impl MessageMatch for PlainMatch<'_, '_> {
     fn message(&self) -> &'static Message {
         self.only.message
     }
 
     fn captures(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let fields =
-            self.only.captures.iter().filter_map(|(capture, at)| Some((*capture, bare(self.values.get(*at)?.of(self.opened)?))));
-        fields.chain(self.only.told.iter().map(|(name, text)| (*name, text.as_str())))
+            self.only.captures.iter().filter_map(|(capture, at)| Some((*capture, bare(self.values.get(*at)?.raw(self.opened)?))));
+        fields.chain(self.only.msg_captures.iter().map(|(name, text)| (*name, text.as_str())))
     }
 
     #[inline]
     fn capture(&self, name: &str) -> Option<&str> {
         match self.only.captures.iter().find(|(capture, _)| *capture == name) {
-            Some((_, at)) => self.values.get(*at)?.of(self.opened).map(bare),
-            None => self.only.told.iter().find(|(capture, _)| *capture == name).map(|(_, text)| text.as_str()),
+            Some((_, at)) => self.values.get(*at)?.raw(self.opened).map(bare),
+            None => self.only.msg_captures.iter().find(|(capture, _)| *capture == name).map(|(_, text)| text.as_str()),
         }
     }
 
     fn measures(&self) -> Measures<'_> {
-        self.only.measured.of(|capture| {
+        self.only.measured.extract(|capture| {
             let (_, value) = self.only.captures.get(capture)?;
-            self.values.get(*value)?.of(self.opened).map(bare)
+            self.values.get(*value)?.raw(self.opened).map(bare)
         })
     }
 
     fn peer(&self) -> Option<&str> {
-        self.values.get(self.only.peer?)?.of(self.opened).map(bare)
+        self.values.get(self.only.peer?)?.raw(self.opened).map(bare)
     }
 
     fn hit(&self) -> Cow<'_, Hit<'_>> {
         let captures = self.captures().map(|(capture, text)| (capture, Cow::Borrowed(text))).collect();
-        Cow::Owned(Hit::of(self.only.message, self.only.wording, captures))
+        Cow::Owned(Hit::new(self.only.message, self.only.wording, captures))
     }
 }
 
@@ -154,19 +154,20 @@ impl Meaning {
             return None;
         }
         let wordings = wordings_of_zap(msg);
-        let only = wordings.only().filter(|(.., told)| told.iter().all(|(name, _)| !COUNTED.contains(name)));
+        let only = wordings.only().filter(|(.., told)| told.iter().all(|(name, _)| !SIGHTING_CAPTURES.contains(name)));
         let only = only.map(|(message, wording, told)| {
             // Extract only the captures that are used.
-            let counts = |capture: &str| Tells::of(message) != Tells::NOTHING || COUNTED.contains(&capture);
+            let counts =
+                |capture: &str| ProvidedFacts::of(message) != ProvidedFacts::NOTHING || SIGHTING_CAPTURES.contains(&capture);
             let fields = wording.fields.iter().filter(|(capture, _)| counts(capture));
             let captures: Vec<_> = fields.filter_map(|(capture, field)| Some((*capture, is_of(field)?))).collect();
             let names: Vec<&str> = captures.iter().map(|(capture, _)| *capture).collect();
             let peer = peer_among(&names).and_then(|at| captures.get(at)).map(|(_, field)| *field);
-            let measured = Measured::among(&names);
-            Only { message, wording, captures, told: told.to_vec(), peer, measured }
+            let measured = MeasureIndexes::from_names(&names);
+            FixedMessage { message, wording, captures, msg_captures: told.to_vec(), peer, measured }
         });
         let (own_id, error, args) = (is_of("local-member-id"), is_of("error"), is_of("args"));
-        Some(Self { level, is_bad: sounds_bad(msg), own_id, error, args, wordings, only })
+        Some(Self { level, is_bad: suggests_failure(msg), own_id, error, args, wordings, fixed: only })
     }
 }
 
@@ -178,19 +179,19 @@ impl<'r> Record<'r> {
 
     /// Returns etcd's arguments, if the record has them.
     pub(super) fn args<'a>(&self, opened: &'a str) -> Option<&'a str> {
-        self.values.get(self.meaning.args?)?.of(opened)
+        self.values.get(self.meaning.args?)?.raw(opened)
     }
 
     /// Looks up the record in the catalogue. Returns `None` if that needs the full parse.
-    pub(super) fn said<'a>(&self, opened: &'a str) -> Option<Known<'r, 'a>> {
-        if let Some(only) = &self.meaning.only {
+    pub(super) fn look_up<'a>(&self, opened: &'a str) -> Option<Known<'r, 'a>> {
+        if let Some(only) = &self.meaning.fixed {
             let values = || only.captures.iter().filter_map(|(capture, at)| Some((*capture, self.values.get(*at)?)));
             if values().all(|(_, value)| value.is_plain) {
-                return Some(Known::Plain(Told { only, values: self.values, opened }));
+                return Some(Known::Plain(PlainMatch { only, values: self.values, opened }));
             }
-            let told = only.told.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
+            let told = only.msg_captures.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
             let captures = values().filter_map(|(capture, value)| Some((capture, value.text(opened)?))).chain(told).collect();
-            return Some(Known::Hit(Hit::of(only.message, only.wording, captures)));
+            return Some(Known::Hit(Hit::new(only.message, only.wording, captures)));
         }
         let field = |name: &str| {
             let at = self.kind.keys.iter().position(|key| name_of(key) == name.as_bytes())?;
@@ -213,7 +214,7 @@ impl Record<'_> {
     }
 
     /// Marks the parts that may differ in other records with this wording. The record starts `before` bytes ahead of `opened`, and its date ends at `date_to`.
-    pub(super) fn teach(
+    pub(super) fn mark_varying(
         &self,
         varying: &mut VaryingParts<'_>,
         opened: &str,
@@ -227,19 +228,20 @@ impl Record<'_> {
         }
         let needed = self.meaning.wordings.needed(wording)?;
         // The values to record may be inside the message itself.
-        if wording.is_some() && needed.is_empty() && self.meaning.only.is_none() {
+        if wording.is_some() && needed.is_empty() && self.meaning.fixed.is_none() {
             return None;
         }
         let fields = wording.map(|wording| wording.fields).unwrap_or_default();
         let names: Vec<&str> = fields.iter().map(|(capture, _)| *capture).collect();
-        let measured = Measured::among(&names);
+        let measured = MeasureIndexes::from_names(&names);
         for (at, (key, value)) in self.kind.keys.iter().zip(self.values).enumerate() {
             let key = std::str::from_utf8(name_of(key)).ok()?;
-            let text = value.of(opened)?;
+            let text = value.raw(opened)?;
             let (from, to) = (before + value.from, before + value.to);
-            let (hole, from, to) = if text.starts_with('"') { (Hole::Quoted, from + 1, to - 1) } else { (Hole::Value, from, to) };
+            let (hole, from, to) =
+                if text.starts_with('"') { (Placeholder::Quoted, from + 1, to - 1) } else { (Placeholder::Value, from, to) };
             let mut captures =
-                fields.iter().enumerate().filter(|(_, (capture, field))| *field == key && COUNTED.contains(capture));
+                fields.iter().enumerate().filter(|(_, (capture, field))| *field == key && SIGHTING_CAPTURES.contains(capture));
             match captures.next() {
                 Some(_) if captures.next().is_some() => return None,
                 // An error with escapes must match exactly: `Get \"http://10.0.0.1:2380/version\": dial tcp …`.
@@ -251,10 +253,10 @@ impl Record<'_> {
                 }
                 Some((place, (capture, _))) => {
                     // A field that determines the message must not vary.
-                    let free = Some(hole).filter(|hole| *hole == Hole::Quoted && !needed.contains(&key));
+                    let free = Some(hole).filter(|hole| *hole == Placeholder::Quoted && !needed.contains(&key));
                     varying.counted(measured.role(place), capture, (from, to), free)?;
                 }
-                None if self.meaning.own_id == Some(at) || needed.contains(&key) || STEADY.contains(&key) => {}
+                None if self.meaning.own_id == Some(at) || needed.contains(&key) || CONSTANT_FIELDS.contains(&key) => {}
                 None => varying.spans.push(Span::new(from, to, hole)),
             }
         }

@@ -9,7 +9,7 @@ const WIDTH: usize = 32;
 const DIGIT: u8 = b'0' | 0x80;
 
 /// The number of mismatches after which another text is cached: numbers grow longer, and peers change.
-const MOST_MISSED: u8 = 32;
+const MAX_MISSES: u8 = 32;
 
 /// Whether each byte equals the cached one, or is a digit at a wildcard.
 #[inline]
@@ -20,15 +20,15 @@ fn is_like(bytes: &[u8; WIDTH], known: &[u8; WIDTH]) -> bool {
 
 /// A cached text with wildcards for digits.
 #[derive(Debug, Default)]
-pub(super) struct OtherDigits {
+pub(super) struct DigitPattern {
     text: Box<[u8]>,
     missed: u8,
 }
 
-impl OtherDigits {
+impl DigitPattern {
     /// Returns the length of the pattern, if the text begins with it.
     #[inline(always)]
-    pub(super) fn begins(&self, text: &[u8]) -> Option<usize> {
+    pub(super) fn match_len(&self, text: &[u8]) -> Option<usize> {
         let text = text.get(..self.text.len())?;
         let mut chunks = text.as_chunks().0.iter().zip(self.text.as_chunks().0);
         // Check the end first: any change in length shows there.
@@ -39,7 +39,7 @@ impl OtherDigits {
     /// Records a mismatch. Returns true if the text should replace the cached one.
     #[inline]
     pub(super) fn miss(&mut self) -> bool {
-        self.missed = (self.missed + 1) % MOST_MISSED;
+        self.missed = (self.missed + 1) % MAX_MISSES;
         self.missed == 1
     }
 
@@ -53,17 +53,17 @@ impl OtherDigits {
 }
 
 #[test]
-fn only_digits_of_the_parts_may_be_others_and_only_digits() {
+fn only_digits_in_the_marked_parts_may_vary() {
     for length in [WIDTH, WIDTH + 1, 3 * WIDTH + 5] {
         let text: Vec<u8> = b"term 17 at 9".iter().copied().cycle().take(length + WIDTH).collect();
-        let mut other_digits = OtherDigits::default();
-        assert_eq!(other_digits.begins(&text), None);
+        let mut other_digits = DigitPattern::default();
+        assert_eq!(other_digits.match_len(&text), None);
         other_digits.remember(&text[..length], std::iter::once(length / 2..length));
         for (at, byte) in (0..text.len()).flat_map(|at| [b'/', b'0', b'9', b':', DIGIT].map(|byte| (at, byte))) {
             let mut other = text.clone();
             other[at] = byte;
             let is_free = at >= length || at >= length / 2 && text[at].is_ascii_digit() && byte.is_ascii_digit();
-            assert_eq!(other_digits.begins(&other), (is_free || other == text).then_some(length), "{length} {at} {byte}");
+            assert_eq!(other_digits.match_len(&other), (is_free || other == text).then_some(length), "{length} {at} {byte}");
         }
     }
 }

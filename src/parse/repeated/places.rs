@@ -1,41 +1,41 @@
 //! Caches which sighting of which log the lines of a run belong to, and defers updating their last lines.
 
 use super::{
-    super::logbook::{Again, Amounts, Logbook, Moment, Named},
+    super::logbook::{Amounts, CurrentLine, Logbook, NamedValues, RepeatedLine},
     header::Header,
-    here::{Here, Place, Run},
+    here::{LinePosition, Run, RunLine},
 };
-use crate::catalog::messages::{Message, Reason, Says};
+use crate::catalog::messages::{Message, MessageMatch, Reason};
 
 /// Maximum number of tracked last lines. Beyond it, lines are parsed in full.
-const MOST_LASTS: usize = 1024;
+const MAX_LAST_LINES: usize = 1024;
 
 /// Maximum number of peers searched per message.
-const MOST_PEERS: usize = 16;
+const MAX_PEERS: usize = 16;
 
 /// The logbook indices of the sightings of one text.
 #[derive(Debug, Default)]
-pub(super) struct Places {
-    messages: Vec<OfMessage>,
+pub(super) struct SightingCache {
+    messages: Vec<MessageEntry>,
     /// Cached indices into `messages`, by [`slot_of`].
     found: Vec<usize>,
     /// Last lines that are not yet written to the logbook.
     lasts: Vec<Last>,
     /// The last line of the run in which etcd restarts with unchanged arguments.
-    pub start: Option<Place>,
+    pub start: Option<LinePosition>,
 }
 
 /// The sightings of one message in one log.
 #[derive(Debug)]
-struct OfMessage {
+struct MessageEntry {
     message: &'static Message,
     log: usize,
-    peers: Vec<OfPeer>,
+    peers: Vec<PeerEntry>,
 }
 
 /// The sighting of a message for one peer.
 #[derive(Debug)]
-struct OfPeer {
+struct PeerEntry {
     peer: Option<Box<str>>,
     sighting: usize,
     /// The sighting's index in `lasts`; `reasons` has one more for each reason.
@@ -45,7 +45,7 @@ struct OfPeer {
 
 /// Identifies a cached sighting.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Seat {
+pub(super) struct SightingSlot {
     /// The index into `messages`.
     message: usize,
     /// The index into that message's `peers`.
@@ -58,29 +58,35 @@ struct Last {
     log: usize,
     sighting: Option<usize>,
     reason: Option<Reason>,
-    line: Option<Place>,
+    line: Option<LinePosition>,
 }
 
-impl Places {
+impl SightingCache {
     /// Writes the last lines of a block to the logbook.
-    pub(super) fn tell_lasts(&mut self, run: &Run<'_>, book: &mut Logbook) {
+    pub(super) fn flush_last_lines(&mut self, run: &Run<'_>, book: &mut Logbook) {
         for last in &mut self.lasts {
             if let Some(place) = last.line.take()
                 && let Some(log) = book.log_at(last.log)
             {
-                log.last_of_run(last.sighting, last.reason, Here { run, place, minute: None }.mark());
+                log.last_of_run(last.sighting, last.reason, RunLine { run, position: place, minute: None }.mark());
             }
         }
     }
 
     /// Records a line that matches no known message. Returns `None` if it must be parsed in full.
     #[inline(always)]
-    pub(super) fn unknown(&mut self, book: &mut Logbook, header: &mut Header, again: Again, here: &Here<'_>) -> Option<()> {
+    pub(super) fn unknown(
+        &mut self,
+        book: &mut Logbook,
+        header: &mut Header,
+        again: RepeatedLine,
+        here: &RunLine<'_>,
+    ) -> Option<()> {
         if !header.is_etcd {
             return Some(());
         }
         let place = header.log(book)?;
-        book.log_at(place).filter(|log| log.takes_runs())?.unknown_again(again, here);
+        book.log_at(place).filter(|log| log.accepts_runs())?.note_repeated_unknown(again, here);
         self.last_of_log(book, header, again, here)
     }
 
@@ -89,88 +95,94 @@ impl Places {
         &mut self,
         book: &mut Logbook,
         header: &mut Header,
-        says: &impl Says,
-        again: Again,
-        here: &Here<'_>,
+        says: &impl MessageMatch,
+        again: RepeatedLine,
+        here: &RunLine<'_>,
     ) -> Option<()> {
         let place = header.log(book)?;
-        let log = book.log_at(place).filter(|log| log.takes_runs() && !log.is_echo_of_panic(says.message().id))?;
+        let log = book.log_at(place).filter(|log| log.accepts_runs() && !log.is_echo_of_panic(says.message().id))?;
         let peer = says.peer();
         let known = self.position(says.message(), place);
         let peers = known.and_then(|known| self.messages.get_mut(known)).map(|known| &mut known.peers);
-        let is_full = peers.as_ref().is_some_and(|peers| peers.len() >= MOST_PEERS);
+        let is_full = peers.as_ref().is_some_and(|peers| peers.len() >= MAX_PEERS);
         if let Some(found) = peers.into_iter().flatten().find(|found| found.peer.as_deref() == peer) {
-            let (_, reason) = log.known_again(says, Some(found.sighting), again, here);
-            last_of(&mut self.lasts, found, place, reason, here)?;
+            let (_, reason) = log.note_repeated_known(says, Some(found.sighting), again, here);
+            note_last_line(&mut self.lasts, found, place, reason, here)?;
         } else {
-            if is_full || self.lasts.len() >= MOST_LASTS {
+            if is_full || self.lasts.len() >= MAX_LAST_LINES {
                 return None;
             }
-            let (sighting, reason) = log.known_again(says, None, again, here);
-            let mut entry = OfPeer { peer: peer.map(Box::from), sighting, last: self.lasts.len(), reasons: Vec::new() };
-            self.lasts.push(Last { log: place, sighting: Some(sighting), reason: None, line: Some(here.place) });
+            let (sighting, reason) = log.note_repeated_known(says, None, again, here);
+            let mut entry = PeerEntry { peer: peer.map(Box::from), sighting, last: self.lasts.len(), reasons: Vec::new() };
+            self.lasts.push(Last { log: place, sighting: Some(sighting), reason: None, line: Some(here.position) });
             if let Some(last) = reason.map(|reason| reason_last(&mut self.lasts, &mut entry, place, reason)) {
-                self.lasts.get_mut(last)?.line = Some(here.place);
+                self.lasts.get_mut(last)?.line = Some(here.position);
             }
             match known.and_then(|known| self.messages.get_mut(known)) {
                 Some(known) => known.peers.push(entry),
-                None => self.messages.push(OfMessage { message: says.message(), log: place, peers: vec![entry] }),
+                None => self.messages.push(MessageEntry { message: says.message(), log: place, peers: vec![entry] }),
             }
         }
         self.last_of_log(book, header, again, here)
     }
 
     /// Whether `args` are those of etcd's last start. Changed arguments need a full parse.
-    pub(super) fn is_start_again(&self, book: &mut Logbook, header: &mut Header, args: &str, here: &Here<'_>) -> bool {
+    pub(super) fn is_start_again(&self, book: &mut Logbook, header: &mut Header, args: &str, here: &RunLine<'_>) -> bool {
         let ends_so = here.run.args.zip(here.line()).is_some_and(|(known, line)| line.ends_with(known));
         ends_so && header.log(book).and_then(|at| book.log_at(at)).is_some_and(|log| log.has_args(args))
     }
 
     /// Returns the slot for further lines like one already recorded, or `None` if they may affect more than the sighting.
-    pub(super) fn seat(&mut self, book: &mut Logbook, header: &mut Header, says: &impl Says) -> Option<Seat> {
+    pub(super) fn slot(&mut self, book: &mut Logbook, header: &mut Header, says: &impl MessageMatch) -> Option<SightingSlot> {
         let log = header.log(book)?;
-        book.log_at(log).filter(|log| log.knows_the_rest(says))?;
+        book.log_at(log).filter(|log| log.only_affects_sighting(says))?;
         let (message, peer) = (self.position(says.message(), log)?, says.peer());
         let peer = self.messages.get(message)?.peers.iter().position(|known| known.peer.as_deref() == peer)?;
-        Some(Seat { message, peer })
+        Some(SightingSlot { message, peer })
     }
 
     /// Records a line that differs from an earlier one only in its values. Returns `None` if it must be parsed in full.
     #[inline]
-    pub(super) fn same(
+    pub(super) fn note_in_slot(
         &mut self,
         book: &mut Logbook,
-        seat: Seat,
-        (amounts, named): (&Amounts, Option<&Named<'_>>),
-        again: Again,
-        here: &Here<'_>,
+        seat: SightingSlot,
+        (amounts, named): (&Amounts, Option<&NamedValues<'_>>),
+        again: RepeatedLine,
+        here: &RunLine<'_>,
     ) -> Option<()> {
-        let OfMessage { message, log: place, peers } = self.messages.get_mut(seat.message)?;
+        let MessageEntry { message, log: place, peers } = self.messages.get_mut(seat.message)?;
         let found = peers.get_mut(seat.peer)?;
-        let log = book.log_at(*place).filter(|log| log.takes_runs() && !log.is_echo_of_panic(message.id))?;
-        let reason = log.same_again(message, found.sighting, (amounts, named), again, here);
-        last_of(&mut self.lasts, found, *place, reason, here)
+        let log = book.log_at(*place).filter(|log| log.accepts_runs() && !log.is_echo_of_panic(message.id))?;
+        let reason = log.note_repeated_values(message, found.sighting, (amounts, named), again, here);
+        note_last_line(&mut self.lasts, found, *place, reason, here)
     }
 
     /// Returns the index in `messages` for a message of a log.
     fn position(&mut self, message: &'static Message, log: usize) -> Option<usize> {
-        let is_it = |known: &OfMessage| std::ptr::eq(known.message, message) && known.log == log;
+        let is_match = |known: &MessageEntry| std::ptr::eq(known.message, message) && known.log == log;
         if self.found.is_empty() {
-            self.found.resize(FOUND, 0);
+            self.found.resize(CACHE_SLOTS, 0);
         }
         let found = self.found.get_mut(slot_of(message, log))?;
-        if !self.messages.get(*found).is_some_and(is_it) {
-            *found = self.messages.iter().position(is_it)?;
+        if !self.messages.get(*found).is_some_and(is_match) {
+            *found = self.messages.iter().position(is_match)?;
         }
         Some(*found)
     }
 
     /// Records the current line as the newest of the header's log.
     #[inline]
-    pub(super) fn last_of_log(&mut self, book: &mut Logbook, header: &mut Header, again: Again, here: &Here<'_>) -> Option<()> {
+    pub(super) fn last_of_log(
+        &mut self,
+        book: &mut Logbook,
+        header: &mut Header,
+        again: RepeatedLine,
+        here: &RunLine<'_>,
+    ) -> Option<()> {
         if again.is_dated {
             let last = if let Some(last) = header.last { last } else { self.log_last(book, header)? };
-            self.lasts.get_mut(last)?.line = Some(here.place);
+            self.lasts.get_mut(last)?.line = Some(here.position);
         }
         Some(())
     }
@@ -190,26 +202,32 @@ impl Places {
 }
 
 /// The size of the lookup cache: several times the number of messages in a log.
-const FOUND: usize = 256;
+const CACHE_SLOTS: usize = 256;
 
 /// Hashes a message and log to an index below [`CACHE_SLOTS`].
 fn slot_of(message: &'static Message, log: usize) -> usize {
     let place = std::ptr::from_ref(message).addr() / size_of::<Message>();
-    (place + log * 31) % FOUND
+    (place + log * 31) % CACHE_SLOTS
 }
 
 /// Records the current line as the newest of a sighting and of its reason.
 #[inline]
-fn last_of(lasts: &mut Vec<Last>, of: &mut OfPeer, log: usize, reason: Option<Reason>, here: &Here<'_>) -> Option<()> {
+fn note_last_line(
+    lasts: &mut Vec<Last>,
+    of: &mut PeerEntry,
+    log: usize,
+    reason: Option<Reason>,
+    here: &RunLine<'_>,
+) -> Option<()> {
     if let Some(last) = reason.map(|reason| reason_last(lasts, of, log, reason)) {
-        lasts.get_mut(last)?.line = Some(here.place);
+        lasts.get_mut(last)?.line = Some(here.position);
     }
-    lasts.get_mut(of.last)?.line = Some(here.place);
+    lasts.get_mut(of.last)?.line = Some(here.position);
     Some(())
 }
 
 /// Returns the index in `lasts` for one reason of a sighting, creating the entry if needed.
-fn reason_last(lasts: &mut Vec<Last>, of: &mut OfPeer, log: usize, reason: Reason) -> usize {
+fn reason_last(lasts: &mut Vec<Last>, of: &mut PeerEntry, log: usize, reason: Reason) -> usize {
     if let Some((_, last)) = of.reasons.iter().find(|(known, _)| *known == reason) {
         return *last;
     }

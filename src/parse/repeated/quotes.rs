@@ -1,17 +1,17 @@
 //! Finds the end of a JSON string, eight bytes at a time. Most strings in a log are short, and those that contain JSON have many escapes.
 
-use crate::catalog::messages::compare::behind;
+use crate::catalog::messages::compare::strip_prefix;
 
 /// Masks for testing eight bytes at once. Only the lowest marked byte is reliable: the borrow can mark higher ones.
 const ONES: u64 = 0x0101_0101_0101_0101;
 const HIGHS: u64 = 0x8080_8080_8080_8080;
 
-fn less(word: u64, than: u8) -> u64 {
+fn bytes_less_than(word: u64, than: u8) -> u64 {
     word.wrapping_sub(ONES * u64::from(than)) & !word & HIGHS
 }
 
-fn is(word: u64, byte: u8) -> u64 {
-    less(word ^ (ONES * u64::from(byte)), 1)
+fn bytes_equal_to(word: u64, byte: u8) -> u64 {
+    bytes_less_than(word ^ (ONES * u64::from(byte)), 1)
 }
 
 /// Returns the index of the first marked byte.
@@ -27,7 +27,7 @@ pub(super) fn quote_or_escape(text: &[u8]) -> Option<usize> {
     let mut at = 0;
     for chunk in text.as_chunks::<8>().0.iter().take(SHORT / 8) {
         let word = u64::from_le_bytes(*chunk);
-        if let Some(found) = first(is(word, b'"') | is(word, b'\\')) {
+        if let Some(found) = first(bytes_equal_to(word, b'"') | bytes_equal_to(word, b'\\')) {
             return Some(at + found);
         }
         at += chunk.len();
@@ -36,7 +36,7 @@ pub(super) fn quote_or_escape(text: &[u8]) -> Option<usize> {
 }
 
 /// zap's message key. A text line that contains it may be a truncated record, and is parsed in full.
-const TORN: &[u8] = b"\"msg\":\"";
+const MSG_KEY: &[u8] = b"\"msg\":\"";
 
 /// Returns the offset of the first occurrence of `words`. Returns `None` if `{`, `[`, a byte less than `below`, or zap's message key comes first.
 #[inline]
@@ -47,18 +47,19 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
         let rest = text.get(at..)?;
         let word = u64::from_le_bytes(*rest.first_chunk()?);
         // `words` usually begins with a quote, which is searched for anyway. `{` and `[` differ in one bit.
-        let begins = if first_of_words == b'"' { 0 } else { is(word, first_of_words) };
-        let stops = begins | is(word, b'"') | is(word | (ONES * 0x20), b'{') | less(word, below);
+        let begins = if first_of_words == b'"' { 0 } else { bytes_equal_to(word, first_of_words) };
+        let stops =
+            begins | bytes_equal_to(word, b'"') | bytes_equal_to(word | (ONES * 0x20), b'{') | bytes_less_than(word, below);
         let Some(plain) = first(stops) else {
             at += size_of::<u64>();
             continue;
         };
         let rest = rest.get(plain..)?;
-        if behind(rest, words).is_some() {
+        if strip_prefix(rest, words).is_some() {
             return Some(at + plain);
         }
         let sign = *rest.first()?;
-        if matches!(sign, b'{' | b'[') || sign < below || rest.starts_with(TORN) {
+        if matches!(sign, b'{' | b'[') || sign < below || rest.starts_with(MSG_KEY) {
             return None;
         }
         at += plain + 1;
@@ -70,7 +71,7 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
 pub(super) fn plain(text: &[u8]) -> Option<usize> {
     let mut at = 0;
     for chunk in text.as_chunks::<8>().0 {
-        if let Some(plain) = first(strange(u64::from_le_bytes(*chunk))) {
+        if let Some(plain) = first(special_bytes(u64::from_le_bytes(*chunk))) {
             return Some(at + plain);
         }
         at += chunk.len();
@@ -80,10 +81,10 @@ pub(super) fn plain(text: &[u8]) -> Option<usize> {
 
 /// Marks quotation marks, backslashes and control characters.
 #[inline]
-fn strange(word: u64) -> u64 {
+fn special_bytes(word: u64) -> u64 {
     // Flipping this bit moves the quote directly after the control characters, and the space after the quote.
     const TURNED: u64 = ONES * 2;
-    less(word ^ TURNED, b'!') | is(word, b'\\')
+    bytes_less_than(word ^ TURNED, b'!') | bytes_equal_to(word, b'\\')
 }
 
 /// Copies the bytes before the next quote or backslash to the start of `to` and returns their number. Returns `None` if there is neither, if a control character (invalid in JSON strings) comes first, or if `to` is too short.
@@ -95,7 +96,7 @@ pub(super) fn copy_plain(text: &[u8], to: &mut [u8]) -> Option<usize> {
     for (chunk, to) in text.as_chunks::<8>().0.iter().zip(to.as_chunks_mut::<8>().0) {
         let word = u64::from_le_bytes(*chunk);
         *to = *chunk;
-        if let Some(plain) = first(strange(word)) {
+        if let Some(plain) = first(special_bytes(word)) {
             at += plain;
             return text.get(at).is_some_and(|sign| *sign >= b' ').then_some(at);
         }
@@ -112,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sign_is_found_wherever_it_stands_and_whatever_stands_around_it() {
+    fn special_bytes_are_found_at_any_offset_among_any_bytes() {
         for around in [b'a', b'#', b'!', b'[', b']', 0x7f, 0x80, 0xff] {
             for length in 0..80 {
                 for sign in [b'"', b'\\', b'\t', 0, 0x1f] {
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_goes_on_to_the_words_behind_it_and_over_nothing_that_others_would_read() {
+    fn text_before_stops_at_the_words_and_rejects_special_bytes() {
         let words = b"\" with result \"";
         for (text, length, word_length) in [
             (r#"key:"/a b" " with result "x" and more"#, Some(11), None),

@@ -5,19 +5,19 @@ use std::borrow::Cow;
 use super::{
     date::Dates,
     meaning::{Meaning, Record},
-    other_digits::OtherDigits,
+    other_digits::DigitPattern,
     quotes::quote_or_escape,
 };
 use crate::{
-    catalog::messages::compare::{behind, is_equal},
+    catalog::messages::compare::{is_equal, strip_prefix},
     line::digits::leading_digits,
 };
 
 /// The number of cached record kinds. Kinds with the same hash replace each other.
-const PLACES: usize = 1024;
+const CACHE_SLOTS: usize = 1024;
 
 /// Maximum number of keys in a cached record.
-const MOST_KEYS: usize = 64;
+const MAX_KEYS: usize = 64;
 
 /// A cache of record kinds.
 #[derive(Debug, Default)]
@@ -49,7 +49,7 @@ pub(super) struct Kind {
     /// `,"key":` of each field.
     pub keys: Vec<Box<[u8]>>,
     /// The fields of an earlier record, to match those that differ only in digits, as between two starts. `alike` has the positions of their values.
-    other_digits: OtherDigits,
+    other_digits: DigitPattern,
     alike: Vec<Value>,
     /// `None` if such records must be parsed in full.
     meaning: Option<Meaning>,
@@ -59,25 +59,25 @@ impl Records {
     /// Parses the text after `{"level":"`. Returns the offset and length of the date, and the record; `None` if it must be parsed in full.
     pub(super) fn record<'r>(&'r mut self, opened: &str, dates: &mut Dates) -> Option<((usize, usize), Record<'r>)> {
         let opened = opened.as_bytes();
-        let level = memchr::memchr(b'"', opened.get(..LONGEST_LEVEL).unwrap_or(opened))?;
+        let level = memchr::memchr(b'"', opened.get(..MAX_LEVEL_LEN).unwrap_or(opened))?;
         let behind = opened.get(level..)?.strip_prefix(b"\",\"ts\":\"")?;
         let date_from = opened.len() - behind.len();
-        let date = dates.meet(behind)?;
+        let date = dates.match_len(behind)?;
         let behind = behind.get(date..)?.strip_prefix(b"\",")?;
         let head_from = opened.len() - behind.len();
         let level_word = opened.get(..level)?;
         if self.places.is_empty() {
-            self.places.resize_with(PLACES, || None);
+            self.places.resize_with(CACHE_SLOTS, || None);
             self.guesses.resize(GUESSES, 0);
         }
         let guess = self.guesses.get_mut(guess_of(behind)?)?;
         let guessed = self.places.get_mut(*guess)?.as_mut();
-        let is_guessed = guessed.is_some_and(|kind| kind.is_one(level_word, opened, head_from, &mut self.values));
+        let is_guessed = guessed.is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values));
         if !is_guessed {
-            let head = Head::of(behind)?;
-            *guess = head.place(level_word);
+            let head = Head::parse(behind)?;
+            *guess = head.slot(level_word);
             let slot = self.places.get_mut(*guess)?;
-            if !slot.as_mut().is_some_and(|kind| kind.is_one(level_word, opened, head_from, &mut self.values)) {
+            if !slot.as_mut().is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values)) {
                 let fields_from = head_from + head.length;
                 *slot = Kind::of(level_word, &head, opened, fields_from).map(Box::new);
                 if !slot.as_mut()?.values(opened, fields_from, &mut self.values) {
@@ -107,7 +107,7 @@ fn guess_of(behind: &[u8]) -> Option<usize> {
 }
 
 /// Fits `critical` and its closing quote.
-const LONGEST_LEVEL: usize = 10;
+const MAX_LEVEL_LEN: usize = 10;
 
 /// The logger, caller and message of a record. For etcd's traces, the two parts are the text before and after the trace number.
 struct Head<'a> {
@@ -120,7 +120,7 @@ const TRACE: &[u8] = b"trace[";
 
 impl<'a> Head<'a> {
     /// Parses the text after the date. Returns `None` if it has other keys or an escape.
-    fn of(text: &'a [u8]) -> Option<Self> {
+    fn parse(text: &'a [u8]) -> Option<Self> {
         let mut at = 0;
         loop {
             let rest = text.get(at..)?;
@@ -141,7 +141,7 @@ impl<'a> Head<'a> {
     }
 
     /// Returns the cache slot for records with this head.
-    fn place(&self, level: &[u8]) -> usize {
+    fn slot(&self, level: &[u8]) -> usize {
         // An FNV-style hash, eight bytes at a time: the table is small, and a collision costs only time.
         let mut hash = 0xcbf2_9ce4_8422_2325_u64 ^ level.first().copied().map_or(0, u64::from);
         for part in self.parts {
@@ -153,7 +153,7 @@ impl<'a> Head<'a> {
                 hash = (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
             }
         }
-        usize::try_from((hash ^ (hash >> 32)) % PLACES as u64).unwrap_or_default()
+        usize::try_from((hash ^ (hash >> 32)) % CACHE_SLOTS as u64).unwrap_or_default()
     }
 }
 
@@ -171,7 +171,7 @@ impl Kind {
             let key = rest.get(..end + 4)?;
             at += key.len() + value_end(rest.get(key.len()..)?)?.0;
             keys.push(key.into());
-            if keys.len() > MOST_KEYS {
+            if keys.len() > MAX_KEYS {
                 return None;
             }
         }
@@ -184,46 +184,46 @@ impl Kind {
             head: head.into(),
             number,
             keys,
-            other_digits: OtherDigits::default(),
+            other_digits: DigitPattern::default(),
             alike: Vec::new(),
             meaning,
         })
     }
 
     /// Whether a record is of this kind. If so, fills `values` with the positions of its values.
-    fn is_one(&mut self, level_word: &[u8], opened: &[u8], head_from: usize, values: &mut Vec<Value>) -> bool {
+    fn matches(&mut self, level_word: &[u8], opened: &[u8], head_from: usize, values: &mut Vec<Value>) -> bool {
         let length = opened.get(head_from..).and_then(|text| self.head_in(text));
         is_equal(&self.level_word, level_word) && length.is_some_and(|length| self.values(opened, head_from + length, values))
     }
 
     /// Returns the length of this kind's head, if the text begins with it.
     fn head_in(&self, text: &[u8]) -> Option<usize> {
-        let Some(number) = self.number else { return behind(text, &self.head).map(|_| self.head.len()) };
+        let Some(number) = self.number else { return strip_prefix(text, &self.head).map(|_| self.head.len()) };
         let (first, second) = self.head.split_at_checked(number)?;
-        let rest = behind(text, first)?;
+        let rest = strip_prefix(text, first)?;
         let digits = leading_digits(rest);
-        let is_one = digits > 0 && behind(rest.get(digits..)?, second).is_some();
-        is_one.then_some(self.head.len() + digits)
+        let is_match = digits > 0 && strip_prefix(rest.get(digits..)?, second).is_some();
+        is_match.then_some(self.head.len() + digits)
     }
 
     /// Fills `values` with the positions of the values. Returns false if the keys differ.
     fn values(&mut self, opened: &[u8], from: usize, values: &mut Vec<Value>) -> bool {
-        const LONGEST: usize = 2048;
+        const MAX_FIELDS_LEN: usize = 2048;
         values.clear();
         let Some(fields) = opened.get(from..) else { return false };
-        if self.other_digits.begins(fields) == Some(fields.len()) {
+        if self.other_digits.match_len(fields) == Some(fields.len()) {
             values.extend(self.alike.iter().map(|value| Value { from: from + value.from, to: from + value.to, ..*value }));
             return true;
         }
         let mut rest = fields;
         for key in &self.keys {
-            let Some(value) = behind(rest, key) else { return false };
+            let Some(value) = strip_prefix(rest, key) else { return false };
             let Some((length, is_plain)) = value_end(value) else { return false };
             let at = opened.len() - value.len();
             values.push(Value { from: at, to: at + length, is_plain });
             rest = value.get(length..).unwrap_or_default();
         }
-        if rest == b"}" && self.other_digits.miss() && fields.len() < LONGEST {
+        if rest == b"}" && self.other_digits.miss() && fields.len() < MAX_FIELDS_LEN {
             let within = values.iter().map(|value| Value { from: value.from - from, to: value.to - from, ..*value });
             self.alike = within.collect();
             self.other_digits.remember(fields, self.alike.iter().map(|value| value.from..value.to));
@@ -237,13 +237,13 @@ pub(super) fn name_of(key: &[u8]) -> &[u8] {
 }
 
 impl Value {
-    pub(super) fn of<'a>(&self, opened: &'a str) -> Option<&'a str> {
+    pub(super) fn raw<'a>(&self, opened: &'a str) -> Option<&'a str> {
         opened.get(self.from..self.to)
     }
 
     /// Returns a string unquoted and unescaped, and any other value verbatim.
     pub(super) fn text<'a>(&self, opened: &'a str) -> Option<Cow<'a, str>> {
-        let value = self.of(opened)?;
+        let value = self.raw(opened)?;
         if !self.is_plain
             && let Ok(text) = serde_json::from_str::<String>(value)
         {

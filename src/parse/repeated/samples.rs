@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 
 use super::{
-    here::{Place, Run},
-    telling::but_for_digits,
+    here::{LinePosition, Run},
+    telling::mask_digits,
 };
 
 /// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot crowd out etcd.
-const MOST_KINDS: usize = 2048;
+const MAX_KINDS: usize = 2048;
 
 /// Maximum number of bytes kept of a last line.
-const LONGEST: usize = 2048;
+const MAX_SAMPLE_BYTES: usize = 2048;
 
 /// The index of a kind of line.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct KindAt(usize);
+pub(super) struct KindIndex(usize);
 
 /// The key for lines without a shape: the start of the message, ignoring digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +25,7 @@ impl Beginning {
     pub(super) fn of(words: &str) -> Self {
         let mut bytes = [[0; 8]; 4];
         bytes.as_flattened_mut().iter_mut().zip(words.as_bytes()).for_each(|(to, byte)| *to = *byte);
-        Self(bytes.map(|word| but_for_digits(u64::from_le_bytes(word))))
+        Self(bytes.map(|word| mask_digits(u64::from_le_bytes(word))))
     }
 }
 
@@ -33,20 +33,20 @@ impl Beginning {
 #[derive(Debug, Default)]
 pub(super) struct Samples {
     lasts: Vec<Last>,
-    by_beginning: BTreeMap<Beginning, KindAt>,
+    by_beginning: BTreeMap<Beginning, KindIndex>,
     /// The number of kinds from programs other than etcd.
-    of_others: usize,
+    other_program_kinds: usize,
     /// The kinds that have a line in the current block.
-    met: Vec<KindAt>,
+    in_block: Vec<KindIndex>,
     /// The lines of the run that the heuristics scan immediately, in order.
-    pub aloud: Vec<Place>,
+    pub to_scan: Vec<LinePosition>,
 }
 
 /// The last line of a kind.
 #[derive(Debug, Default)]
 struct Last {
     /// The last line in the current block.
-    place: Option<Place>,
+    place: Option<LinePosition>,
     /// The number and text of the last line in earlier blocks.
     held: (u64, String),
     /// The number of lines after the first.
@@ -66,45 +66,45 @@ pub struct Sample<'t> {
 
 impl Samples {
     /// Adds a kind, unless the limit is reached.
-    pub(super) fn open(&mut self, is_etcd: bool) -> Option<KindAt> {
-        let taken = if is_etcd { self.lasts.len() - self.of_others } else { self.of_others };
-        (taken < MOST_KINDS).then(|| {
-            self.of_others += usize::from(!is_etcd);
+    pub(super) fn open(&mut self, is_etcd: bool) -> Option<KindIndex> {
+        let taken = if is_etcd { self.lasts.len() - self.other_program_kinds } else { self.other_program_kinds };
+        (taken < MAX_KINDS).then(|| {
+            self.other_program_kinds += usize::from(!is_etcd);
             self.lasts.push(Last::default());
-            KindAt(self.lasts.len() - 1)
+            KindIndex(self.lasts.len() - 1)
         })
     }
 
     /// Records another line of a kind.
     #[inline(always)]
-    pub(super) fn again(&mut self, kind: KindAt, place: Place) {
+    pub(super) fn note_repeat(&mut self, kind: KindIndex, place: LinePosition) {
         let Some(last) = self.lasts.get_mut(kind.0) else { return };
         last.times += 1;
         if last.place.is_none() {
-            self.met.push(kind);
+            self.in_block.push(kind);
         }
         last.place = Some(place);
     }
 
     /// Records a line that has no shape.
-    pub(super) fn shapeless(&mut self, beginning: Beginning, is_etcd: bool, place: Place) {
+    pub(super) fn shapeless(&mut self, beginning: Beginning, is_etcd: bool, place: LinePosition) {
         if let Some(kind) = self.by_beginning.get(&beginning) {
-            self.again(*kind, place);
+            self.note_repeat(*kind, place);
         } else if let Some(kind) = self.open(is_etcd) {
             self.by_beginning.insert(beginning, kind);
-            self.aloud.push(place);
+            self.to_scan.push(place);
         }
     }
 
     /// Copies the last lines out of a block before it is discarded.
     pub(super) fn hold(&mut self, run: &Run<'_>) {
-        for KindAt(at) in self.met.drain(..) {
+        for KindIndex(at) in self.in_block.drain(..) {
             if let Some(Last { place, held: (number, text), .. }) = self.lasts.get_mut(at)
                 && let Some(place) = place.take()
                 && let Some(line) = run.text.get(place.from..place.to)
             {
                 *number = place.number;
-                (0..=line.len().min(LONGEST)).rev().find_map(|end| line.get(..end)).unwrap_or_default().clone_into(text);
+                (0..=line.len().min(MAX_SAMPLE_BYTES)).rev().find_map(|end| line.get(..end)).unwrap_or_default().clone_into(text);
             }
         }
     }

@@ -7,16 +7,16 @@ use std::{cell::Cell, ops::Range, rc::Rc};
 use super::{
     super::{
         duration::leading_duration,
-        logbook::{Again, Amounts, Named},
+        logbook::{Amounts, NamedValues, RepeatedLine},
     },
     docker,
-    other_digits::OtherDigits,
-    places::Seat,
+    other_digits::DigitPattern,
+    places::SightingSlot,
     quotes::{quote_or_escape, text_before},
     record::value_end,
-    samples::KindAt,
-    telling::{PLACES, Telling},
-    words::{CHUNK, Words},
+    samples::KindIndex,
+    telling::{BUCKETS, HashKey},
+    words::{CHUNK, Literal},
 };
 use crate::{
     catalog::messages::{Fit, SameWording},
@@ -24,20 +24,20 @@ use crate::{
 };
 
 /// Maximum number of attempts to learn a shape per bucket.
-const MOST_TRIED: usize = 16;
+const MAX_ATTEMPTS_PER_BUCKET: usize = 16;
 
 /// Maximum number of varying parts in a shape.
-const MOST_SPANS: usize = 64;
+const MAX_SPANS: usize = 64;
 
 /// Maximum size of all shapes of a text, excluding spare capacity. Beyond it, new kinds of lines take the slower path.
-const MOST_BYTES: usize = 12 << 20;
+const MAX_SHAPE_BYTES: usize = 12 << 20;
 
 /// Maximum number of lines that the shapes of a text cache, and maximum bytes of each.
-const MOST_ALIKE: (usize, usize) = (2048, 512);
+const MAX_CACHED_LINES_AND_BYTES: (usize, usize) = (2048, 512);
 
 /// The kind of value between the constant parts of a shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Hole {
+pub(super) enum Placeholder {
     /// Digits.
     Digits,
     /// Hex digits after `0x`.
@@ -53,17 +53,17 @@ pub(super) enum Hole {
     /// Any other JSON value.
     Value,
     /// The content of a JSON string inside Docker's string.
-    QuotedTwice,
+    QuotedInDocker,
     /// Any other JSON value inside Docker's string.
-    ValueTwice,
+    ValueInDocker,
     /// Any text without brackets, up to the next constant part. Holds the number of bytes of that part to search for.
     Text(usize),
     /// Like `Text`, without spaces.
     Word(usize),
     /// Like `Text`, inside Docker's string.
-    TextTwice,
+    TextInDocker,
     /// Like `Word`, inside Docker's string.
-    WordTwice,
+    WordInDocker,
 }
 
 /// A part of a line that may differ.
@@ -71,7 +71,7 @@ pub(super) enum Hole {
 pub(super) struct Span {
     pub from: usize,
     pub to: usize,
-    pub hole: Hole,
+    pub placeholder: Placeholder,
     /// The named value that this part holds, if any.
     pub named: Option<Naming>,
 }
@@ -86,37 +86,37 @@ pub(super) enum Naming {
 }
 
 impl Span {
-    pub(super) fn new(from: usize, to: usize, hole: Hole) -> Self {
-        Self { from, to, hole, named: None }
+    pub(super) fn new(from: usize, to: usize, hole: Placeholder) -> Self {
+        Self { from, to, placeholder: hole, named: None }
     }
 }
 
 /// The meaning of the lines of a shape.
 #[derive(Debug)]
-pub(super) struct Tells {
+pub(super) struct ShapeMeaning {
     /// The properties of each line.
-    pub again: Again,
-    pub says: ShapeSays,
+    pub line: RepeatedLine,
+    pub message: ShapeMessage,
     /// The named values shared by all such lines; `None` if the sighting records none.
     pub names: Option<Vec<(&'static str, Box<str>)>>,
     /// Whether the heuristics scan every such line, as they do fully parsed lines.
-    pub is_aloud: bool,
+    pub is_always_scanned: bool,
 }
 
-impl Tells {
+impl ShapeMeaning {
     /// Creates a meaning whose named values are not known yet.
-    pub(super) fn new(again: Again, says: ShapeSays) -> Self {
-        Self { again, says, names: None, is_aloud: false }
+    pub(super) fn new(again: RepeatedLine, says: ShapeMessage) -> Self {
+        Self { line: again, message: says, names: None, is_always_scanned: false }
     }
 }
 
 /// The message in the lines of a shape.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum ShapeSays {
+pub(super) enum ShapeMessage {
     /// No known message.
     Nothing,
     /// A message that only updates this sighting.
-    Counts(Seat),
+    Counts(SightingSlot),
     /// A wording that is matched again in each line. Holds its distance in bytes from the date and from the end of the line.
     Words(SameWording, usize, usize),
 }
@@ -126,30 +126,30 @@ pub(super) enum ShapeSays {
 #[repr(C)]
 pub(super) struct Shape {
     /// The text from the record's date to the first placeholder.
-    first: Words,
+    first: Literal,
     /// The text before the record's date.
-    begin: Words,
+    begin: Literal,
     /// A cached line, for the common case that only digits differ.
-    other_digits: OtherDigits,
+    other_digits: DigitPattern,
     /// The sample slot that keeps the last line for the heuristics.
-    pub kind: Option<KindAt>,
+    pub kind: Option<KindIndex>,
     /// The position of its last line in the sequence of recent shapes.
     pub last_index: Option<usize>,
-    pub tells: Tells,
+    pub meaning: ShapeMeaning,
     /// The placeholders, each with the constant text after it.
     steps: Box<[Step]>,
     /// The ranges of the address and the error in the cached line; `None` until a line is cached.
-    named: Option<Box<[Option<Place>; 2]>>,
+    named: Option<Box<[Option<ByteRange>; 2]>>,
     /// The positions of the wording's placeholders in the cached line, once known.
     pub fit: Option<Box<Fit<'static>>>,
 }
 
 /// A byte range.
-type Place = (usize, usize);
+type ByteRange = (usize, usize);
 
 /// Identifies a shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ShapeAt {
+pub(super) struct ShapeId {
     /// The ID of its header.
     pub header: usize,
     /// Its index among that header's shapes.
@@ -158,10 +158,10 @@ pub(super) struct ShapeAt {
 
 #[derive(Debug)]
 struct Step {
-    hole: Hole,
+    placeholder: Placeholder,
     named: Option<Naming>,
     /// The constant text after the placeholder.
-    words: Words,
+    words: Literal,
     /// The prefix of that text to search for, if the placeholder is free text.
     sought: Box<[u8]>,
 }
@@ -175,67 +175,69 @@ pub(super) struct Found {
     pub is_alike: bool,
     pub amounts: Amounts,
     /// The range of the remote address.
-    pub remote: Option<Place>,
+    pub remote: Option<ByteRange>,
     /// The range of the error.
-    pub error: Option<Place>,
+    pub error: Option<ByteRange>,
 }
 
 impl Shape {
     /// Builds the shape of a record that extends to the end of its line. `date` is the range of its date, `spans` are the varying parts after it in order, and `is_wrapped` means that such records are inside Docker's string.
-    pub(super) fn of(record: &str, date: (usize, usize), spans: &[Span], tells: Tells, is_wrapped: bool) -> Option<Self> {
-        if spans.len() > MOST_SPANS {
+    pub(super) fn new(record: &str, date: (usize, usize), spans: &[Span], tells: ShapeMeaning, is_wrapped: bool) -> Option<Self> {
+        if spans.len() > MAX_SPANS {
             return None;
         }
         let words = |from: usize, to: usize| {
             let words = record.as_bytes().get(from..to)?;
-            Some(if is_wrapped { Words::new(&docker::escaped(words)?) } else { Words::new(words) })
+            Some(if is_wrapped { Literal::new(&docker::escaped(words)?) } else { Literal::new(words) })
         };
         let ends = spans.iter().skip(1).map(|span| span.from).chain([record.len()]);
-        let steps = spans.iter().zip(ends).map(|(Span { to, hole, named, .. }, end)| {
-            let length = if let Hole::Text(length) | Hole::Word(length) = hole { *length } else { 0 };
+        let steps = spans.iter().zip(ends).map(|(Span { to, placeholder: hole, named, .. }, end)| {
+            let length = if let Placeholder::Text(length) | Placeholder::Word(length) = hole { *length } else { 0 };
             let sought = record.as_bytes().get(*to..to + length)?;
             let sought = if is_wrapped { docker::escaped(sought)?.into() } else { sought.into() };
             let hole = match hole {
                 hole if !is_wrapped => *hole,
-                Hole::Quoted => Hole::QuotedTwice,
-                Hole::Value => Hole::ValueTwice,
-                Hole::Text(_) => Hole::TextTwice,
-                Hole::Word(_) => Hole::WordTwice,
+                Placeholder::Quoted => Placeholder::QuotedInDocker,
+                Placeholder::Value => Placeholder::ValueInDocker,
+                Placeholder::Text(_) => Placeholder::TextInDocker,
+                Placeholder::Word(_) => Placeholder::WordInDocker,
                 hole => *hole,
             };
-            Some(Step { hole, named: *named, words: words(*to, end)?, sought })
+            Some(Step { placeholder: hole, named: *named, words: words(*to, end)?, sought })
         });
         Some(Self {
             begin: words(0, date.0)?,
             first: words(date.1, spans.first().map_or(record.len(), |span| span.from))?,
             steps: steps.collect::<Option<_>>()?,
-            other_digits: OtherDigits::default(),
+            other_digits: DigitPattern::default(),
             named: None,
             fit: None,
-            tells,
+            meaning: tells,
             kind: None,
             last_index: None,
         })
     }
 
     /// Returns the shape's named values, with the address and error of the current line.
-    pub(super) fn named<'n>(&'n self, remote: Option<&'n str>, error: Option<&'n str>) -> Option<Named<'n>> {
-        let names = self.tells.names.as_ref()?.iter().map(|(name, text)| (*name, &**text));
-        Some(Named::of(names.chain(remote.map(|remote| ("remote", remote))).chain(error.map(|error| ("error", error)))))
+    pub(super) fn named<'n>(&'n self, remote: Option<&'n str>, error: Option<&'n str>) -> Option<NamedValues<'n>> {
+        let names = self.meaning.names.as_ref()?.iter().map(|(name, text)| (*name, &**text));
+        Some(NamedValues::from_captures(
+            names.chain(remote.map(|remote| ("remote", remote))).chain(error.map(|error| ("error", error))),
+        ))
     }
 
     /// Whether the text from the date to the end of the line has this shape. If so, fills `found`.
-    fn is_of(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) -> bool {
+    fn matches(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) -> bool {
         // Literals cannot be matched at the very end of the buffer.
-        if let Some(length) = self.other_digits.begins(text).filter(|length| text.len() >= length + CHUNK) {
-            let [remote, error] = self.named.as_deref().filter(|_| self.tells.names.is_some()).copied().unwrap_or_default();
+        if let Some(length) = self.other_digits.match_len(text).filter(|length| text.len() >= length + CHUNK) {
+            let [remote, error] = self.named.as_deref().filter(|_| self.meaning.names.is_some()).copied().unwrap_or_default();
             *found = Found { end: length - 1, is_alike: true, amounts: Amounts::default(), remote, error };
             return true;
         }
         // In Docker's string the newline is escaped.
-        let is_met = self.meet(text, found, |_, _| {}).is_some() && matches!(text.get(found.end), Some(b'\n' | b'\\'));
+        let is_met = self.match_steps(text, found, |_, _| {}).is_some() && matches!(text.get(found.end), Some(b'\n' | b'\\'));
         // Lines with amounts are not cached, because these must be parsed each time.
-        if is_met && self.other_digits.miss() && found.end < MOST_ALIKE.1 && found.amounts == Amounts::default() {
+        if is_met && self.other_digits.miss() && found.end < MAX_CACHED_LINES_AND_BYTES.1 && found.amounts == Amounts::default() {
             self.remember(text, found, remembered);
         }
         is_met
@@ -244,12 +246,12 @@ impl Shape {
     /// Caches a line of this shape, replacing the previous one or counting towards the limit.
     #[cold]
     fn remember(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) {
-        if self.named.is_none() && *remembered >= MOST_ALIKE.0 {
+        if self.named.is_none() && *remembered >= MAX_CACHED_LINES_AND_BYTES.0 {
             return;
         }
         *remembered += usize::from(self.named.is_none());
         let mut parts = Vec::new();
-        self.meet(text, found, |step, part| {
+        self.match_steps(text, found, |step, part| {
             // Other digits could match the searched text or form a different escape.
             let has_escape = text.get(part.clone()).is_some_and(|part| part.windows(2).any(|pair| pair == b"\\u"));
             parts.extend((!has_escape && !step.sought.iter().any(u8::is_ascii_digit)).then_some(part));
@@ -261,30 +263,30 @@ impl Shape {
 
     /// Matches the start of a text against the shape, and calls `each` with the range of every placeholder.
     #[inline]
-    fn meet(&self, text: &[u8], found: &mut Found, mut each: impl FnMut(&Step, Range<usize>)) -> Option<()> {
-        let mut rest = self.first.behind(text)?;
+    fn match_steps(&self, text: &[u8], found: &mut Found, mut each: impl FnMut(&Step, Range<usize>)) -> Option<()> {
+        let mut rest = self.first.strip_from(text)?;
         *found = Found::default();
         for step in &self.steps {
-            let length = match step.hole {
-                Hole::Digits => Some(leading_digits(rest)).filter(|length| *length > 0)?,
-                Hole::Hex => rest.iter().take_while(|byte| byte.is_ascii_hexdigit()).count(),
-                Hole::Quoted => string_end(rest, step.named.is_some())?,
-                Hole::Value => value_end(rest)?.0,
-                Hole::QuotedTwice => docker::string_end(rest, step.named.is_some())?,
-                Hole::ValueTwice => docker::value_end(rest)?,
-                Hole::Text(_) => text_before(rest, &step.sought, b' ')?,
-                Hole::Word(_) => text_before(rest, &step.sought, b' ' + 1)?,
-                Hole::TextTwice => docker::text_before(rest, &step.sought, b' ')?,
-                Hole::WordTwice => docker::text_before(rest, &step.sought, b' ' + 1)?,
-                Hole::Took => {
+            let length = match step.placeholder {
+                Placeholder::Digits => Some(leading_digits(rest)).filter(|length| *length > 0)?,
+                Placeholder::Hex => rest.iter().take_while(|byte| byte.is_ascii_hexdigit()).count(),
+                Placeholder::Quoted => string_end(rest, step.named.is_some())?,
+                Placeholder::Value => value_end(rest)?.0,
+                Placeholder::QuotedInDocker => docker::string_end(rest, step.named.is_some())?,
+                Placeholder::ValueInDocker => docker::value_end(rest)?,
+                Placeholder::Text(_) => text_before(rest, &step.sought, b' ')?,
+                Placeholder::Word(_) => text_before(rest, &step.sought, b' ' + 1)?,
+                Placeholder::TextInDocker => docker::text_before(rest, &step.sought, b' ')?,
+                Placeholder::WordInDocker => docker::text_before(rest, &step.sought, b' ' + 1)?,
+                Placeholder::Took => {
                     let (took, length) = leading_duration(rest)?;
                     found.amounts.took = Some(took);
                     length
                 }
-                Hole::Keys | Hole::Bytes => {
+                Placeholder::Keys | Placeholder::Bytes => {
                     let (number, length) = leading_number(rest).filter(|(_, length)| *length > 0)?;
                     let amounts = &mut found.amounts;
-                    *(if step.hole == Hole::Keys { &mut amounts.keys } else { &mut amounts.bytes }) = Some(number);
+                    *(if step.placeholder == Placeholder::Keys { &mut amounts.keys } else { &mut amounts.bytes }) = Some(number);
                     length
                 }
             };
@@ -294,7 +296,7 @@ impl Shape {
                 let place = if naming == Naming::Remote { &mut found.remote } else { &mut found.error };
                 *place = Some((from, from + length));
             }
-            rest = step.words.behind(rest.get(length..)?)?;
+            rest = step.words.strip_from(rest.get(length..)?)?;
         }
         found.end = text.len() - rest.len();
         Some(())
@@ -321,8 +323,8 @@ fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
 #[derive(Debug)]
 pub(super) struct Shapes {
     all: Vec<Shape>,
-    places: Vec<Alike>,
-    telling: Telling,
+    buckets: Vec<Bucket>,
+    hash_key: HashKey,
     /// The size of these shapes; `all_bytes` is the total for all headers.
     bytes: usize,
     all_bytes: Rc<Cell<usize>>,
@@ -336,17 +338,17 @@ impl Drop for Shapes {
 
 /// The shapes whose records have the same hash.
 #[derive(Debug, Default)]
-struct Alike {
+struct Bucket {
     /// The indices of the shapes, and how many are in use.
-    shapes: ([u16; MOST_TRIED], u8),
+    shapes: ([u16; MAX_ATTEMPTS_PER_BUCKET], u8),
     /// The number of attempts to learn a shape. Some records yield none that others share.
     tried: u8,
 }
 
 impl Shapes {
     /// Creates an empty set.
-    pub(super) fn new(telling: Telling, all_bytes: &Rc<Cell<usize>>) -> Self {
-        Self { all: Vec::new(), places: Vec::new(), telling, bytes: 0, all_bytes: Rc::clone(all_bytes) }
+    pub(super) fn new(telling: HashKey, all_bytes: &Rc<Cell<usize>>) -> Self {
+        Self { all: Vec::new(), buckets: Vec::new(), hash_key: telling, bytes: 0, all_bytes: Rc::clone(all_bytes) }
     }
 
     /// Returns the number of shapes.
@@ -371,29 +373,30 @@ impl Shapes {
     ) -> Option<usize> {
         let text = record.get(date.1..)?;
         // If the date is at the same offset, the text before it has the same length.
-        let mut is_it = |at: usize| {
-            let shape = self.all.get_mut(at).filter(|shape| shape.first.may_begin(text) && shape.begin.behind(record).is_some());
-            shape.is_some_and(|shape| shape.is_of(text, found, remembered))
+        let mut is_match = |at: usize| {
+            let shape =
+                self.all.get_mut(at).filter(|shape| shape.first.may_begin(text) && shape.begin.strip_from(record).is_some());
+            shape.is_some_and(|shape| shape.matches(text, found, remembered))
         };
-        if expected.is_some_and(&mut is_it) {
+        if expected.is_some_and(&mut is_match) {
             return expected;
         }
-        let (alike, count) = &self.places.get(self.telling.place(text)?)?.shapes;
-        alike.iter().take((*count).into()).map(|at| usize::from(*at)).find(|at| Some(*at) != expected && is_it(*at))
+        let (alike, count) = &self.buckets.get(self.hash_key.bucket(text)?)?.shapes;
+        alike.iter().take((*count).into()).map(|at| usize::from(*at)).find(|at| Some(*at) != expected && is_match(*at))
     }
 
     /// Reserves a bucket for one more shape, if the limits allow. `text` is the record after its date.
-    pub(super) fn room(&mut self, text: &[u8]) -> Option<Room> {
-        self.places.resize_with(PLACES, Alike::default);
-        let at = self.telling.place(text).filter(|_| self.all_bytes.get() < MOST_BYTES)?;
-        let place = self.places.get_mut(at).filter(|place| usize::from(place.tried) < MOST_TRIED)?;
+    pub(super) fn reserve_bucket(&mut self, text: &[u8]) -> Option<ReservedBucket> {
+        self.buckets.resize_with(BUCKETS, Bucket::default);
+        let at = self.hash_key.bucket(text).filter(|_| self.all_bytes.get() < MAX_SHAPE_BYTES)?;
+        let place = self.buckets.get_mut(at).filter(|place| usize::from(place.tried) < MAX_ATTEMPTS_PER_BUCKET)?;
         place.tried += 1;
-        Some(Room(at))
+        Some(ReservedBucket(at))
     }
 
     /// Stores the shape of a record of `length` bytes.
-    pub(super) fn learn(&mut self, Room(at): Room, shape: Shape, length: usize) {
-        if let Some(Alike { shapes: (alike, count), .. }) = self.places.get_mut(at)
+    pub(super) fn learn(&mut self, ReservedBucket(at): ReservedBucket, shape: Shape, length: usize) {
+        if let Some(Bucket { shapes: (alike, count), .. }) = self.buckets.get_mut(at)
             && let (Some(place), Ok(at)) = (alike.get_mut(usize::from(*count)), self.all.len().try_into())
         {
             (*place, *count) = (at, *count + 1);
@@ -407,4 +410,4 @@ impl Shapes {
 
 /// The index of a bucket reserved for a new shape.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Room(usize);
+pub(super) struct ReservedBucket(usize);

@@ -1,11 +1,11 @@
 //! Determines which parts of a line may differ in other lines with the same meaning: the fields of a zap record, or the placeholders of a wording.
 
 use super::{
-    super::logbook::COUNTED,
-    shape::{Hole, Naming, Span},
+    super::logbook::SIGHTING_CAPTURES,
+    shape::{Naming, Placeholder, Span},
 };
 use crate::{
-    catalog::messages::{Fit, InHole, NAMING, Role, Scope},
+    catalog::messages::{Fit, NAMING, PlaceholderSpan, Role, Scope},
     line::digits::leading_digits,
     text::is_number,
 };
@@ -34,7 +34,7 @@ impl<'t> VaryingParts<'t> {
         while let Some(rest) = part.get(at..).filter(|rest| !rest.is_empty()) {
             let digits = leading_digits(rest);
             if digits > 0 {
-                self.spans.push(Span::new(from + at, from + at + digits, Hole::Digits));
+                self.spans.push(Span::new(from + at, from + at + digits, Placeholder::Digits));
             }
             at += digits.max(1);
         }
@@ -42,14 +42,14 @@ impl<'t> VaryingParts<'t> {
     }
 
     /// Marks decimal and hexadecimal (`0xc0001a2070`) numbers as varying, in a text at offset `from` of the record.
-    pub(super) fn figures(&mut self, from: usize, text: &str) -> Option<()> {
+    pub(super) fn numbers_and_hex(&mut self, from: usize, text: &str) -> Option<()> {
         const HEX: &str = "0x";
         let mut at = 0;
         while let Some(before) = text.get(at..)?.find(HEX) {
             self.numbers(from + at, from + at + before)?;
             let first = at + before + HEX.len();
             at = first + text.get(first..)?.bytes().take_while(u8::is_ascii_hexdigit).count();
-            self.spans.push(Span::new(from + first, from + at, Hole::Hex));
+            self.spans.push(Span::new(from + first, from + at, Placeholder::Hex));
         }
         self.numbers(from + at, from + text.len())
     }
@@ -60,13 +60,13 @@ impl<'t> VaryingParts<'t> {
         role: Role,
         name: &'static str,
         (from, to): (usize, usize),
-        free: Option<Hole>,
+        free: Option<Placeholder>,
     ) -> Option<()> {
         let text = self.text.get(from..to)?;
         match role {
-            Role::Took => self.spans.push(Span::new(from, to, Hole::Took)),
-            Role::Count if is_number(text) => self.spans.push(Span::new(from, to, Hole::Keys)),
-            Role::Size if is_number(text) => self.spans.push(Span::new(from, to, Hole::Bytes)),
+            Role::Took => self.spans.push(Span::new(from, to, Placeholder::Took)),
+            Role::Count if is_number(text) => self.spans.push(Span::new(from, to, Placeholder::Keys)),
+            Role::Size if is_number(text) => self.spans.push(Span::new(from, to, Placeholder::Bytes)),
             Role::Result => self.size(text, from)?,
             // The remote address differs in each line.
             Role::Name if name == "remote" => {
@@ -91,26 +91,32 @@ impl<'t> VaryingParts<'t> {
         }
         match before.strip_prefix(KEYS).and_then(|keys| keys.strip_suffix(' ')) {
             Some(keys) if is_number(keys) => {
-                self.spans.push(Span::new(from + KEYS.len(), from + KEYS.len() + keys.len(), Hole::Keys));
+                self.spans.push(Span::new(from + KEYS.len(), from + KEYS.len() + keys.len(), Placeholder::Keys));
             }
             _ if before.contains(KEYS) => return None,
             _ => {}
         }
         let to = from + result.len();
-        self.spans.push(Span::new(to - bytes.len(), to, Hole::Bytes));
+        self.spans.push(Span::new(to - bytes.len(), to, Placeholder::Bytes));
         Some(())
     }
 }
 
 /// Marks the placeholders of a wording that is matched again in each line. IDs stay fixed, because there are few. The text is at offset `from` of the record.
-pub(super) fn of_holes(varying: &mut VaryingParts<'_>, from: usize, text: &str, fit: &Fit<'_>, scope: Scope) -> Option<()> {
+pub(super) fn mark_placeholders(
+    varying: &mut VaryingParts<'_>,
+    from: usize,
+    text: &str,
+    fit: &Fit<'_>,
+    scope: Scope,
+) -> Option<()> {
     if text.contains('{') {
         return None;
     }
-    let begin = fit.begin_in(text);
-    for hole in fit.holes() {
+    let begin = fit.offset_in(text);
+    for hole in fit.placeholder_spans() {
         let (first, behind) = (begin + hole.from, begin + hole.to);
-        match free_hole(scope, &hole, begin, text) {
+        match free_text_pattern(scope, &hole, begin, text) {
             _ if text.get(first..behind).is_some_and(is_id) => {}
             Some(free) => varying.spans.push(Span::new(from + first, from + behind, free)),
             None => varying.numbers(from + first, from + behind)?,
@@ -120,44 +126,45 @@ pub(super) fn of_holes(varying: &mut VaryingParts<'_>, from: usize, text: &str, 
 }
 
 /// Returns the pattern for a placeholder that may hold any text, in a wording at offset `begin`. Returns `None` if this text does not fit the pattern; then only numbers may vary, which still avoids a full parse.
-fn free_hole(scope: Scope, hole: &InHole, begin: usize, text: &str) -> Option<Hole> {
-    let (told, below, free) = match scope {
-        Scope::Texts(told) => (told, b' ', Hole::Text(hole.behind)),
+fn free_text_pattern(scope: Scope, hole: &PlaceholderSpan, begin: usize, text: &str) -> Option<Placeholder> {
+    let (fixed_len, below, free) = match scope {
+        Scope::Texts(told) => (told, b' ', Placeholder::Text(hole.next_literal_len)),
         // Some errors have a wording of their own: `(error "EOF", …)`.
-        Scope::Words(told) if hole.name != Some("error") => (told, b' ' + 1, Hole::Word(hole.behind)),
+        Scope::Words(told) if hole.name != Some("error") => (told, b' ' + 1, Placeholder::Word(hole.next_literal_len)),
         _ => return None,
     };
     // A placeholder at the very start must be one word, which other lines may violate.
-    let is_free = hole.from > 0 && hole.behind > 0 && begin + hole.from >= told;
+    let is_free = hole.from > 0 && hole.next_literal_len > 0 && begin + hole.from >= fixed_len;
     let there = text.as_bytes().get(begin + hole.from..begin + hole.to)?;
     (is_free && there.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'['))).then_some(free)
 }
 
 /// Marks the numbers and addresses of a stack frame, which differ in each crash. The frame is at offset `from` of the record.
-pub(super) fn of_frame(varying: &mut VaryingParts<'_>, from: usize, frame: &str) -> Option<()> {
+pub(super) fn mark_stack_frame(varying: &mut VaryingParts<'_>, from: usize, frame: &str) -> Option<()> {
     Scope::of(frame, None)?;
-    varying.figures(from, frame)
+    varying.numbers_and_hex(from, frame)
 }
 
 fn is_id(text: &str) -> bool {
-    const SHORTEST: usize = 12;
-    text.len() >= SHORTEST && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+    const MIN_ID_LEN: usize = 12;
+    text.len() >= MIN_ID_LEN && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 /// Marks the varying parts of a message, with or without a known wording. `from` is its offset in the record.
-pub(super) fn of_words(varying: &mut VaryingParts<'_>, from: usize, words: &str, fit: Option<&Fit<'_>>) -> Option<()> {
+pub(super) fn mark_message(varying: &mut VaryingParts<'_>, from: usize, words: &str, fit: Option<&Fit<'_>>) -> Option<()> {
     // A text with a brace may be JSON, depending on its position in the line.
     if words.contains('{') {
         return None;
     }
     let scope = Scope::of(words, fit)?;
     let Some(fit) = fit else { return varying.numbers(from, from + words.len()) };
-    let (begin, mut named) = (fit.begin_in(words), 0);
-    let holes = fit.holes();
-    let counts =
-        |name: &&str| COUNTED.contains(name) && (*name != "last" || holes.iter().any(|hole| hole.name == Some("tocommit")));
+    let (begin, mut named) = (fit.offset_in(words), 0);
+    let holes = fit.placeholder_spans();
+    let counts = |name: &&str| {
+        SIGHTING_CAPTURES.contains(name) && (*name != "last" || holes.iter().any(|hole| hole.name == Some("tocommit")))
+    };
     for hole in &holes {
-        let free = free_hole(scope, hole, begin, words);
+        let free = free_text_pattern(scope, hole, begin, words);
         let place = (from + begin + hole.from, from + begin + hole.to);
         match (hole.name.filter(counts), free) {
             (Some(name), _) => varying.counted(fit.role(named), name, place, free)?,

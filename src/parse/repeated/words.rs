@@ -2,7 +2,7 @@
 
 /// A literal prepared for fast prefix matching.
 #[derive(Debug)]
-pub(super) struct Words {
+pub(super) struct Literal {
     /// The first chunk and a mask of its used bytes. Most literals fit in it.
     first: (Chunk, Chunk),
     /// The last chunk of a longer literal. It may overlap the others.
@@ -17,7 +17,7 @@ type Chunk = u128;
 
 pub(super) const CHUNK: usize = size_of::<Chunk>();
 
-impl Words {
+impl Literal {
     /// Prepares a literal.
     pub(super) fn new(text: &[u8]) -> Self {
         let (chunks, rest) = text.as_chunks::<CHUNK>();
@@ -43,7 +43,7 @@ impl Words {
 
     /// Returns the rest of a text that begins with the literal. Also returns `None` for a text shorter than one chunk, which is left to the slow path.
     #[inline]
-    pub(super) fn behind<'t>(&self, text: &'t [u8]) -> Option<&'t [u8]> {
+    pub(super) fn strip_from<'t>(&self, text: &'t [u8]) -> Option<&'t [u8]> {
         let (first, rest) = text.split_first_chunk()?;
         if (Chunk::from_le_bytes(*first) ^ self.first.0) & self.first.1 != 0 {
             return None;
@@ -67,15 +67,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_of_any_length_are_met_and_one_other_byte_is_seen_wherever_it_stands() {
+    fn literals_of_any_length_match_and_any_changed_byte_fails() {
         for length in 0..70 {
             let text: Vec<u8> = (0..length).chain([0xff; 16]).collect();
-            let words = Words::new(&text[..length.into()]);
-            assert_eq!(words.behind(&text), Some(&[0xff; 16][..]), "{length}");
+            let words = Literal::new(&text[..length.into()]);
+            assert_eq!(words.strip_from(&text), Some(&[0xff; 16][..]), "{length}");
             for at in 0..usize::from(length) {
                 let mut other = text.clone();
                 other[at] ^= 1;
-                assert_eq!(words.behind(&other), None, "{length} {at}");
+                assert_eq!(words.strip_from(&other), None, "{length} {at}");
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Behind, MOST_MISSED, Opening, Reader, Row, flags::keep_flags_again, row};
+use super::{LeadingRows, LineContext, MAX_MISSED_LINES, Reader, Row, flags::keep_flags_again, row};
 use crate::{
     bundle::{Block, Line},
     parse::repeated::Sample,
@@ -35,13 +35,13 @@ fn line_at<'b>(block: &Block<'b>, (number, place): &(u64, Range<usize>)) -> Opti
 impl Reader {
     /// Consumes the leading lines of a block that need no full parse.
     pub fn run(&mut self, block: &Block<'_>) -> Taken {
-        self.aloud.clear();
-        match self.behind {
-            _ if self.is_full || !self.is_calm() => Taken::default(),
-            Behind { log: true, .. } => self.run_of_log(block),
-            Behind { metrics: true, .. } => self.run_of(block, Self::sample),
+        self.to_scan.clear();
+        match self.context {
+            _ if self.is_full || !self.is_idle() => Taken::default(),
+            LineContext { log: true, .. } => self.run_of_log(block),
+            LineContext { metrics: true, .. } => self.run_of(block, Self::sample),
             // After its header, the `ps` parser must count all lines.
-            Behind { row: Some(last), .. } if self.passage.ps.header.is_none() => {
+            LineContext { row: Some(last), .. } if self.passage.ps.header.is_none() => {
                 self.run_of(block, |reader, line| reader.row(row(line.text()).filter(|next| next.is_like(last))?, line))
             }
             _ => Taken::default(),
@@ -49,14 +49,14 @@ impl Reader {
     }
 
     /// Copies out the needed lines of a block. Call this before the next block.
-    pub fn leave(&mut self, block: &Block<'_>) {
-        self.repeated.leave(block, &mut self.extract.logbook);
+    pub fn finish_block(&mut self, block: &Block<'_>) {
+        self.repeated.finish_block(block, &mut self.extract.logbook);
     }
 
     /// Consumes the first part of a text if it has only metrics or only rows of kernel files, as most files of a bundle do. On `None`, discard this reader and start again with a new one.
     pub fn begin(&mut self, block: &Block<'_>) -> Option<Taken> {
         let is_metrics = block.text.starts_with("# ");
-        let mut opening = Opening::default();
+        let mut opening = LeadingRows::default();
         let taken = if is_metrics {
             self.run_of(block, Self::sample)
         } else {
@@ -65,13 +65,13 @@ impl Reader {
                 reader.row(row, line)
             })
         };
-        self.behind = Behind { metrics: is_metrics, ..Behind::default() };
+        self.context = LineContext { metrics: is_metrics, ..LineContext::default() };
         (taken.bytes == block.text.len() && !self.is_full).then_some(taken)
     }
 
     /// Returns the numbers and byte ranges of the last run's lines that the heuristics scan even in a long text: the first of each kind, repeats of etcd's arguments, and lines whose shape was learned from a fully parsed unknown line.
-    pub fn aloud(&self) -> &[(u64, Range<usize>)] {
-        &self.aloud
+    pub fn lines_to_scan(&self) -> &[(u64, Range<usize>)] {
+        &self.to_scan
     }
 
     /// Returns the last line of each kind that was repeated in a run.
@@ -81,9 +81,9 @@ impl Reader {
 
     fn run_of_log(&mut self, block: &Block<'_>) -> Taken {
         let from = (self.span, self.args.as_deref());
-        let (bytes, lines) = self.repeated.run(block, &mut self.extract.logbook, from, self.behind.text);
+        let (bytes, lines) = self.repeated.run(block, &mut self.extract.logbook, from, self.context.text);
         self.tally(lines, lines);
-        self.aloud = self.repeated.aloud();
+        self.to_scan = self.repeated.take_lines_to_scan();
         if let Some(last) = self.repeated.start().and_then(|place| line_at(block, &place)) {
             keep_flags_again(&mut self.passage.flags, last.quote());
         }
@@ -119,9 +119,9 @@ impl Reader {
             Row::Limit => self.screens.limit(line),
             Row::Listing => self.passage.listing.line(line),
             Row::Blank => return Some(Quick::Blank),
-            Row::Mute | Row::Mount | Row::Disk(_) => {
+            Row::Unused | Row::Mount | Row::Disk(_) => {
                 self.extract.prose.pass(line);
-                if self.extract.missed.len() < MOST_MISSED {
+                if self.extract.missed.len() < MAX_MISSED_LINES {
                     self.extract.missed.push(line.quote());
                 }
                 return Some(Quick::Unknown);

@@ -1,7 +1,7 @@
 //! Dispatches a line to the parser that accepts it.
 
 use super::{
-    Behind, Reader,
+    LineContext, Reader,
     flags::{keep_flags, keep_flags_again},
 };
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
             cmdline::{Origin, etcd_flags},
             timeouts::RaftSetting,
         },
-        etcdctl::{Place, Said},
+        etcdctl::{Place, Quoted},
         host::rows::{Row, row},
         http::bodies,
         log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
@@ -21,15 +21,15 @@ use crate::{
 };
 
 /// Maximum number of raft timing settings per passage; a member has two.
-const MOST_SETTINGS: usize = 64;
+const MAX_SETTINGS: usize = 64;
 
 impl Reader {
     /// Offers a line to the parsers, strictest format first. A server's log line is never etcdctl output.
     pub(super) fn take(&mut self, line: Line<'_>) -> bool {
-        self.screens.look_at(line);
+        self.screens.observe(line);
         self.reported.line(line);
         self.passage.metrics.row(line)
-            || self.passage.metrics.dressed_line(line, self.reported.has_metrics())
+            || self.passage.metrics.embedded_line(line, self.reported.has_metrics())
             || self.commands.line(line)
             || self.take_answer(line)
             || self.take_body(line)
@@ -51,51 +51,51 @@ impl Reader {
     }
 
     fn take_answer(&mut self, line: Line<'_>) -> bool {
-        let is_one = self.etcdctl.line(line);
+        let is_taken = self.etcdctl.line(line);
         if let Some(held) = self.etcdctl.take_unknown() {
             self.passage.metrics.json(&held.text, &Place::Lines(&held));
         }
-        is_one
+        is_taken
     }
 
     fn take_metrics(&mut self, line: Line<'_>) -> bool {
         let reading = self.passage.metrics.line(line);
-        self.behind.metrics = reading == Reading::Taken;
+        self.context.metrics = reading == Reading::Intact;
         reading != Reading::NotMetric
     }
 
     fn take_body(&mut self, line: Line<'_>) -> bool {
-        let said = bodies(line);
-        let known = !said.is_empty();
-        self.passage.http.extend(said);
+        let responses = bodies(line);
+        let known = !responses.is_empty();
+        self.passage.http.extend(responses);
         known
     }
 
     fn take_screen(&mut self, line: Line<'_>) -> bool {
-        let is_one = self.screens.line(line);
-        self.behind.row = row(line.text()).filter(|row| is_one && *row == Row::Limit);
-        is_one
+        let is_taken = self.screens.line(line);
+        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Limit);
+        is_taken
     }
 
     fn take_listing(&mut self, line: Line<'_>) -> bool {
-        let is_one = self.passage.listing.line(line);
-        self.behind.row = row(line.text()).filter(|row| is_one && *row == Row::Listing);
-        is_one
+        let is_taken = self.passage.listing.line(line);
+        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Listing);
+        is_taken
     }
 
     fn take_kernel(&mut self, line: Line<'_>) -> bool {
-        let is_one = self.passage.kernel.line(line);
-        self.behind.row = row(line.text()).filter(|row| is_one && *row == Row::Kernel);
-        is_one
+        let is_taken = self.passage.kernel.line(line);
+        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Kernel);
+        is_taken
     }
 
     fn take_service(&mut self, line: Line<'_>) -> bool {
-        let is_one = self.passage.services.line(line);
+        let is_taken = self.passage.services.line(line);
         // systemd shows the command line even after the process has exited.
-        if is_one && line.text().contains("ExecStart=") {
+        if is_taken && line.text().contains("ExecStart=") {
             self.setups.line(line);
         }
-        is_one
+        is_taken
     }
 
     fn take_setup(&mut self, line: Line<'_>) -> bool {
@@ -106,14 +106,14 @@ impl Reader {
     fn take_flags(&mut self, line: Line<'_>) -> bool {
         let Some(what) = etcd_flags(line.text()) else { return false };
         self.args = None;
-        keep_flags(&mut self.passage.flags, Said { what, quote: line.quote() });
+        keep_flags(&mut self.passage.flags, Quoted { value: what, quote: line.quote() });
         true
     }
 
     fn take_setting(&mut self, line: Line<'_>) -> bool {
         let Some(what) = RaftSetting::read(line.text()) else { return false };
-        if self.passage.settings.len() < MOST_SETTINGS {
-            self.passage.settings.push(Said { what, quote: line.quote() });
+        if self.passage.settings.len() < MAX_SETTINGS {
+            self.passage.settings.push(Quoted { value: what, quote: line.quote() });
         }
         true
     }
@@ -138,13 +138,13 @@ impl Reader {
 
     /// Trains the fast path on a log line.
     fn learn(&mut self, line: Line<'_>, read: &LogLine<'_>) {
-        self.behind = Behind { log: true, text: matches!(read.body, Body::Text(_)), ..Behind::default() };
+        self.context = LineContext { log: true, text: matches!(read.body, Body::Text(_)), ..LineContext::default() };
         self.repeated.learn(line.text(), None, read, Wrap::Bare, self.passage.host.as_ref());
     }
 
     /// Like [`Self::learn`], for a line wrapped by a container runtime.
     pub(super) fn learn_wrapped(&mut self, line: Line<'_>, inner: &str, read: &LogLine<'_>) {
-        self.behind.log = true;
+        self.context.log = true;
         let (inner, wrap) = if line.text().starts_with('{') { (Some(inner), Wrap::Docker) } else { (None, Wrap::Cri) };
         self.repeated.learn(line.text(), inner, read, wrap, self.passage.host.as_ref());
     }
@@ -164,7 +164,7 @@ impl Reader {
     fn take_logged_flags(&mut self, args: &str, line: Line<'_>) {
         if self.args.as_deref() == Some(args) {
             keep_flags_again(&mut self.passage.flags, line.quote());
-        } else if self.take_flags(line) && self.passage.flags.last().is_some_and(|said| said.what.origin == Origin::Log) {
+        } else if self.take_flags(line) && self.passage.flags.last().is_some_and(|said| said.value.origin == Origin::Log) {
             self.args = Some(args.into());
         }
     }
@@ -186,8 +186,8 @@ impl Reader {
     /// Records prose, which does not count as understood. Messages quoted in it are kept separate from logs.
     fn take_prose(&mut self, line: Line<'_>) -> bool {
         self.extract.prose.line(line);
-        self.passage.metrics.names_only(line.text(), || Some(line.quote()));
-        self.behind.row = row(line.text()).filter(|row| row.is_mute());
+        self.passage.metrics.record_mentions(line.text(), || Some(line.quote()));
+        self.context.row = row(line.text()).filter(|row| row.is_unused());
         false
     }
 }

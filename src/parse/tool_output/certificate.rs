@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::{Out, Screen};
+use super::{Out, ToolOutput};
 use crate::{
     bundle::{Line, Quote},
-    parse::log::{When, printed},
+    parse::log::{When, parse_printed_date},
     text::Untrusted,
 };
 
 /// The maximum number of names kept for one certificate.
-const MOST_NAMES: usize = 100;
+const MAX_NAMES: usize = 100;
 
 /// The fields of a certificate that a tool's output shows.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -26,7 +26,7 @@ pub struct Certificate {
     /// The subject alternative names: DNS names and addresses.
     pub names: BTreeSet<Untrusted>,
     /// Whether the tool itself reports the certificate as expired: `<invalid>`.
-    pub is_over: bool,
+    pub is_expired: bool,
 }
 
 /// A line-by-line parser for certificate details.
@@ -42,7 +42,7 @@ pub(super) struct Reader {
 }
 
 /// The prefixes of the other lines in `openssl x509 -text`.
-const OF_TEXT: &[&str] = &[
+const X509_TEXT_PREFIXES: &[&str] = &[
     "Data:",
     "Version: ",
     "Serial Number:",
@@ -92,26 +92,26 @@ impl Reader {
             self.quote = Some(line.quote());
             return true;
         }
-        let who = |keys: [&str; 2]| {
-            keys.iter().find_map(|key| text.strip_prefix(key)).filter(|who| who.contains('=') || who.starts_with('/'))
+        let distinguished_name = |keys: [&str; 2]| {
+            keys.iter().find_map(|key| text.strip_prefix(key)).filter(|name| name.contains('=') || name.starts_with('/'))
         };
-        if let Some(subject) = who(["subject=", "Subject: "]) {
+        if let Some(subject) = distinguished_name(["subject=", "Subject: "]) {
             self.next_if(self.open.subject.is_some(), out);
             self.open.subject = Some(subject.trim().into());
             return true;
         }
-        if let Some(issuer) = who(["issuer=", "Issuer: "]) {
+        if let Some(issuer) = distinguished_name(["issuer=", "Issuer: "]) {
             self.next_if(self.open.issuer.is_some(), out);
             self.open.issuer = Some(issuer.trim().into());
             return true;
         }
-        text.starts_with("X509v3 ") || self.in_text && is_of_text(text)
+        text.starts_with("X509v3 ") || self.in_text && is_x509_text_line(text)
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let Self { open, quote, begin, .. } = std::mem::take(self);
         if let Some(quote) = quote.or(begin) {
-            out.say(Screen::Certificate(open), quote);
+            out.push(ToolOutput::Certificate(open), quote);
         }
     }
 
@@ -128,7 +128,7 @@ impl Reader {
             return self.in_names;
         }
         let names = text.split(", ").filter_map(|part| Some(part.split_once(':')?.1.trim()));
-        self.open.names.extend(names.take(MOST_NAMES).map(Untrusted::from));
+        self.open.names.extend(names.take(MAX_NAMES).map(Untrusted::from));
         true
     }
 
@@ -153,24 +153,24 @@ impl Reader {
         if name.contains("etcd") {
             let certificate = Certificate {
                 subject: Some((*name).into()),
-                not_after: printed(&date).map(|when| (when, as_read.into())),
-                is_over: *residual == "<invalid>",
+                not_after: parse_printed_date(&date).map(|when| (when, as_read.into())),
+                is_expired: *residual == "<invalid>",
                 ..Certificate::default()
             };
-            out.say(Screen::Certificate(certificate), line.quote());
+            out.push(ToolOutput::Certificate(certificate), line.quote());
         }
         true
     }
 }
 
 fn dated(text: &str) -> Option<(When, Untrusted)> {
-    Some((printed(text)?, text.trim().into()))
+    Some((parse_printed_date(text)?, text.trim().into()))
 }
 
 /// Whether a line is other `openssl x509 -text` output: hex bytes or the headings between them.
-fn is_of_text(text: &str) -> bool {
+fn is_x509_text_line(text: &str) -> bool {
     let is_hex = text.contains(':') && text.split(':').all(|byte| byte.len() <= 2 && byte.bytes().all(|b| b.is_ascii_hexdigit()));
-    is_hex || OF_TEXT.iter().any(|start| text.starts_with(start)) || text.ends_with("WithRSAEncryption")
+    is_hex || X509_TEXT_PREFIXES.iter().any(|start| text.starts_with(start)) || text.ends_with("WithRSAEncryption")
 }
 
 #[cfg(test)]
@@ -179,7 +179,7 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     fn certificates(text: &str) -> Vec<Certificate> {
-        let only = |screen| if let Screen::Certificate(certificate) = screen { Some(certificate) } else { None };
+        let only = |screen| if let ToolOutput::Certificate(certificate) = screen { Some(certificate) } else { None };
         read("", text).into_iter().filter_map(only).collect()
     }
 
@@ -202,17 +202,17 @@ mod tests {
     }
 
     #[test]
-    fn ends_one_under_the_other_are_certificates_of_their_own() {
+    fn consecutive_end_dates_are_separate_certificates() {
         let all = certificates("notAfter=Nov 26 01:13:00 2025 GMT\nnotAfter=Nov 26 01:13:00 2027 GMT\n");
         assert_eq!(all.len(), 2);
     }
 
     #[test]
-    fn the_list_of_kubeadm_names_those_of_etcd_that_are_over() {
+    fn expired_etcd_certificates_are_read_from_kubeadms_list() {
         let text = "CERTIFICATE                EXPIRES                  RESIDUAL TIME   CERTIFICATE AUTHORITY   EXTERNALLY MANAGED\n\
             admin.conf                 Dec 26, 2026 01:13 UTC   29d             ca                      no      \n\
             etcd-peer                  Nov 06, 2026 01:13 UTC   <invalid>       etcd-ca                 no      \n";
         let [one] = certificates(text).try_into().unwrap();
-        assert!(one.is_over && one.not_after.unwrap().0.instant().unwrap().to_string() == "2026-11-06T01:13:00Z");
+        assert!(one.is_expired && one.not_after.unwrap().0.instant().unwrap().to_string() == "2026-11-06T01:13:00Z");
     }
 }

@@ -1,9 +1,9 @@
 //! Parses clock information from `chronyc tracking`, `timedatectl`, `ntpq -p` and `date`.
 
-use super::{Out, Screen, number};
+use super::{Out, ToolOutput, number};
 use crate::{
     bundle::{Line, Quote},
-    parse::log::printed,
+    parse::log::parse_printed_date,
 };
 
 /// The synchronisation state of a clock.
@@ -72,21 +72,21 @@ const TIMEDATECTL: &[&str] = &[
 ];
 
 impl Reader {
-    pub(super) fn line(&mut self, line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
+    pub(super) fn line(&mut self, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        let known = self.chrony(text, line) || self.timedatectl(text, line, typed, out) || self.ntpq(text, line);
+        let known = self.chrony(text, line) || self.timedatectl(text, line, command, out) || self.ntpq(text, line);
         if known {
             return true;
         }
         self.close(out);
         (self.in_chrony, self.in_ntpq, self.in_timedatectl) = (false, false, false);
-        is_source_of_chrony(text) || date(text, line, typed, out)
+        is_chrony_sources_line(text) || date(text, line, command, out)
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let clock = std::mem::take(&mut self.clock);
         if let Some(quote) = self.quote.take() {
-            out.say(Screen::Clock(clock), quote);
+            out.push(ToolOutput::Clock(clock), quote);
         }
     }
 
@@ -101,8 +101,8 @@ impl Reader {
     }
 
     fn chrony(&mut self, text: &str, line: Line<'_>) -> bool {
-        let is_one = CHRONY.iter().any(|key| text.starts_with(key));
-        let Some((_, value)) = is_one.then(|| text.split_once(" : ")).flatten() else { return false };
+        let has_key = CHRONY.iter().any(|key| text.starts_with(key));
+        let Some((_, value)) = has_key.then(|| text.split_once(" : ")).flatten() else { return false };
         if text.starts_with("Reference ID ") {
             self.in_chrony = true;
         } else if let Some((seconds, behind)) = value.trim().split_once(" seconds ").filter(|_| text.starts_with("System time "))
@@ -116,26 +116,26 @@ impl Reader {
         self.in_chrony
     }
 
-    fn timedatectl(&mut self, text: &str, line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
-        let is_one = TIMEDATECTL.iter().any(|key| text.starts_with(key));
-        let Some((key, value)) = is_one.then(|| text.split_once(": ")).flatten() else { return false };
+    fn timedatectl(&mut self, text: &str, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
+        let has_key = TIMEDATECTL.iter().any(|key| text.starts_with(key));
+        let Some((key, value)) = has_key.then(|| text.split_once(": ")).flatten() else { return false };
         let value = value.trim();
         match key {
             "Local time" | "Universal time" => {
                 self.in_timedatectl = true;
                 // `Sun 2026-11-22 22:46:30 UTC`.
                 let when = (key == "Universal time")
-                    .then(|| value.split_once(' ').and_then(|(_, date)| printed(&date.replace(" UTC", "Z"))))
+                    .then(|| value.split_once(' ').and_then(|(_, date)| parse_printed_date(&date.replace(" UTC", "Z"))))
                     .flatten();
                 if let Some(when) = when {
-                    out.say(Screen::Date(when), line.quote());
+                    out.push(ToolOutput::Date(when), line.quote());
                 }
             }
             "System clock synchronized" | "NTP synchronized" => {
                 self.in_timedatectl = true;
                 self.note(line, None, Some(value == "yes"));
             }
-            "Offset" if typed.contains("timesync-status") || self.in_timedatectl => {
+            "Offset" if command.contains("timesync-status") || self.in_timedatectl => {
                 if let Some(offset) = span_us(value) {
                     // The offset shown is the correction to add to the clock.
                     self.note(line, Some(-offset), None);
@@ -144,7 +144,7 @@ impl Reader {
             }
             _ => {}
         }
-        self.in_timedatectl || typed.contains("timedatectl")
+        self.in_timedatectl || command.contains("timedatectl")
     }
 
     /// Parses `*ntp1.example.org 10.0.0.9 2 u 33 64 377 0.5 -12.3 0.1`. The offset is the correction to add, in milliseconds.
@@ -198,19 +198,19 @@ fn span_us(text: &str) -> Option<i64> {
 }
 
 /// `chronyc sources`: `^* ntp1 2 6 377 30 -12us[ -15us] +/- 20ms`.
-fn is_source_of_chrony(text: &str) -> bool {
+fn is_chrony_sources_line(text: &str) -> bool {
     let is_row = text.starts_with(['^', '=', '#']) && text.contains("] +/- ");
     is_row || text.starts_with("MS Name/IP address ") || (text.len() > 60 && text.bytes().all(|b| b == b'='))
 }
 
 /// Parses a line that contains only a date. A bare ISO date is accepted only as the output of `date`.
-fn date(text: &str, line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
-    let is_asked = typed.split_whitespace().any(|word| word == "date");
-    if !is_asked && !text.starts_with(|c: char| c.is_ascii_uppercase()) {
+fn date(text: &str, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
+    let is_date_command = command.split_whitespace().any(|word| word == "date");
+    if !is_date_command && !text.starts_with(|c: char| c.is_ascii_uppercase()) {
         return false;
     }
-    let Some(when) = printed(text) else { return false };
-    out.say(Screen::Date(when), line.quote());
+    let Some(when) = parse_printed_date(text) else { return false };
+    out.push(ToolOutput::Date(when), line.quote());
     true
 }
 
@@ -219,12 +219,12 @@ mod tests {
     use super::*;
     use crate::parse::tool_output::tests::{read, unknown};
 
-    fn clock(ahead_us: Option<i64>, synchronised: Option<bool>) -> Screen {
-        Screen::Clock(Clock { ahead_us, synchronised })
+    fn clock(ahead_us: Option<i64>, synchronised: Option<bool>) -> ToolOutput {
+        ToolOutput::Clock(Clock { ahead_us, synchronised })
     }
 
     #[test]
-    fn chrony_says_how_far_off_the_clock_is_and_whether_it_is_kept() {
+    fn chrony_gives_the_offset_and_synchronisation_state() {
         let text = "Reference ID    : 0A000009 (ntp1)\nStratum         : 3\nRef time (UTC)  : Sun Nov 22 16:22:08 2026\n\
             System time     : 420.123456789 seconds slow of NTP time\nLast offset     : -0.000012345 seconds\nRMS offset      : 0.000030000 seconds\n\
             Frequency       : 3.452 ppm slow\nResidual freq   : -0.001 ppm\nSkew            : 0.012 ppm\nRoot delay      : 0.010000000 seconds\n\
@@ -242,7 +242,7 @@ mod tests {
             System clock synchronized: no\n              NTP service: inactive\n          RTC in local TZ: no\n";
         let said = read("", text);
         assert!(
-            matches!(said.first(), Some(Screen::Date(when)) if when.instant().unwrap().to_string() == "2026-11-22T08:00:00Z")
+            matches!(said.first(), Some(ToolOutput::Date(when)) if when.instant().unwrap().to_string() == "2026-11-22T08:00:00Z")
         );
         assert_eq!(said.get(1), Some(&clock(None, Some(false))));
         assert!(unknown(text).is_empty());
@@ -256,9 +256,9 @@ mod tests {
     }
 
     #[test]
-    fn a_date_alone_is_what_the_clock_shows() {
-        assert!(matches!(read("", "Thu Nov 26 01:12:53 UTC 2026").as_slice(), [Screen::Date(_)]));
-        assert!(matches!(read("date -u +%FT%T.%N", "2026-11-26T01:12:53.123456789").as_slice(), [Screen::Date(_)]));
+    fn a_bare_date_is_the_hosts_time() {
+        assert!(matches!(read("", "Thu Nov 26 01:12:53 UTC 2026").as_slice(), [ToolOutput::Date(_)]));
+        assert!(matches!(read("date -u +%FT%T.%N", "2026-11-26T01:12:53.123456789").as_slice(), [ToolOutput::Date(_)]));
         assert!(read("cat x", "2026-11-26T01:12:53.123456789").is_empty());
     }
 }

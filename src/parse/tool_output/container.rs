@@ -1,15 +1,15 @@
 //! Parses the state and last termination of an etcd container from `docker inspect` and its podman and nerdctl equivalents. The JSON may be pretty-printed, on one line or truncated.
 
-use super::{Out, Screen};
+use super::{Out, ToolOutput};
 use crate::{
     bundle::{Line, Quote},
-    parse::log::{When, printed},
+    parse::log::{When, parse_printed_date},
     text::Untrusted,
 };
 
 /// The current state of a container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Run {
+pub enum RunState {
     /// The container's process is running.
     Running,
     /// The container has exited or is waiting to restart.
@@ -18,9 +18,9 @@ pub enum Run {
 
 /// The last termination of a container.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ended {
+pub struct Termination {
     /// Whether the container was killed because it ran out of memory.
-    pub by_oom: bool,
+    pub oom_killed: bool,
     /// The exit code. A value above 128 is 128 plus a signal number.
     pub exit_code: Option<i64>,
     /// The time of termination, parsed and as written.
@@ -41,13 +41,13 @@ pub struct Container {
     /// etcd's `--name`, if the output shows the command.
     pub member: Option<Untrusted>,
     /// The current state.
-    pub run: Run,
+    pub run: RunState,
     /// The reason why the container is not running: `CrashLoopBackOff`, `ImagePullBackOff`.
     pub reason: Option<Untrusted>,
     /// The start time, if the container is running.
     pub since: Option<(When, Untrusted)>,
     /// The last termination.
-    pub ended: Option<Ended>,
+    pub ended: Option<Termination>,
     /// Whether its readiness probe passes.
     pub ready: Option<bool>,
     /// The number of restarts.
@@ -60,8 +60,8 @@ pub struct Container {
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     in_state: bool,
-    run: Option<(Run, Quote)>,
-    by_oom: Option<Quote>,
+    run: Option<(RunState, Quote)>,
+    oom_killed: Option<Quote>,
     exit: Option<(i64, Quote)>,
     started: Option<(When, Untrusted)>,
     finished: Option<(When, Untrusted)>,
@@ -69,7 +69,7 @@ pub(super) struct Reader {
     name: Option<Untrusted>,
     is_etcd: bool,
     /// Whether the command names an etcd container.
-    is_asked_for: bool,
+    command_names_etcd: bool,
 }
 
 impl Reader {
@@ -99,17 +99,17 @@ impl Reader {
         let Some((key, value)) = pair.split_once("\":") else { return };
         let (key, value) = (key.trim_start_matches('"'), value.trim().trim_end_matches(','));
         let word = value.trim_matches('"');
-        let when = || Some((printed(word)?, Untrusted::from(word))).filter(|(when, _)| when.year() != Some(1));
+        let when = || Some((parse_printed_date(word)?, Untrusted::from(word))).filter(|(when, _)| when.year() != Some(1));
         match key {
             "Status" if self.in_state => {
                 let run = match word {
-                    "running" => Run::Running,
-                    "exited" | "dead" | "restarting" | "stopped" => Run::Down,
+                    "running" => RunState::Running,
+                    "exited" | "dead" | "restarting" | "stopped" => RunState::Down,
                     _ => return,
                 };
                 self.run = Some((run, line.quote()));
             }
-            "OOMKilled" if self.in_state => self.by_oom = (value == "true").then(|| line.quote()),
+            "OOMKilled" if self.in_state => self.oom_killed = (value == "true").then(|| line.quote()),
             "ExitCode" if self.in_state => self.exit = value.parse().ok().map(|code| (code, line.quote())),
             "StartedAt" if self.in_state => self.started = when(),
             "FinishedAt" if self.in_state => self.finished = when(),
@@ -119,26 +119,31 @@ impl Reader {
                 self.is_etcd = true;
                 self.name = Some(word.trim_start_matches('/').into());
             }
-            "Image" if !word.starts_with("sha256:") => self.is_etcd |= is_image(word),
+            "Image" if !word.starts_with("sha256:") => self.is_etcd |= is_etcd_image(word),
             "Path" => self.is_etcd |= word == "etcd" || word.ends_with("/etcd"),
             _ => {}
         }
     }
 
     /// Sets the command that produced the output. It may identify the container when the output is partial.
-    pub(super) fn typed(&mut self, command: &str) {
+    pub(super) fn set_command(&mut self, command: &str) {
         let mut words = command.split(['|', ';']).next().unwrap_or_default().split_whitespace();
-        self.is_asked_for = words.any(|word| word == "inspect") && words.any(is_etcd);
+        self.command_names_etcd = words.any(|word| word == "inspect") && words.any(is_etcd);
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
-        let is_asked_for = self.is_asked_for;
-        let open = std::mem::replace(self, Self { is_asked_for, ..Self::default() });
-        let Some((run, quote)) = open.run.filter(|_| open.is_etcd || is_asked_for) else { return };
-        let by_oom = open.by_oom.is_some();
-        let exit = open.exit.clone().filter(|(code, _)| *code != 0 || run == Run::Down);
-        let told = open.by_oom.or_else(|| exit.as_ref().map(|(_, quote)| quote.clone()));
-        let ended = told.map(|quote| Ended { by_oom, exit_code: exit.map(|(code, _)| code), at: open.finished, quote });
+        let command_names_etcd = self.command_names_etcd;
+        let open = std::mem::replace(self, Self { command_names_etcd, ..Self::default() });
+        let Some((run, quote)) = open.run.filter(|_| open.is_etcd || command_names_etcd) else { return };
+        let oom_killed = open.oom_killed.is_some();
+        let exit = open.exit.clone().filter(|(code, _)| *code != 0 || run == RunState::Down);
+        let termination_quote = open.oom_killed.or_else(|| exit.as_ref().map(|(_, quote)| quote.clone()));
+        let ended = termination_quote.map(|quote| Termination {
+            oom_killed,
+            exit_code: exit.map(|(code, _)| code),
+            at: open.finished,
+            quote,
+        });
         let container = Container {
             name: open.name,
             namespace: None,
@@ -146,13 +151,13 @@ impl Reader {
             member: None,
             run,
             reason: None,
-            since: open.started.filter(|_| run == Run::Running),
+            since: open.started.filter(|_| run == RunState::Running),
             ended,
             ready: None,
             restarts: open.restarts,
             probe: None,
         };
-        out.say(Screen::Container(container), quote);
+        out.push(ToolOutput::Container(container), quote);
     }
 }
 
@@ -163,7 +168,7 @@ pub(super) fn is_etcd(name: &str) -> bool {
 }
 
 /// Whether an image is etcd's: `quay.io/coreos/etcd:v3.5.9`, `registry.k8s.io/etcd:3.5.15-0`, `bitnami/etcd`.
-pub(super) fn is_image(image: &str) -> bool {
+pub(super) fn is_etcd_image(image: &str) -> bool {
     let last = image.rsplit('/').next().unwrap_or(image);
     last.split([':', '@']).next() == Some("etcd")
 }
@@ -205,18 +210,21 @@ mod tests {
 "#;
 
     #[test]
-    fn how_it_ended_is_read_from_all_of_it_or_from_its_state_alone() {
-        let Screen::Container(container) = one("docker inspect etcd", INSPECT) else { panic!() };
+    fn the_termination_is_read_from_full_output_or_the_state_alone() {
+        let ToolOutput::Container(container) = one("docker inspect etcd", INSPECT) else { panic!() };
         let ended = container.ended.unwrap();
-        assert_eq!((container.run, container.restarts, ended.by_oom, ended.exit_code), (Run::Down, Some(3), true, Some(137)));
+        assert_eq!(
+            (container.run, container.restarts, ended.oom_killed, ended.exit_code),
+            (RunState::Down, Some(3), true, Some(137))
+        );
         assert_eq!(ended.at.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:07:47.5Z");
         let state = r#"{"Status":"running","Running":true,"Paused":false,"Restarting":false,"OOMKilled":false,"Dead":false,"Pid":812,"ExitCode":0,"Error":"","StartedAt":"2026-11-22T10:00:00Z","FinishedAt":"0001-01-01T00:00:00Z"}"#;
-        let Screen::Container(container) = one("", state) else { panic!() };
-        assert_eq!((container.run, container.ended), (Run::Running, None));
+        let ToolOutput::Container(container) = one("", state) else { panic!() };
+        assert_eq!((container.run, container.ended), (RunState::Running, None));
     }
 
     #[test]
-    fn another_container_and_etcdctls_json_say_nothing() {
+    fn other_containers_and_etcdctl_json_are_ignored() {
         assert!(read("", &INSPECT.replace("etcd", "nginx")).is_empty());
         assert!(read("", "{\n\"members\": [\n{\n\"Name\": \"/etcd\",\n\"Status\": \"running\"\n}\n]\n}\n").is_empty());
     }

@@ -1,6 +1,6 @@
 //! Parses open-file limits from `/proc/PID/limits`, `ulimit` and `LimitNOFILE`, and open-file counts from `lsof` and `/proc/PID/fd`.
 
-use super::{Out, Screen};
+use super::{Out, ToolOutput};
 use crate::bundle::{Line, Quote};
 
 /// How many files a process may open, or has open.
@@ -11,7 +11,7 @@ pub struct OpenFiles {
     /// The number of open files.
     pub open: Option<u64>,
     /// Whether the limit comes from `ulimit`, and so applies to a shell rather than to etcd.
-    pub of_shell: bool,
+    pub is_shell_limit: bool,
 }
 
 /// A line-by-line parser for open-file limits and counts.
@@ -28,27 +28,27 @@ pub(super) struct Reader {
 const LIMITS: &[&str] = &["Max ", "Limit   "];
 
 impl Reader {
-    pub(super) fn line(&mut self, line: Line<'_>, typed: &str, out: &mut Out<'_>) -> bool {
+    pub(super) fn line(&mut self, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        let mut say = |files| out.say(Screen::Files(files), line.quote());
+        let mut record = |files| out.push(ToolOutput::Files(files), line.quote());
         let limit = |word: &str| word.parse::<u64>().ok().map(|limit| OpenFiles { limit: Some(limit), ..OpenFiles::default() });
-        let of_shell = |files: OpenFiles| OpenFiles { of_shell: true, ..files };
+        let as_shell_limit = |files: OpenFiles| OpenFiles { is_shell_limit: true, ..files };
         if let Some(rest) = text.strip_prefix("Max open files") {
-            rest.split_whitespace().next().and_then(limit).into_iter().for_each(&mut say);
+            rest.split_whitespace().next().and_then(limit).into_iter().for_each(&mut record);
             return true;
         }
         // `open files                          (-n) 20000`; dash prints `nofiles`.
         if let Some(rest) = text.strip_prefix("open files ").or_else(|| text.strip_prefix("nofiles ")) {
             self.in_ulimit = true;
-            rest.split_whitespace().next_back().and_then(limit).map(of_shell).into_iter().for_each(&mut say);
+            rest.split_whitespace().next_back().and_then(limit).map(as_shell_limit).into_iter().for_each(&mut record);
             return true;
         }
         if let Some(rest) = text.strip_prefix("LimitNOFILE=") {
-            limit(rest).into_iter().for_each(&mut say);
+            limit(rest).into_iter().for_each(&mut record);
             return true;
         }
         if let Ok(number) = text.parse::<u64>() {
-            return number_of(typed, number).map(say).is_some();
+            return interpret_number(command, number).map(record).is_some();
         }
         self.in_limits = LIMITS.iter().any(|start| text.starts_with(start))
             && (self.in_limits || text.contains("Soft Limit") || has_unit(text));
@@ -60,7 +60,7 @@ impl Reader {
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         if let Some((open, quote)) = self.listed.take() {
-            out.say(Screen::Files(OpenFiles { open: Some(open), ..OpenFiles::default() }), quote);
+            out.push(ToolOutput::Files(OpenFiles { open: Some(open), ..OpenFiles::default() }), quote);
         }
     }
 
@@ -84,12 +84,12 @@ impl Reader {
 }
 
 /// Interprets a bare number according to the command that printed it.
-fn number_of(typed: &str, number: u64) -> Option<OpenFiles> {
-    let counts = typed.contains("wc -l") && (typed.contains("/fd") || typed.contains("lsof"));
+fn interpret_number(command: &str, number: u64) -> Option<OpenFiles> {
+    let counts = command.contains("wc -l") && (command.contains("/fd") || command.contains("lsof"));
     if counts {
         Some(OpenFiles { open: Some(number), ..OpenFiles::default() })
     } else {
-        typed.contains("ulimit -n").then_some(OpenFiles { limit: Some(number), of_shell: true, open: None })
+        command.contains("ulimit -n").then_some(OpenFiles { limit: Some(number), is_shell_limit: true, open: None })
     }
 }
 
@@ -112,8 +112,8 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     #[test]
-    fn the_soft_limit_counts_wherever_it_stands() {
-        let expected = |of_shell| [Screen::Files(OpenFiles { limit: Some(1024), open: None, of_shell })];
+    fn the_soft_limit_is_read_from_every_source() {
+        let expected = |of_shell| [ToolOutput::Files(OpenFiles { limit: Some(1024), open: None, is_shell_limit: of_shell })];
         let limits = "Limit                     Soft Limit           Hard Limit           Units     \n\
             Max cpu time              unlimited            unlimited            seconds   \n\
             Max open files            1024                 4096                 files     \n\
@@ -128,13 +128,13 @@ mod tests {
     }
 
     #[test]
-    fn open_files_are_counted_by_lsof_or_by_who_typed_it() {
+    fn open_files_are_counted_from_lsof_or_wc() {
         let text = "COMMAND PID USER   FD      TYPE DEVICE SIZE/OFF    NODE NAME\netcd    812 root  cwd       DIR    8,1     4096       2 /\n\
             etcd    812 root    7u     IPv4  18273      0t0     TCP db-1:2379 (LISTEN)\netcd    812 root    8u     IPv4  18274      0t0     TCP db-1:2380 (LISTEN)\n";
-        assert_eq!(read("lsof -p 812", text), [Screen::Files(OpenFiles { open: Some(2), ..OpenFiles::default() })]);
+        assert_eq!(read("lsof -p 812", text), [ToolOutput::Files(OpenFiles { open: Some(2), ..OpenFiles::default() })]);
         assert_eq!(
             read("ls /proc/812/fd | wc -l", "1020\n"),
-            [Screen::Files(OpenFiles { open: Some(1020), ..OpenFiles::default() })]
+            [ToolOutput::Files(OpenFiles { open: Some(1020), ..OpenFiles::default() })]
         );
     }
 }

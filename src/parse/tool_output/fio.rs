@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use super::{Out, Screen, number};
+use super::{Out, ToolOutput, number};
 use crate::bundle::Line;
 
 /// The percentiles of fsync latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SyncTail {
+pub struct SyncLatency {
     /// The median.
     pub p50: Option<Duration>,
     /// The 99th percentile.
@@ -24,7 +24,7 @@ pub(super) struct Reader {
 }
 
 /// The prefixes of the lines in a job's report.
-const OF_JOB: &[&str] = &[
+const JOB_LINE_PREFIXES: &[&str] = &[
     "clat (",
     "lat (",
     "slat (",
@@ -69,8 +69,9 @@ impl Reader {
             return true;
         }
         self.unit = None;
-        let is_of_job = OF_JOB.iter().any(|start| text.starts_with(start)) || text.ends_with('%') && text.contains("ios=");
-        self.in_job && (is_of_job || text.contains(": ios="))
+        let is_job_line =
+            JOB_LINE_PREFIXES.iter().any(|start| text.starts_with(start)) || text.ends_with('%') && text.contains("ios=");
+        self.in_job && (is_job_line || text.contains(": ios="))
     }
 
     /// ` 99.00th=[ 8717], 99.50th=[11863], …`.
@@ -80,7 +81,7 @@ impl Reader {
             let value = number(value.trim_end_matches(']').trim()).map(|n| Duration::from_nanos((n * unit as f64) as u64));
             match (percentile.trim(), value) {
                 ("50.00", value) => self.p50 = value,
-                ("99.00", Some(p99)) => out.say(Screen::Sync(SyncTail { p50: self.p50.take(), p99 }), line.quote()),
+                ("99.00", Some(p99)) => out.push(ToolOutput::Sync(SyncLatency { p50: self.p50.take(), p99 }), line.quote()),
                 _ => {}
             }
         }
@@ -127,14 +128,14 @@ Disk stats (read/write):
 ";
 
     #[test]
-    fn the_tail_of_syncs_is_read_and_that_of_writes_into_the_cache_is_not() {
-        let tail = SyncTail { p50: Some(Duration::from_micros(1893)), p99: Duration::from_micros(8717) };
-        assert_eq!(read("", RUN), [Screen::Sync(tail)]);
+    fn sync_percentiles_are_read_and_write_percentiles_are_not() {
+        let tail = SyncLatency { p50: Some(Duration::from_micros(1893)), p99: Duration::from_micros(8717) };
+        assert_eq!(read("", RUN), [ToolOutput::Sync(tail)]);
         assert!(unknown(RUN).is_empty());
         let slow = RUN.replace("sync percentiles (usec)", "sync percentiles (msec)");
         assert_eq!(
             read("", &slow),
-            [Screen::Sync(SyncTail { p50: Some(Duration::from_millis(1893)), p99: Duration::from_millis(8717) })]
+            [ToolOutput::Sync(SyncLatency { p50: Some(Duration::from_millis(1893)), p99: Duration::from_millis(8717) })]
         );
     }
 }

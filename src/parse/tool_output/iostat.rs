@@ -1,6 +1,6 @@
 //! Parses `iostat` by column name: CPU usage and, with `-x`, device utilization.
 
-use super::{CpuShares, Out, Screen, number};
+use super::{CpuShares, Out, ToolOutput, number};
 use crate::bundle::Line;
 
 /// A line-by-line parser for the output of `iostat`.
@@ -40,17 +40,17 @@ impl Reader {
         };
         let value = |name: &str| numbers.get(self.columns.iter().position(|column| column == name)?).copied();
         if self.is_cpu {
-            let of = |name| value(name).unwrap_or_default();
+            let percent = |name| value(name).unwrap_or_default();
             let since_boot = self.reports < 2;
-            let (user, system, iowait) = (of("%user"), of("%system"), of("%iowait"));
-            let shares = CpuShares { user, system, iowait, steal: of("%steal"), idle: of("%idle"), since_boot };
-            out.say(Screen::Cpu(shares), line.quote());
+            let (user, system, iowait) = (percent("%user"), percent("%system"), percent("%iowait"));
+            let shares = CpuShares { user, system, iowait, steal: percent("%steal"), idle: percent("%idle"), since_boot };
+            out.push(ToolOutput::Cpu(shares), line.quote());
             self.columns.clear();
             return true;
         }
         // Without -x there are counters only.
         if value("%util").is_some() {
-            out.say(Screen::Device, line.quote());
+            out.push(ToolOutput::Device, line.quote());
         }
         true
     }
@@ -78,10 +78,10 @@ vda              0.00      0.00     0.00   0.00    0.00     0.00   20.00    215.
 ";
 
     #[test]
-    fn the_second_report_is_the_present_and_the_first_is_since_the_boot() {
+    fn the_first_report_is_since_boot_and_the_second_is_current() {
         let said = read("iostat -x 1 2", NEW);
-        assert_eq!(said.iter().filter(|screen| **screen == Screen::Device).count(), 2);
-        assert!(said.contains(&Screen::Cpu(CpuShares {
+        assert_eq!(said.iter().filter(|screen| **screen == ToolOutput::Device).count(), 2);
+        assert!(said.contains(&ToolOutput::Cpu(CpuShares {
             user: 1.0,
             system: 2.0,
             iowait: 60.0,
@@ -95,12 +95,12 @@ vda              0.00      0.00     0.00   0.00    0.00     0.00   20.00    215.
     fn the_columns_of_centos_7_are_known() {
         let text = "Device:         rrqm/s   wrqm/s     r/s     w/s    rkB/s    wkB/s avgrq-sz avgqu-sz   await r_await w_await  svctm  %util\n\
             sda               0,00     2,00    0,00   40,00     0,00   220,00    11,00     8,10  205,20    0,00  205,20  24,00  96,00\n";
-        assert_eq!(one("", text), Screen::Device);
+        assert_eq!(one("", text), ToolOutput::Device);
     }
 
     #[test]
-    fn counters_without_waits_and_torn_rows_say_nothing() {
+    fn plain_counters_and_truncated_rows_are_ignored() {
         assert!(read("", "Device             tps    kB_read/s    kB_wrtn/s    kB_dscd/s    kB_read    kB_wrtn    kB_dscd\nvda             118.89      5048.89     11215.53       415.78    2824401    6274080     232592\n").is_empty());
-        assert!(read("", &NEW.replace("  99.80", "").replace("   2.47", "")).iter().all(|s| !matches!(s, Screen::Device)));
+        assert!(read("", &NEW.replace("  99.80", "").replace("   2.47", "")).iter().all(|s| !matches!(s, ToolOutput::Device)));
     }
 }

@@ -1,6 +1,6 @@
 //! Parses the events in `kubectl get events` and `kubectl describe pod` in which the kubelet restarts etcd after a failed probe.
 
-use super::{Out, Screen, container::is_etcd};
+use super::{Out, ToolOutput, container::is_etcd};
 use crate::{bundle::Line, text::Untrusted};
 
 /// A restart of etcd's container by the kubelet.
@@ -19,19 +19,19 @@ pub struct Restart {
 }
 
 /// The maximum age of a recent event, in seconds. With kubeadm's settings, the kubelet takes about two minutes to give up on etcd.
-const MOMENT: u64 = 600;
+const MAX_RECENT_AGE_SECS: u64 = 600;
 
 /// Parses `2m41s  Normal  Killing  pod/etcd-master-1  Container etcd failed liveness probe, will be restarted`. With `-A` the namespace comes first.
 pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
     let text = line.text().trim();
     let Some(probe) = restarted_for(text) else { return false };
     let words = || text.split_whitespace();
-    let Some(pod) = words().find_map(|word| word.strip_prefix("pod/")).filter(|pod| is_its(pod)) else { return false };
-    let seen = words().take(2).position(|word| age(word).is_some());
-    let namespace = words().next().filter(|_| seen == Some(1)).map(Untrusted::from);
-    let recurs = words().find_map(age).is_none_or(|age| age <= MOMENT);
+    let Some(pod) = words().find_map(|word| word.strip_prefix("pod/")).filter(|pod| is_etcd_pod(pod)) else { return false };
+    let age_column = words().take(2).position(|word| age(word).is_some());
+    let namespace = words().next().filter(|_| age_column == Some(1)).map(Untrusted::from);
+    let recurs = words().find_map(age).is_none_or(|age| age <= MAX_RECENT_AGE_SECS);
     let node = Some(node_of(pod).into());
-    out.say(Screen::Restart(Restart { probe, pod: Some(pod.into()), namespace, node, recurs }), line.quote());
+    out.push(ToolOutput::Restart(Restart { probe, pod: Some(pod.into()), namespace, node, recurs }), line.quote());
     true
 }
 
@@ -42,7 +42,7 @@ pub(super) fn restarted_for(text: &str) -> Option<&'static str> {
 }
 
 /// Whether a pod is named after etcd. StatefulSet pods are prefixed with the application's name.
-fn is_its(pod: &str) -> bool {
+fn is_etcd_pod(pod: &str) -> bool {
     pod.find("etcd").and_then(|at| pod.get(at..)).is_some_and(is_etcd)
 }
 
@@ -60,7 +60,7 @@ pub(super) fn recurs(event: &str) -> bool {
         // Two occurrences do not establish a rate.
         over.checked_div(count.parse::<u64>().ok()?.checked_sub(1).filter(|steps| *steps > 1)?)
     });
-    repeated.is_some_and(|pace| last <= MOMENT.max(2 * pace))
+    repeated.is_some_and(|pace| last <= MAX_RECENT_AGE_SECS.max(2 * pace))
 }
 
 /// Parses an age as Kubernetes prints it into seconds: `41s`, `4m3s`, `3h2m`, `2d5h`.
@@ -97,26 +97,26 @@ LAST SEEN   TYPE      REASON      OBJECT                 MESSAGE
 
     #[test]
     fn a_row_names_the_pod_its_node_and_the_probe() {
-        let Screen::Restart(restart) = one("kubectl get events -n kube-system", EVENTS) else { panic!() };
+        let ToolOutput::Restart(restart) = one("kubectl get events -n kube-system", EVENTS) else { panic!() };
         assert_eq!((restart.probe, restart.node.unwrap().raw(), restart.recurs), ("liveness", "master-1", true));
         let all =
             "kube-system   55m   Normal   Killing   pod/gate-etcd-0   Container etcd failed startup probe, will be restarted";
-        let Screen::Restart(restart) = one("", all) else { panic!() };
+        let ToolOutput::Restart(restart) = one("", all) else { panic!() };
         assert_eq!((restart.probe, restart.node.unwrap().raw(), restart.recurs), ("startup", "gate-etcd-0", false));
         assert_eq!(restart.namespace.unwrap().raw(), "kube-system");
         assert!(read("", "Container etcd failed liveness probe, will be restarted").is_empty());
     }
 
     #[test]
-    fn what_came_again_and_again_up_to_now_goes_on() {
-        for (event, goes_on) in [
+    fn an_event_that_repeats_up_to_now_is_ongoing() {
+        for (event, is_ongoing) in [
             ("Normal  Killing  2m41s (x41 over 3h)  kubelet", true),
             ("Normal  Killing  50m (x5 over 3h20m)  kubelet", true),
             ("Normal  Killing  50m (x2 over 55m)  kubelet", false),
             ("Normal  Killing  2m41s  kubelet", false),
             ("Normal  Killing  <unknown>  kubelet", false),
         ] {
-            assert_eq!(recurs(event), goes_on, "{event}");
+            assert_eq!(recurs(event), is_ongoing, "{event}");
         }
     }
 }

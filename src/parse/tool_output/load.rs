@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
-use super::{Out, Screen, number};
+use super::{Out, ToolOutput, number};
 use crate::bundle::Line;
 
 /// A load average: the mean number of tasks that were running, runnable or waiting for a disk.
@@ -43,15 +43,15 @@ impl Reader {
         let text = line.text().trim();
         if let Some(load) = load(text) {
             self.in_processes = false;
-            out.say(Screen::Load(load), line.quote());
+            out.push(ToolOutput::Load(load), line.quote());
             return true;
         }
         if let Some(shares) = cpu_line(text) {
-            out.say(Screen::Cpu(shares), line.quote());
+            out.push(ToolOutput::Cpu(shares), line.quote());
             return true;
         }
         if let Some(cpus) = cpus(text) {
-            out.say(Screen::Cpus(cpus), line.quote());
+            out.push(ToolOutput::Cpus(cpus), line.quote());
             return true;
         }
         if is_process_header(text) {
@@ -63,7 +63,7 @@ impl Reader {
             return !text.split_whitespace().any(|word| word == "etcd" || word.ends_with("/etcd"));
         }
         self.in_processes = false;
-        is_head_of_top(text)
+        is_top_summary(text)
     }
 }
 
@@ -116,9 +116,9 @@ fn cpu_line(text: &str) -> Option<CpuShares> {
 /// Splits a text into numbers and words. A comma between two digits is a decimal comma.
 fn words(text: &str) -> Vec<String> {
     let mut out: Vec<String> = vec![String::new()];
-    let signs: Vec<char> = text.chars().collect();
-    for (at, c) in signs.iter().enumerate() {
-        let is_digit = |at: Option<usize>| at.and_then(|at| signs.get(at)).is_some_and(char::is_ascii_digit);
+    let chars: Vec<char> = text.chars().collect();
+    for (at, c) in chars.iter().enumerate() {
+        let is_digit = |at: Option<usize>| at.and_then(|at| chars.get(at)).is_some_and(char::is_ascii_digit);
         let is_part = |c: char| c.is_ascii_digit() || c == '.';
         let last_is_part = out.last().and_then(|word| word.chars().last()).map(is_part);
         match c {
@@ -154,7 +154,7 @@ fn is_process(text: &str) -> bool {
 }
 
 /// Whether a line is another part of `top`'s summary: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`, `Mem:  16331616k total, …`, `%Cpu0  : …`.
-fn is_head_of_top(text: &str) -> bool {
+fn is_top_summary(text: &str) -> bool {
     let is_memory =
         ["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"].iter().any(|s| text.starts_with(s));
     let is_old =
@@ -173,8 +173,8 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     #[test]
-    fn load_averages_stand_behind_uptime_and_top_in_every_locale() {
-        let expected = Screen::Load(Load { one: 21.84 });
+    fn load_averages_are_read_from_uptime_and_top_in_every_locale() {
+        let expected = ToolOutput::Load(Load { one: 21.84 });
         for text in [
             " 16:07:14 up 52 min,  0 user,  load average: 21.84, 21.55, 14.79",
             " 16:07:14 up 412 days,  3:10,  2 users,  load average: 21,84, 21,55, 14,79",
@@ -188,17 +188,20 @@ mod tests {
     }
 
     #[test]
-    fn the_head_of_top_of_four_makes_gives_shares_and_is_understood() {
+    fn cpu_shares_are_read_from_four_variants_of_top() {
         let expected = CpuShares { user: 12.5, system: 3.1, iowait: 20.0, steal: 30.4, idle: 34.0, since_boot: false };
         for text in [
             "%Cpu(s): 12.5 us,  3.1 sy,  0.0 ni, 34.0 id, 20.0 wa,  0.0 hi,  0.0 si, 30.4 st",
             "%Cpu(s): 12,5 us,  3,1 sy,  0,0 ni,34,0 id, 20,0 wa,  0,0 hi,  0,0 si, 30,4 st",
             "Cpu(s): 12.5%us,  3.1%sy,  0.0%ni, 34.0%id, 20.0%wa,  0.0%hi,  0.0%si, 30.4%st",
         ] {
-            assert_eq!(read("", text), [Screen::Cpu(expected)], "{text}");
+            assert_eq!(read("", text), [ToolOutput::Cpu(expected)], "{text}");
         }
         let busybox = read("", "CPU:  12% usr   3% sys   0% nic  65% idle  20% io   0% irq   0% sirq");
-        assert_eq!(busybox, [Screen::Cpu(CpuShares { user: 12.0, system: 3.0, iowait: 20.0, idle: 65.0, ..expected_zero() })]);
+        assert_eq!(
+            busybox,
+            [ToolOutput::Cpu(CpuShares { user: 12.0, system: 3.0, iowait: 20.0, idle: 65.0, ..expected_zero() })]
+        );
         let top = "top - 01:12:52 up 9 min,  0 user,  load average: 2.52, 1.34, 0.64\n\
             Tasks:  85 total,   1 running,  84 sleeping,   0 stopped,   0 zombie\n\
             %Cpu(s):  0.0 us,  0.0 sy,  0.0 ni,100.0 id,  0.0 wa,  0.0 hi,  0.0 si,  0.0 st \n\
@@ -219,9 +222,9 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_cpus_is_told_by_sysstat_and_lscpu() {
-        assert_eq!(read("", "Linux 6.1.0-18-amd64 (db-1) \t11/26/26 \t_x86_64_\t(2 CPU)"), [Screen::Cpus(2)]);
-        assert_eq!(read("", "CPU(s):                          16"), [Screen::Cpus(16)]);
+    fn the_number_of_cpus_is_read_from_sysstat_and_lscpu() {
+        assert_eq!(read("", "Linux 6.1.0-18-amd64 (db-1) \t11/26/26 \t_x86_64_\t(2 CPU)"), [ToolOutput::Cpus(2)]);
+        assert_eq!(read("", "CPU(s):                          16"), [ToolOutput::Cpus(16)]);
         assert!(read("", "Linux is great (CPU)").is_empty());
     }
 }

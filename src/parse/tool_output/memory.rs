@@ -1,6 +1,6 @@
 //! Parses the share of available memory from the output of `free`.
 
-use super::{Out, Screen, number};
+use super::{Out, ToolOutput, number};
 use crate::bundle::Line;
 
 /// A line-by-line parser for the output of `free`.
@@ -35,7 +35,7 @@ impl Reader {
         self.is_open = sizes.len() == values.len();
         if self.is_open && *name == "Mem:" && values.len() > 2 {
             let left = sizes.first().zip(self.available.and_then(|at| sizes.get(at))).filter(|(total, _)| **total > 0.0);
-            out.say(Screen::Memory(left.map(|(total, available)| available * 100.0 / total)), line.quote());
+            out.push(ToolOutput::Memory(left.map(|(total, available)| available * 100.0 / total)), line.quote());
         }
         self.is_open
     }
@@ -56,7 +56,7 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     #[test]
-    fn the_forms_of_three_generations_are_known() {
+    fn three_formats_of_free_are_read() {
         for (left, text) in [
             (
                 Some(97),
@@ -72,7 +72,7 @@ mod tests {
             ),
         ] {
             let said = read("free", text);
-            let [Screen::Memory(available)] = said.as_slice() else { panic!("{said:?}") };
+            let [ToolOutput::Memory(available)] = said.as_slice() else { panic!("{said:?}") };
             assert_eq!(available.map(|percent| percent.round() as u64), left, "{text}");
             assert!(unknown(text).is_empty());
         }

@@ -24,21 +24,21 @@ use crate::bundle::{Line, Quote};
 
 pub use certificate::Certificate;
 pub use clock::Clock;
-pub use container::{Container, Ended, Run};
+pub use container::{Container, RunState, Termination};
 pub use files::OpenFiles;
-pub use fio::SyncTail;
+pub use fio::SyncLatency;
 pub use kubelet::Restart;
 pub use load::{CpuShares, Load};
 pub use perf::PerfCheck;
 pub use sockets::{Connected, Listener};
-pub use stored::{Pod, Pods, Share};
+pub use stored::{Pod, Pods, Visibility};
 pub use usage::Usage;
 
-use super::{etcdctl::Said, host::services::Service, log::When};
+use super::{etcdctl::Quoted, host::services::Service, log::When};
 
 /// A fact parsed from a tool's output.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Screen {
+pub enum ToolOutput {
     /// Load averages: `uptime`, the first line of `top`, `w`.
     Load(Load),
     /// How many CPUs the host has: the banner of sysstat, `lscpu`.
@@ -52,7 +52,7 @@ pub enum Screen {
     /// etcd's memory and CPU usage: `top`, `ps aux`.
     Usage(Usage),
     /// The fsync latency: `fio`.
-    Sync(SyncTail),
+    Sync(SyncLatency),
     /// A failed check of `etcdctl check perf`.
     Perf(PerfCheck),
     /// A listening socket: `ss`, `netstat`.
@@ -74,19 +74,19 @@ pub enum Screen {
     /// Whether etcd is running, according to a service manager.
     Service(Service),
     /// Whether v2 API data remains: `etcdutl check v2store`.
-    OldData(bool),
+    V2Data(bool),
     /// Whether authentication is enabled: `etcdctl auth status`.
     AuthStatus(bool),
 }
 
 /// The maximum number of records kept from one text.
-const MOST: usize = 2_000;
+const MAX_RECORDS: usize = 2_000;
 
 /// A line-by-line parser for the tool output in one passage.
 #[derive(Debug, Default)]
-pub struct Screens {
-    said: Vec<Said<Screen>>,
-    typed: Option<Box<str>>,
+pub struct ToolOutputParser {
+    records: Vec<Quoted<ToolOutput>>,
+    command: Option<Box<str>>,
     load: load::Reader,
     iostat: iostat::Reader,
     vmstat: vmstat::Reader,
@@ -102,70 +102,70 @@ pub struct Screens {
 }
 
 /// The sink for the records of all tool parsers.
-struct Out<'o>(&'o mut Vec<Said<Screen>>);
+struct Out<'o>(&'o mut Vec<Quoted<ToolOutput>>);
 
 impl Out<'_> {
-    fn say(&mut self, what: Screen, quote: Quote) {
-        if self.0.len() < MOST {
-            self.0.push(Said { what, quote });
+    fn push(&mut self, what: ToolOutput, quote: Quote) {
+        if self.0.len() < MAX_RECORDS {
+            self.0.push(Quoted { value: what, quote });
         }
     }
 }
 
-impl Screens {
+impl ToolOutputParser {
     /// Sets the command that produced the following lines. A bare number is meaningless without it.
-    pub fn typed(&mut self, command: &str) {
-        self.typed = Some(command.into());
-        self.container.typed(command);
-        self.pod.typed(command);
+    pub fn set_command(&mut self, command: &str) {
+        self.command = Some(command.into());
+        self.container.set_command(command);
+        self.pod.set_command(command);
     }
 
     /// Inspects a line that another parser may consume, since `docker inspect` prints JSON.
-    pub fn look_at(&mut self, line: Line<'_>) {
-        self.container.line(line, &mut Out(&mut self.said));
+    pub fn observe(&mut self, line: Line<'_>) {
+        self.container.line(line, &mut Out(&mut self.records));
     }
 
     /// Parses the next line. Returns true if it is output of a known tool.
     pub fn line(&mut self, line: Line<'_>) -> bool {
-        let out = &mut Out(&mut self.said);
-        let typed = self.typed.as_deref().unwrap_or_default();
+        let out = &mut Out(&mut self.records);
+        let command = self.command.as_deref().unwrap_or_default();
         self.usage.line(line, out);
         self.load.line(line, out)
             || self.iostat.line(line, out)
             || self.vmstat.line(line, out)
             || self.memory.line(line, out)
             || self.fio.line(line, out)
-            || perf::line(line, typed, out)
+            || perf::line(line, command, out)
             || old_data::line(line, out)
             || auth_status::line(line, out)
             || self.sockets.line(line, out)
-            || self.clock.line(line, typed, out)
-            || self.files.line(line, typed, out)
+            || self.clock.line(line, command, out)
+            || self.files.line(line, command, out)
             || self.pod.line(line, out)
             || kubelet::line(line, out)
             || self.certificate.line(line, out)
     }
 
     /// Adds a record that was parsed elsewhere.
-    pub fn add(&mut self, said: Said<Screen>) {
-        Out(&mut self.said).say(said.what, said.quote);
+    pub fn add(&mut self, record: Quoted<ToolOutput>) {
+        Out(&mut self.records).push(record.value, record.quote);
     }
 
     /// Parses a row of a process's limits. Returns true if it is one, as [`Self::line`] would.
     pub fn limit(&mut self, line: Line<'_>) -> bool {
-        self.files.line(line, self.typed.as_deref().unwrap_or_default(), &mut Out(&mut self.said))
+        self.files.line(line, self.command.as_deref().unwrap_or_default(), &mut Out(&mut self.records))
     }
 
     /// Ends the passage and returns all records.
-    pub fn finish(mut self) -> Vec<Said<Screen>> {
-        let out = &mut Out(&mut self.said);
+    pub fn finish(mut self) -> Vec<Quoted<ToolOutput>> {
+        let out = &mut Out(&mut self.records);
         self.sockets.close(out);
         self.clock.close(out);
         self.certificate.close(out);
         self.files.close(out);
         self.container.close(out);
         self.pod.close(out);
-        self.said
+        self.records
     }
 }
 
@@ -185,23 +185,23 @@ mod tests {
     use crate::bundle::Source;
 
     /// Parses a text as the output of a command.
-    pub(super) fn read(typed: &str, text: &str) -> Vec<Screen> {
+    pub(super) fn read(typed: &str, text: &str) -> Vec<ToolOutput> {
         let source = Source::new("screen.txt");
-        let mut screens = Screens::default();
-        screens.typed(typed);
+        let mut screens = ToolOutputParser::default();
+        screens.set_command(typed);
         for (number, text) in (1..).zip(text.lines()) {
             let line = source.line(number, text);
-            screens.look_at(line);
+            screens.observe(line);
             screens.line(line);
         }
         let said = screens.finish();
         assert!(said.iter().all(|s| text.contains(s.quote.excerpt().raw())), "{said:?}");
-        said.into_iter().map(|s| s.what).collect()
+        said.into_iter().map(|s| s.value).collect()
     }
 
     /// Parses a text that yields exactly one record.
-    pub(super) fn one(typed: &str, text: &str) -> Screen {
-        let said: [Screen; 1] = read(typed, text).try_into().unwrap();
+    pub(super) fn one(typed: &str, text: &str) -> ToolOutput {
+        let said: [ToolOutput; 1] = read(typed, text).try_into().unwrap();
         let [screen] = said;
         screen
     }
@@ -209,7 +209,7 @@ mod tests {
     /// Returns the lines that no tool parser recognises.
     pub(super) fn unknown(text: &str) -> Vec<&str> {
         let source = Source::new("screen.txt");
-        let mut screens = Screens::default();
+        let mut screens = ToolOutputParser::default();
         text.lines()
             .zip(1..)
             .filter(|(text, n)| !text.trim().is_empty() && !screens.line(source.line(*n, text)))
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_answers_and_prose_are_no_screens() {
+    fn logs_etcdctl_output_and_prose_are_ignored() {
         let text = "Nov 22 15:46:32 db03 etcd[6302]: etcd Version: 2.3.8\n\
             member 1f is healthy: got healthy result from http://a:2379\n\
             the load average is high and Status: unknown\n\

@@ -1,6 +1,6 @@
 //! Parses the output of `etcdutl check v2store`: whether v2 API data remains, which etcd 3.6 rejects.
 
-use super::{Out, Screen};
+use super::{Out, ToolOutput};
 use crate::bundle::Line;
 
 /// Parses the result line (3.5 to 3.7).
@@ -14,7 +14,7 @@ pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
         )) => true,
         _ => return false,
     };
-    out.say(Screen::OldData(has_data), line.quote());
+    out.push(ToolOutput::V2Data(has_data), line.quote());
     true
 }
 
@@ -25,8 +25,8 @@ mod tests {
 
     #[test]
     fn both_answers_are_read() {
-        assert_eq!(one("", "No custom content found in both v2store and WAL records.\n"), Screen::OldData(false));
-        assert_eq!(one("", "Error: detected custom content in v2store\n"), Screen::OldData(true));
-        assert_eq!(one("", "Error: detected custom v2 content in both v2store and WAL records\n"), Screen::OldData(true));
+        assert_eq!(one("", "No custom content found in both v2store and WAL records.\n"), ToolOutput::V2Data(false));
+        assert_eq!(one("", "Error: detected custom content in v2store\n"), ToolOutput::V2Data(true));
+        assert_eq!(one("", "Error: detected custom v2 content in both v2store and WAL records\n"), ToolOutput::V2Data(true));
     }
 }

@@ -1,13 +1,13 @@
 //! Parses `kubectl describe pod`: the state of etcd's container, its last termination, and failed probes.
 
 use super::{
-    Out, Screen,
-    container::{Container, Ended, Run, is_etcd, is_image},
+    Out, ToolOutput,
+    container::{Container, RunState, Termination, is_etcd, is_etcd_image},
     kubelet::{Restart, recurs, restarted_for},
 };
 use crate::{
     bundle::{Line, Quote},
-    parse::log::{When, printed},
+    parse::log::{When, parse_printed_date},
     text::Untrusted,
 };
 
@@ -22,12 +22,12 @@ pub(super) struct Reader {
     in_events: bool,
     /// The current section of the container, to which `Reason:` and similar keys belong.
     part: Part,
-    open: Option<Open>,
+    open: Option<PartialContainer>,
     /// For a partial description: the indentation and text of the last line that may name a container.
-    named: Option<(usize, String)>,
-    within: Option<usize>,
+    name_candidate: Option<(usize, String)>,
+    container_indent: Option<usize>,
     /// The name of the etcd pod in the command.
-    asked: Option<String>,
+    requested_pod: Option<String>,
     /// Finished containers, kept until the events below them have been read.
     done: Vec<(Container, Quote)>,
     /// A restart of etcd by the kubelet, either reported directly or inferred from a failed probe.
@@ -43,14 +43,14 @@ enum Part {
 }
 
 #[derive(Debug, Default)]
-struct Open {
+struct PartialContainer {
     name: String,
     is_image: bool,
     member: Option<Untrusted>,
-    run: Option<(Run, Quote)>,
+    run: Option<(RunState, Quote)>,
     reason: Option<Untrusted>,
     since: Option<(When, Untrusted)>,
-    ended: Option<Ended>,
+    ended: Option<Termination>,
     ready: Option<bool>,
     restarts: Option<u64>,
 }
@@ -63,7 +63,7 @@ impl Reader {
             return true;
         }
         if indent == 0 {
-            return self.top(text, out);
+            return self.top_level_line(text, out);
         }
         if self.pod.is_none() {
             return false;
@@ -76,50 +76,52 @@ impl Reader {
         if self.in_containers {
             if indent == 2 && text.ends_with(':') && !text.contains(' ') {
                 self.end_container();
-                self.open = Some(Open { name: text.trim_end_matches(':').to_owned(), ..Open::default() });
+                self.open = Some(PartialContainer { name: text.trim_end_matches(':').to_owned(), ..PartialContainer::default() });
                 self.part = Part::None;
             } else {
-                self.of_container(text, line);
+                self.container_line(text, line);
             }
         }
         true
     }
 
     /// Sets the command that produced the output: `kubectl describe pod gate-etcd-0`.
-    pub(super) fn typed(&mut self, command: &str) {
+    pub(super) fn set_command(&mut self, command: &str) {
         let mut words = command.split_whitespace().skip_while(|word| *word != "describe");
         // StatefulSet pods are prefixed with the application's name.
-        let is_its = |word: &&str| word.find("etcd").and_then(|at| word.get(at..)).is_some_and(is_etcd);
-        self.asked = words.find(is_its).map(|pod| pod.trim_start_matches("pod/").to_owned());
+        let is_etcd_pod = |word: &&str| word.find("etcd").and_then(|at| word.get(at..)).is_some_and(is_etcd);
+        self.requested_pod = words.find(is_etcd_pod).map(|pod| pod.trim_start_matches("pod/").to_owned());
     }
 
     /// Parses an excerpt that describes one container: its name, directly followed by `Container ID:  containerd://…`.
     fn excerpt(&mut self, text: &str, indent: usize, line: Line<'_>, out: &mut Out<'_>) -> bool {
-        if self.within.is_some_and(|name| indent > name) {
-            self.of_container(text, line);
+        if self.container_indent.is_some_and(|name| indent > name) {
+            self.container_line(text, line);
             return true;
         }
-        if self.within.take().is_some() {
+        if self.container_indent.take().is_some() {
             self.close(out);
         }
         // If the command names an etcd pod, the user may have pasted only its state.
-        if self.asked.is_some() && indent > 0 && (text.starts_with("State: ") || text.starts_with("Last State: ")) {
-            (self.open, self.within) = (Some(Open { name: "etcd".to_owned(), ..Open::default() }), Some(indent - 1));
-            self.of_container(text, line);
+        if self.requested_pod.is_some() && indent > 0 && (text.starts_with("State: ") || text.starts_with("Last State: ")) {
+            (self.open, self.container_indent) =
+                (Some(PartialContainer { name: "etcd".to_owned(), ..PartialContainer::default() }), Some(indent - 1));
+            self.container_line(text, line);
             return true;
         }
         let id = text.strip_prefix("Container ID:").filter(|id| id.contains("://"));
-        if let Some((at, name)) = self.named.take().filter(|(at, _)| id.is_some() && *at < indent) {
-            (self.open, self.part, self.within) = (Some(Open { name, ..Open::default() }), Part::None, Some(at));
+        if let Some((at, name)) = self.name_candidate.take().filter(|(at, _)| id.is_some() && *at < indent) {
+            (self.open, self.part, self.container_indent) =
+                (Some(PartialContainer { name, ..PartialContainer::default() }), Part::None, Some(at));
             return true;
         }
         let name = text.strip_suffix(':').filter(|name| !name.is_empty() && !name.contains(' '));
-        self.named = name.map(|name| (indent, name.to_owned()));
+        self.name_candidate = name.map(|name| (indent, name.to_owned()));
         false
     }
 
     /// Parses a top-level key of a pod, such as `Name:   etcd-master-1`, `Node:   master-1/10.0.0.11`, `Containers:` or `Events:`.
-    fn top(&mut self, text: &str, out: &mut Out<'_>) -> bool {
+    fn top_level_line(&mut self, text: &str, out: &mut Out<'_>) -> bool {
         let Some((key, value)) = text.split_once(':').filter(|(key, _)| is_key(key)) else {
             self.close(out);
             return false;
@@ -145,7 +147,7 @@ impl Reader {
         true
     }
 
-    fn of_container(&mut self, text: &str, line: Line<'_>) {
+    fn container_line(&mut self, text: &str, line: Line<'_>) {
         let Some(open) = &mut self.open else { return };
         if let Some(name) = text.strip_prefix("--name=") {
             open.member = Some(name.into());
@@ -153,12 +155,12 @@ impl Reader {
         }
         let Some((key, value)) = text.split_once(':') else { return };
         let value = value.trim();
-        let when = || Some((printed(value)?, Untrusted::from(value)));
+        let when = || Some((parse_printed_date(value)?, Untrusted::from(value)));
         match (key, self.part) {
-            ("Image", _) => open.is_image = is_image(value),
+            ("Image", _) => open.is_image = is_etcd_image(value),
             ("State", _) => {
                 self.part = Part::State;
-                open.run = Some((if value == "Running" { Run::Running } else { Run::Down }, line.quote()));
+                open.run = Some((if value == "Running" { RunState::Running } else { RunState::Down }, line.quote()));
                 open.ended = (value == "Terminated").then(|| ended(line));
             }
             ("Last State", _) => {
@@ -171,8 +173,8 @@ impl Reader {
                 if part == Part::State {
                     open.reason = Some(value.into());
                 }
-                if let Some(ended) = open.ended.as_mut().filter(|ended| value == "OOMKilled" && !ended.by_oom) {
-                    (ended.by_oom, ended.quote) = (true, line.quote());
+                if let Some(ended) = open.ended.as_mut().filter(|ended| value == "OOMKilled" && !ended.oom_killed) {
+                    (ended.oom_killed, ended.quote) = (true, line.quote());
                 }
             }
             ("Exit Code", _) => open.ended.iter_mut().for_each(|ended| ended.exit_code = value.parse().ok()),
@@ -191,16 +193,16 @@ impl Reader {
         let Some(open) = self.open.take() else { return };
         let pod = self.pod.as_ref().map(Untrusted::raw).unwrap_or_default();
         // etcd's pod may also contain an exporter or a backup container.
-        let is_it = is_etcd(&open.name) && (open.is_image || open.name == "etcd") || (is_etcd(pod) && open.is_image);
-        let Some((run, quote)) = open.run.filter(|_| is_it) else { return };
+        let is_etcd_container = is_etcd(&open.name) && (open.is_image || open.name == "etcd") || (is_etcd(pod) && open.is_image);
+        let Some((run, quote)) = open.run.filter(|_| is_etcd_container) else { return };
         let container = Container {
-            name: self.pod.clone().or_else(|| self.asked.as_deref().map(Untrusted::from)),
+            name: self.pod.clone().or_else(|| self.requested_pod.as_deref().map(Untrusted::from)),
             namespace: self.namespace.clone(),
             node: self.node.clone(),
             member: open.member,
             run,
-            reason: open.reason.filter(|_| run == Run::Down),
-            since: open.since.filter(|_| run == Run::Running),
+            reason: open.reason.filter(|_| run == RunState::Down),
+            since: open.since.filter(|_| run == RunState::Running),
             ended: open.ended,
             ready: open.ready,
             restarts: open.restarts,
@@ -216,33 +218,34 @@ impl Reader {
         if text.starts_with("Warning") && text.contains(" probe failed: ") {
             container.probe = container.probe.take().or_else(|| Some(line.quote()));
         }
-        let said = restarted_for(text).filter(|_| text.contains("Container etcd "));
+        let reported = restarted_for(text).filter(|_| text.contains("Container etcd "));
         let is_known = self.restart.is_some();
-        let Some(probe) = said.or_else(|| killed_for(text, container).filter(|_| !is_known)) else { return };
+        let Some(probe) = reported.or_else(|| inferred_failed_probe(text, container).filter(|_| !is_known)) else { return };
         let (pod, namespace, node) = (container.name.clone(), container.namespace.clone(), container.node.clone());
         self.restart = Some((Restart { probe, pod, namespace, node, recurs: recurs(text) }, line.quote()));
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         self.end_container();
-        let asked = self.asked.take();
-        let Self { done, restart, .. } = std::mem::replace(self, Self { asked, ..Self::default() });
-        done.into_iter().for_each(|(container, quote)| out.say(Screen::Container(container), quote));
-        restart.into_iter().for_each(|(restart, quote)| out.say(Screen::Restart(restart), quote));
+        let asked = self.requested_pod.take();
+        let Self { done, restart, .. } = std::mem::replace(self, Self { requested_pod: asked, ..Self::default() });
+        done.into_iter().for_each(|(container, quote)| out.push(ToolOutput::Container(container), quote));
+        restart.into_iter().for_each(|(restart, quote)| out.push(ToolOutput::Restart(restart), quote));
     }
 }
 
 /// Returns the failed probe if the container was repeatedly killed by a signal, and not for lack of memory. The kubelet's own restart event is kept for only an hour, and may not have been pasted.
-fn killed_for(text: &str, container: &Container) -> Option<&'static str> {
-    const OFTEN: u64 = 3;
-    let by_signal = |ended: &Ended| matches!(ended.exit_code, Some(137 | 143)) && !ended.by_oom;
-    let is_killed = container.ended.as_ref().is_some_and(by_signal) && container.restarts.is_some_and(|count| count >= OFTEN);
+fn inferred_failed_probe(text: &str, container: &Container) -> Option<&'static str> {
+    const MIN_RESTARTS: u64 = 3;
+    let by_signal = |ended: &Termination| matches!(ended.exit_code, Some(137 | 143)) && !ended.oom_killed;
+    let is_killed =
+        container.ended.as_ref().is_some_and(by_signal) && container.restarts.is_some_and(|count| count >= MIN_RESTARTS);
     let probes = [("Liveness probe failed: ", "liveness"), ("Startup probe failed: ", "startup")];
     probes.into_iter().find(|(words, _)| is_killed && text.contains(words)).map(|(_, probe)| probe)
 }
 
-fn ended(line: Line<'_>) -> Ended {
-    Ended { by_oom: false, exit_code: None, at: None, quote: line.quote() }
+fn ended(line: Line<'_>) -> Termination {
+    Termination { oom_killed: false, exit_code: None, at: None, quote: line.quote() }
 }
 
 /// Whether a text is a key of capitalized words, such as `Priority Class Name`.
@@ -260,23 +263,23 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     #[test]
-    fn of_a_description_that_somebody_cut_the_containers_part_is_read() {
+    fn a_container_is_read_from_a_partial_description() {
         let part = "  etcd:\n    Container ID:  docker://f03c\n    Image:         quay.io/coreos/etcd:latest\n    State:          Waiting\n      Reason:       CrashLoopBackOff\n    Last State:     Terminated\n      Reason:       OOMKilled\n      Exit Code:    137\n    Ready:          False\n    Restart Count:  43\nThat is all.";
         let said = read("", part);
-        let [Screen::Container(container)] = said.as_slice() else { panic!("{said:?}") };
+        let [ToolOutput::Container(container)] = said.as_slice() else { panic!("{said:?}") };
         assert_eq!(
-            (container.run, container.restarts, container.ended.as_ref().map(|ended| ended.by_oom)),
-            (Run::Down, Some(43), Some(true))
+            (container.run, container.restarts, container.ended.as_ref().map(|ended| ended.oom_killed)),
+            (RunState::Down, Some(43), Some(true))
         );
         assert!(read("", &part.replace("etcd", "web")).is_empty());
     }
 
     #[test]
-    fn the_state_alone_is_that_of_the_pod_that_was_asked_for() {
+    fn a_bare_state_belongs_to_the_pod_in_the_command() {
         let part = "    State:          Waiting\n      Reason:       CrashLoopBackOff\n    Last State:     Terminated\n      Reason:       OOMKilled\n      Exit Code:    137\n";
         let said = read("kubectl -n db describe pod gate-etcd-0", part);
-        let [Screen::Container(container)] = said.as_slice() else { panic!("{said:?}") };
-        assert_eq!(container.ended.as_ref().map(|ended| ended.by_oom), Some(true));
+        let [ToolOutput::Container(container)] = said.as_slice() else { panic!("{said:?}") };
+        assert_eq!(container.ended.as_ref().map(|ended| ended.oom_killed), Some(true));
         assert_eq!(container.name.as_ref().map(Untrusted::raw), Some("gate-etcd-0"));
         assert!(read("kubectl describe pod web-0", part).is_empty());
     }
@@ -322,7 +325,7 @@ Events:
 ";
 
     fn one(text: &str) -> Container {
-        let Screen::Container(container) = crate::parse::tool_output::tests::one("", text) else { panic!() };
+        let ToolOutput::Container(container) = crate::parse::tool_output::tests::one("", text) else { panic!() };
         container
     }
 
@@ -330,8 +333,8 @@ Events:
     fn state_last_end_probes_and_node_are_read() {
         let container = one(POD);
         let ended = container.ended.unwrap();
-        assert_eq!((container.run, container.restarts, container.ready), (Run::Down, Some(7), Some(false)));
-        assert_eq!((ended.by_oom, ended.exit_code, ended.quote.citation().line()), (true, Some(137), 23));
+        assert_eq!((container.run, container.restarts, container.ready), (RunState::Down, Some(7), Some(false)));
+        assert_eq!((ended.oom_killed, ended.exit_code, ended.quote.citation().line()), (true, Some(137), 23));
         assert_eq!(ended.at.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:07:47Z");
         assert_eq!((container.node.unwrap().raw(), container.member.unwrap().raw()), ("master-1", "master-1"));
         assert_eq!(container.reason.unwrap().raw(), "CrashLoopBackOff");
@@ -339,20 +342,20 @@ Events:
     }
 
     #[test]
-    fn a_pod_that_runs_after_a_restart_says_since_when() {
+    fn a_restarted_running_pod_has_its_start_time() {
         let text = POD.replace(
             "    State:          Waiting\n      Reason:       CrashLoopBackOff\n",
             "    State:          Running\n      Started:      Sun, 22 Nov 2026 16:08:00 +0000\n",
         );
         let container = one(&text.replace("Ready:          False", "Ready:          True"));
-        assert_eq!((container.run, container.ready, container.reason), (Run::Running, Some(true), None));
+        assert_eq!((container.run, container.ready, container.reason), (RunState::Running, Some(true), None));
         assert_eq!(container.since.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:08:00Z");
     }
 
     #[test]
-    fn a_container_that_a_signal_ends_again_and_again_failed_its_probe() {
+    fn repeated_kills_by_signal_are_attributed_to_the_failed_probe() {
         let restart = |text: &str| match read("", text).pop() {
-            Some(Screen::Restart(restart)) => Some((restart.probe, restart.recurs, restart.node.unwrap().raw().to_owned())),
+            Some(ToolOutput::Restart(restart)) => Some((restart.probe, restart.recurs, restart.node.unwrap().raw().to_owned())),
             _ => None,
         };
         let killed = POD.replace("OOMKilled", "Error");
@@ -363,7 +366,7 @@ Events:
     }
 
     #[test]
-    fn pods_of_others_and_prose_say_nothing() {
+    fn other_pods_and_prose_are_ignored() {
         assert!(read("", &POD.replace("etcd", "nginx")).is_empty());
         assert_eq!(unknown("Name: a\nState: we do not know\n"), ["Name: a", "State: we do not know"]);
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Out, Said, Screen};
+use super::{Out, Quoted, ToolOutput};
 use crate::{
     bundle::{Line, Quote},
     text::Untrusted,
@@ -40,12 +40,12 @@ pub struct Connected {
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     in_table: bool,
-    open: Vec<Open>,
+    open: Vec<Connection>,
 }
 
 /// An open connection, as listed from one of its ends.
 #[derive(Debug)]
-struct Open {
+struct Connection {
     local: Box<str>,
     peer: Box<str>,
     process: Option<Box<str>>,
@@ -61,7 +61,7 @@ const CLIENT_PORT: &str = "2379";
 const PEER_PORT: &str = "2380";
 
 /// The maximum number of connections kept from one text.
-const MOST: usize = 5_000;
+const MAX_CONNECTIONS: usize = 5_000;
 
 /// States in which `ss` prints connections.
 const STATES: &[&str] = &[
@@ -108,7 +108,7 @@ impl Reader {
         if words.contains(&"LISTEN")
             && let Some(listener) = listener(&words)
         {
-            out.say(Screen::Listener(listener), line.quote());
+            out.push(ToolOutput::Listener(listener), line.quote());
         } else if is_number || words.iter().any(|word| ["ESTAB", "ESTABLISHED"].contains(word)) {
             self.connection(&words, line);
         }
@@ -118,11 +118,11 @@ impl Reader {
     fn connection(&mut self, words: &[&str], line: Line<'_>) {
         let mut ends = words.iter().filter(|word| word.contains(':') && !word.starts_with("users:"));
         let (Some(local), Some(peer)) = (ends.next(), ends.next()) else { return };
-        if self.open.len() < MOST {
+        if self.open.len() < MAX_CONNECTIONS {
             // The process may follow the address without a blank.
             let peer = peer.split("users:").next().unwrap_or(peer).into();
             let process = process(words).map(Into::into);
-            self.open.push(Open { local: (*local).into(), peer, process, sent: 0, quote: line.quote() });
+            self.open.push(Connection { local: (*local).into(), peer, process, sent: 0, quote: line.quote() });
         }
     }
 
@@ -142,7 +142,7 @@ impl Reader {
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let open = std::mem::take(&mut self.open);
         // `collect` lists the connections of a single port, which need not be 2379.
-        let is_in = |port: &str, open: &Open| port_of(&open.local) == port || port_of(&open.peer) == port;
+        let is_in = |port: &str, open: &Connection| port_of(&open.local) == port || port_of(&open.peer) == port;
         let ends = open.first().into_iter().flat_map(|first| [&first.local, &first.peer]);
         let shared = ends.map(|end| port_of(end)).find(|port| *port != PEER_PORT && open.iter().all(|open| is_in(port, open)));
         let port = if open.iter().any(|open| is_in(CLIENT_PORT, open)) { CLIENT_PORT } else { shared.unwrap_or(CLIENT_PORT) };
@@ -162,7 +162,7 @@ impl Reader {
             client.bytes += at.sent;
         }
         for (client, quote) in quotes {
-            out.0.extend(all.remove(&client).map(|client| Said { what: Screen::Connected(client), quote }));
+            out.0.extend(all.remove(&client).map(|client| Quoted { value: ToolOutput::Connected(client), quote }));
         }
     }
 }
@@ -173,8 +173,8 @@ fn port_of(address: &str) -> &str {
 
 /// The program in `users:(("etcd",pid=11907,fd=7))` of ss or `812/etcd` of netstat.
 fn process<'w>(words: &[&'w str]) -> Option<&'w str> {
-    let of_ss = words.iter().find_map(|word| word.split_once("users:((\"")?.1.split('"').next());
-    of_ss.or_else(|| words.last()?.split_once('/').map(|(_, name)| name))
+    let from_ss = words.iter().find_map(|word| word.split_once("users:((\"")?.1.split('"').next());
+    from_ss.or_else(|| words.last()?.split_once('/').map(|(_, name)| name))
 }
 
 /// `LISTEN 0 4096 10.0.0.1:2380 0.0.0.0:* users:(("etcd",pid=11907,fd=7))` of ss, also behind `tcp`;
@@ -193,8 +193,8 @@ fn listener(words: &[&str]) -> Option<Listener> {
         }
         None => {
             let at = words.iter().position(|word| *word == "LISTEN")?;
-            let told = words.get(at + 1).and_then(|word| word.split_once('/')).filter(|_| at > 0);
-            (told.map(|(_, name)| name), told.and_then(|(pid, _)| pid.parse().ok()))
+            let pid_and_name = words.get(at + 1).and_then(|word| word.split_once('/')).filter(|_| at > 0);
+            (pid_and_name.map(|(_, name)| name), pid_and_name.and_then(|(pid, _)| pid.parse().ok()))
         }
     };
     // `ss` prints the queues after the state, `netstat` before the address.
@@ -217,14 +217,20 @@ mod tests {
     use super::*;
     use crate::parse::tool_output::tests::{read, unknown};
 
-    fn listener(address: &str, port: u16, process: &str, pid: u64) -> Screen {
-        Screen::Listener(Listener { address: address.into(), port, process: Some(process.into()), pid: Some(pid), waiting: 0 })
+    fn listener(address: &str, port: u16, process: &str, pid: u64) -> ToolOutput {
+        ToolOutput::Listener(Listener {
+            address: address.into(),
+            port,
+            process: Some(process.into()),
+            pid: Some(pid),
+            waiting: 0,
+        })
     }
 
     #[test]
     fn connections_that_wait_are_counted_in_both_tables() {
         let waiting = |table: &str| match read("ss -lntp", table).first() {
-            Some(Screen::Listener(listener)) => listener.waiting,
+            Some(ToolOutput::Listener(listener)) => listener.waiting,
             _ => panic!("nobody listens in {table}"),
         };
         assert_eq!(waiting("LISTEN 81     4096    10.60.144.12:2379      0.0.0.0:*    users:((\"etcd\",pid=11917,fd=6))"), 81);
@@ -238,9 +244,14 @@ mod tests {
     }
 
     #[test]
-    fn clients_are_told_by_address_and_by_program_where_they_run_on_the_same_host() {
+    fn clients_are_grouped_by_address_and_local_program() {
         let client = |address: &str, process: Option<&str>, connections, bytes| {
-            Screen::Connected(Connected { address: address.into(), process: process.map(Untrusted::from), connections, bytes })
+            ToolOutput::Connected(Connected {
+                address: address.into(),
+                process: process.map(Untrusted::from),
+                connections,
+                bytes,
+            })
         };
         let ss = "Recv-Q Send-Q Local Address:Port  Peer Address:Port Process\n\
             0      0          10.0.0.1:50838    10.0.0.1:2379 users:((\"kube-apiserver\",pid=4390,fd=4))\n\
@@ -261,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn who_listens_is_read_from_ss_of_two_generations_and_from_netstat() {
+    fn listeners_are_read_from_old_and_new_ss_and_from_netstat() {
         let ss = "State  Recv-Q Send-Q Local Address:Port Peer Address:PortProcess                         \n\
             LISTEN 0      4096     10.65.81.13:2380      0.0.0.0:*    users:((\"etcd\",pid=11907,fd=7))\n\
             ESTAB  0      0        10.65.81.13:2380      10.65.81.11:40000 users:((\"etcd\",pid=11907,fd=12))\n";
@@ -274,8 +285,9 @@ mod tests {
         let netstat = "Active Internet connections (only servers)\nProto Recv-Q Send-Q Local Address           Foreign Address         State       PID/Program name    \n\
             tcp        0      0 0.0.0.0:2379            0.0.0.0:*               LISTEN      812/etcd            \n\
             tcp6       0      0 :::22                   :::*                    LISTEN      -                   \n";
-        let nobody = Screen::Listener(Listener { address: ":::22".into(), port: 22, process: None, pid: None, waiting: 0 });
-        assert_eq!(read("netstat -lntp", netstat), [listener("0.0.0.0:2379", 2379, "etcd", 812), nobody]);
+        let without_process =
+            ToolOutput::Listener(Listener { address: ":::22".into(), port: 22, process: None, pid: None, waiting: 0 });
+        assert_eq!(read("netstat -lntp", netstat), [listener("0.0.0.0:2379", 2379, "etcd", 812), without_process]);
         assert!(unknown(netstat).is_empty());
         assert!(unknown("Total: 24\nTCP:   433 (estab 18, closed 412, orphaned 40, timewait 70)\n\nTransport Total     IP        IPv6\nRAW\t  0         0         0        \n").is_empty());
     }

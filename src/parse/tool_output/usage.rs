@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
-use super::{Out, Screen, number};
+use super::{Out, ToolOutput, number};
 use crate::bundle::Line;
 
 /// The resource usage of an etcd process.
@@ -42,7 +42,7 @@ impl Reader {
         if PID.find(text.as_bytes()).is_some() {
             self.columns = columns(text);
         } else if let Some(usage) = self.columns.and_then(|columns| columns.read(text)) {
-            out.say(Screen::Usage(usage), line.quote());
+            out.push(ToolOutput::Usage(usage), line.quote());
         }
     }
 }
@@ -86,7 +86,7 @@ mod tests {
     use crate::parse::tool_output::tests::read;
 
     #[test]
-    fn rows_of_top_and_ps_tell_what_etcd_uses() {
+    fn usage_is_read_from_top_and_ps() {
         const GIB: f64 = 1_073_741_824.0;
         for (text, usage) in [
             (
@@ -98,7 +98,7 @@ mod tests {
                 Usage { memory: GIB, share: Some(4.0), cpu: Some(2.1) },
             ),
         ] {
-            assert_eq!(read("", text), [Screen::Usage(usage)], "{text}");
+            assert_eq!(read("", text), [ToolOutput::Usage(usage)], "{text}");
         }
         let shifted = "USER PID PPID STAT STARTED RSS %CPU COMMAND\nroot 19059 1 Ssl Sun Nov 22 15:46:31 2026 370728 8.5 /usr/bin/etcd --name=db02\n";
         assert!(read("", shifted).is_empty() && read("", " 9427 root 20 0 82g 79g 2g S 10 63 7:50 etcd\n").is_empty());

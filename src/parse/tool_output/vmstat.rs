@@ -1,6 +1,6 @@
 //! Parses CPU usage from `vmstat` by column name.
 
-use super::{CpuShares, Out, Screen};
+use super::{CpuShares, Out, ToolOutput};
 use crate::bundle::Line;
 
 /// A line-by-line parser for the output of `vmstat`.
@@ -35,13 +35,15 @@ impl Reader {
             self.columns.clear();
             return false;
         };
-        let of = |name: &str| {
+        let column_value = |name: &str| {
             let at = self.columns.iter().position(|column| column == name)?;
             numbers.get(at).map(|number| *number as f64)
         };
-        if let (Some(user), Some(system), Some(idle), Some(iowait)) = (of("us"), of("sy"), of("id"), of("wa")) {
-            let (steal, since_boot) = (of("st").unwrap_or_default(), self.rows == 0);
-            out.say(Screen::Cpu(CpuShares { user, system, iowait, steal, idle, since_boot }), line.quote());
+        if let (Some(user), Some(system), Some(idle), Some(iowait)) =
+            (column_value("us"), column_value("sy"), column_value("id"), column_value("wa"))
+        {
+            let (steal, since_boot) = (column_value("st").unwrap_or_default(), self.rows == 0);
+            out.push(ToolOutput::Cpu(CpuShares { user, system, iowait, steal, idle, since_boot }), line.quote());
         }
         self.rows += 1;
         true
@@ -54,13 +56,13 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     #[test]
-    fn the_first_row_is_since_the_boot_and_memory_may_be_larger_than_any_number() {
+    fn the_first_row_is_since_boot_and_large_memory_values_are_accepted() {
         let text = "procs -----------memory---------- ---swap-- -----io---- -system-- ------cpu-----\n\
             \x20r  b   swpd   free   buff  cache   si   so    bi    bo   in   cs us sy id wa st\n\
             \x203  0      0 18828096  33540 5467352    0    0  2535  5631  351  435 42  7 50  1  0\n\
             \x203  9      0 18828096  33540 5467352    0    0   336     0  589  242  2  8 10 60 20\n";
         let share = |user: u32, system: u32, idle: u32, iowait: u32, steal: u32, since_boot| {
-            Screen::Cpu(CpuShares {
+            ToolOutput::Cpu(CpuShares {
                 user: user.into(),
                 system: system.into(),
                 iowait: iowait.into(),

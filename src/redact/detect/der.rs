@@ -1,14 +1,14 @@
 //! Detects private keys by their PEM label or by the first bytes of their base64.
 
 /// The maximum length of the label between `-----BEGIN ` and the closing dashes.
-const LONGEST_LABEL: usize = 48;
+const MAX_LABEL_LEN: usize = 48;
 /// The minimum length of a key in base64.
-const SHORTEST: usize = 40;
+const MIN_KEY_LEN: usize = 40;
 
 /// Matches a label like `-----BEGIN RSA PRIVATE KEY-----`, but not a certificate's.
 pub(super) fn is_private_label(line: &[u8], _: usize, end: usize) -> bool {
     let rest = line.get(end..).unwrap_or_default();
-    let label = rest.get(..rest.len().min(LONGEST_LABEL)).unwrap_or_default();
+    let label = rest.get(..rest.len().min(MAX_LABEL_LEN)).unwrap_or_default();
     let label = memchr::memmem::find(label, b"-----").and_then(|end| label.get(..end)).unwrap_or_default();
     memchr::memmem::find(label, b"PRIVATE").is_some()
 }
@@ -21,9 +21,9 @@ pub(super) fn is_private_pem_in_base64(line: &[u8], at: usize, _: usize) -> bool
 
 /// Matches base64 of DER that starts like a PKCS#1, PKCS#8 or SEC 1 key or a PKCS#12 store: a sequence whose first element is a small integer, the version. A certificate's first element is another sequence.
 pub(super) fn is_key(line: &[u8], at: usize, _: usize) -> bool {
-    let is_inside = at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(|b| value(*b).is_some());
-    let run = line.get(at..).unwrap_or_default().iter().take(SHORTEST).take_while(|b| value(**b).is_some()).count();
-    if is_inside || run < SHORTEST {
+    let is_inside = at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(|b| digit_value(*b).is_some());
+    let run = line.get(at..).unwrap_or_default().iter().take(MIN_KEY_LEN).take_while(|b| digit_value(**b).is_some()).count();
+    if is_inside || run < MIN_KEY_LEN {
         return false;
     }
     let bytes = decoded(line.get(at..at + 24).unwrap_or_default());
@@ -37,7 +37,7 @@ pub(super) fn is_key(line: &[u8], at: usize, _: usize) -> bool {
     matches!(body, Some([0x02, 0x01, 0 | 1 | 3, 0x02 | 0x04 | 0x30, ..]))
 }
 
-fn value(letter: u8) -> Option<u8> {
+fn digit_value(letter: u8) -> Option<u8> {
     match letter {
         b'A'..=b'Z' => Some(letter - b'A'),
         b'a'..=b'z' => Some(letter - b'a' + 26),
@@ -50,7 +50,7 @@ fn value(letter: u8) -> Option<u8> {
 
 /// Decodes base64 up to the first invalid character.
 pub(super) fn decoded(text: &[u8]) -> Vec<u8> {
-    let values: Vec<u8> = text.iter().map_while(|b| value(*b)).collect();
+    let values: Vec<u8> = text.iter().map_while(|b| digit_value(*b)).collect();
     let mut out = Vec::with_capacity(values.len());
     for four in values.chunks(4) {
         let number = four.iter().fold(0_u32, |number, value| (number << 6) | u32::from(*value)) << (6 * (4 - four.len()));

@@ -3,7 +3,7 @@
 use super::der::decoded;
 
 /// Suffixes which show that a setting is not the secret itself: `password-file`, `secretName`, `token-ttl`.
-const OTHERS: &[&str] = &[
+const HARMLESS_SUFFIXES: &[&str] = &[
     "file",
     "path",
     "dir",
@@ -79,18 +79,18 @@ pub(super) fn is_login(line: &[u8], _: usize, end: usize) -> bool {
     let (name, password) = (word.get(..colon).unwrap_or_default(), word.get(colon + 1..).unwrap_or_default());
     // `UID:GID` is not a login.
     let is_ids = password.iter().all(u8::is_ascii_digit);
-    !name.is_empty() && password.len() >= 4 && !is_ids && is_given(password)
+    !name.is_empty() && password.len() >= 4 && !is_ids && is_real_value(password)
 }
 
 /// Whether a value is non-empty and is not a marker, path, URL, variable or placeholder.
-pub(super) fn is_given(value: &[u8]) -> bool {
+pub(super) fn is_real_value(value: &[u8]) -> bool {
     let lower = value.to_ascii_lowercase();
     let is_placeholder = PLACEHOLDERS.iter().any(|word| memchr::memmem::find(&lower, word.as_bytes()).is_some());
     let marks = value
         .first()
         .is_none_or(|b| matches!(b, b'[' | b'<' | b'$' | b'{' | b'/' | b'*' | b'%' | b'(' | b'|' | b'-' | b'.' | b'~'));
-    let is_one = value.iter().all(|b| Some(b) == value.first());
-    !marks && !is_placeholder && !is_one && !lower.starts_with(b"http")
+    let is_repeated_char = value.iter().all(|b| Some(b) == value.first());
+    !marks && !is_placeholder && !is_repeated_char && !lower.starts_with(b"http")
 }
 
 /// Returns the entropy in bits per character: 2 to 3 for an ordinary word, 3.5 or more for 20 random characters.
@@ -106,9 +106,9 @@ pub(super) fn is_mixed(text: &[u8]) -> bool {
     text.iter().any(u8::is_ascii_digit) && text.iter().any(u8::is_ascii_alphabetic)
 }
 
-fn is_others(suffix: &[u8]) -> bool {
+fn is_harmless_suffix(suffix: &[u8]) -> bool {
     let suffix = String::from_utf8_lossy(suffix).to_ascii_lowercase();
-    OTHERS.iter().any(|other| if other.len() <= 2 { suffix == *other } else { suffix.contains(other) })
+    HARMLESS_SUFFIXES.iter().any(|other| if other.len() <= 2 { suffix == *other } else { suffix.contains(other) })
 }
 
 /// Matches a password, even a short and simple one as people choose them.
@@ -116,7 +116,7 @@ pub(super) fn is_password(line: &[u8], end: usize) -> bool {
     let Some((suffix, value, sign)) = value(line, end).or_else(|| argument(line, end)) else { return false };
     // A lower-case word after a colon is prose: `password: authentication failed`.
     let is_word = value.iter().all(u8::is_ascii_lowercase);
-    !is_others(suffix) && is_given(value) && value.len() >= 4 && !(is_word && sign == b':')
+    !is_harmless_suffix(suffix) && is_real_value(value) && value.len() >= 4 && !(is_word && sign == b':')
 }
 
 /// Matches a long, random-looking value after a name that suggests a secret.
@@ -126,25 +126,25 @@ pub(super) fn is_secret(line: &[u8], at: usize, end: usize) -> bool {
     let before = line.get(at.saturating_sub(9)..at).unwrap_or_default().to_ascii_lowercase();
     let is_cluster = before.ends_with(b"cluster-") || before.ends_with(b"cluster_") || before.ends_with(b"cluster");
     let is_plain_setting = value.starts_with(b"jwt") || value.starts_with(b"simple");
-    !is_others(suffix)
+    !is_harmless_suffix(suffix)
         && !is_cluster
         && !is_plain_setting
-        && is_given(value)
+        && is_real_value(value)
         && value.len() >= 16
         && is_mixed(value)
         && entropy(value) >= 3.2
 }
 
 /// Matches a setting with a value of at least `min_len` bytes.
-pub(super) fn is_setting(line: &[u8], end: usize, least: usize) -> bool {
-    value(line, end).is_some_and(|(_, value, _)| is_given(value) && value.len() >= least)
+pub(super) fn is_setting(line: &[u8], end: usize, min_len: usize) -> bool {
+    value(line, end).is_some_and(|(_, value, _)| is_real_value(value) && value.len() >= min_len)
 }
 
 /// Matches a random-looking word of at least `min_len` bytes.
-pub(super) fn is_random(line: &[u8], from: usize, least: usize) -> bool {
-    let length = super::tokens::run(line, from);
+pub(super) fn is_random(line: &[u8], from: usize, min_len: usize) -> bool {
+    let length = super::tokens::token_len(line, from);
     let word = line.get(from..from + length).unwrap_or_default();
-    word.len() >= least && is_mixed(word) && entropy(word) >= 3.2
+    word.len() >= min_len && is_mixed(word) && entropy(word) >= 3.2
 }
 
 /// Matches `Authorization: SCHEME VALUE` with any quoting.
@@ -158,7 +158,7 @@ pub(super) fn is_authorization(line: &[u8], _: usize, end: usize) -> bool {
     let scheme = words.next().unwrap_or_default().to_ascii_lowercase();
     let known = [&b"bearer"[..], b"basic", b"token", b"digest", b"negotiate", b"apikey"].contains(&&*scheme);
     let value = words.next().unwrap_or_default();
-    has_sign && known && value.len() >= 6 && is_given(value)
+    has_sign && known && value.len() >= 6 && is_real_value(value)
 }
 
 /// Matches the header `Cookie: NAME=VALUE`.
@@ -169,7 +169,7 @@ pub(super) fn is_cookie(line: &[u8], _: usize, end: usize) -> bool {
     let pair = behind.get(marks..).unwrap_or_default();
     let pair = pair.split(|b| b.is_ascii_whitespace() || matches!(b, b';' | b'"' | b'\\')).next().unwrap_or_default();
     let value = memchr::memchr(b'=', pair).and_then(|at| pair.get(at + 1..)).unwrap_or_default();
-    has_sign && value.len() >= 8 && is_given(value)
+    has_sign && value.len() >= 8 && is_real_value(value)
 }
 
 /// Matches `"auth":"BASE64"` that encodes a user and a password, as Docker stores them.
@@ -197,7 +197,7 @@ pub(super) fn has_user_info(line: &[u8], _: usize, end: usize) -> bool {
     let authority = rest.get(..rest.iter().take(512).take_while(|b| !ends(b)).count()).unwrap_or_default();
     let user = memchr::memrchr(b'@', authority).and_then(|at| authority.get(..at)).unwrap_or_default();
     let password = memchr::memchr(b':', user).and_then(|at| user.get(at + 1..)).unwrap_or_default();
-    password.len() > 1 && is_given(password) || has_slash_in_password(rest, authority.len())
+    password.len() > 1 && is_real_value(password) || has_slash_in_password(rest, authority.len())
 }
 
 /// Matches `USER:PASS/WORD@`, unless the text before the slash is a port.
@@ -208,6 +208,6 @@ fn has_slash_in_password(rest: &[u8], slash: usize) -> bool {
     let Some(colon) = memchr::memchr(b':', word).filter(|colon| *colon < slash && slash < word.len()) else { return false };
     let before = word.get(colon + 1..slash).unwrap_or_default();
     let behind = word.get(slash..).unwrap_or_default();
-    let is_one = !before.contains(&b'@') && behind.contains(&b'@') && memchr::memmem::find(behind, b"://").is_none();
-    is_one && !before.iter().all(u8::is_ascii_digit) && is_given(before)
+    let is_login = !before.contains(&b'@') && behind.contains(&b'@') && memchr::memmem::find(behind, b"://").is_none();
+    is_login && !before.iter().all(u8::is_ascii_digit) && is_real_value(before)
 }

@@ -1,16 +1,16 @@
 //! Lines of ordinary evidence, which no detector may take for a secret. What each must see, `tests/daily/privacy/secrets.rs` has.
 
-use super::recognise;
+use super::detect_secret;
 
 #[test]
 fn ordinary_evidence_has_no_secret() {
     for line in super::super::tests::stays::LINES.lines() {
-        assert_eq!(recognise(line.as_bytes()), None, "{line}");
+        assert_eq!(detect_secret(line.as_bytes()), None, "{line}");
     }
 }
 
 #[test]
-fn what_the_redactor_leaves_in_place_of_a_secret_is_none() {
+fn redaction_markers_are_not_secrets() {
     for line in [
         "ETCD_ROOT_PASSWORD=[password removed]",
         r#"{"password":"[password removed]","token":"[token removed]"}"#,
@@ -20,12 +20,12 @@ fn what_the_redactor_leaves_in_place_of_a_secret_is_none() {
         "client-key-data: [private key removed]",
         "Cookie: [token removed]",
     ] {
-        assert_eq!(recognise(line.as_bytes()), None, "{line}");
+        assert_eq!(detect_secret(line.as_bytes()), None, "{line}");
     }
 }
 
 #[test]
-fn a_place_for_a_secret_without_one_is_none() {
+fn placeholders_and_harmless_values_are_not_secrets() {
     for line in [
         "password: authentication failed",
         "the password=$PASSWORD of the unit",
@@ -40,12 +40,12 @@ fn a_place_for_a_secret_without_one_is_none() {
         "invalid auth token",
         "MIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEAu1SU1LfVLPHCozMxH2Mo",
     ] {
-        assert_eq!(recognise(line.as_bytes()), None, "{line}");
+        assert_eq!(detect_secret(line.as_bytes()), None, "{line}");
     }
 }
 
 #[test]
-fn keys_are_recognised_without_their_head() {
+fn keys_are_recognised_without_a_pem_header() {
     for (line, detector) in [
         // PKCS#8, PKCS#1, SEC 1, and a store of PKCS#12: the first bytes decide, the rest is made up.
         ("x MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIB", "private key or key store in base64"),
@@ -55,6 +55,6 @@ fn keys_are_recognised_without_their_head() {
         ("PuTTY-User-Key-File-3: ssh-ed25519", "PuTTY private key"),
         ("b3BlbnNzaC1rZXktdjEAAAAABG5vbmUAAAAEbm9uZQAAAAAAAAAB", "OpenSSH private key"),
     ] {
-        assert_eq!(recognise(line.as_bytes()), Some(detector), "{line}");
+        assert_eq!(detect_secret(line.as_bytes()), Some(detector), "{line}");
     }
 }

@@ -3,36 +3,36 @@
 use super::der::decoded;
 
 /// Returns the number of consecutive token characters starting at `from`.
-pub(super) fn run(line: &[u8], from: usize) -> usize {
+pub(super) fn token_len(line: &[u8], from: usize) -> usize {
     let is_of_token = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'/' | b'+' | b'=' | b'.');
     line.get(from..).unwrap_or_default().iter().take(512).take_while(|b| is_of_token(b)).count()
 }
 
 /// Whether `word` occurs at `at` with exactly this case.
-pub(super) fn spelled(line: &[u8], at: usize, word: &[u8]) -> bool {
+pub(super) fn matches_case(line: &[u8], at: usize, word: &[u8]) -> bool {
     line.get(at..).is_some_and(|rest| rest.starts_with(word))
 }
 
 /// Whether a letter or digit precedes `at`.
-fn is_inside(line: &[u8], at: usize) -> bool {
+fn is_inside_word(line: &[u8], at: usize) -> bool {
     at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(u8::is_ascii_alphanumeric)
 }
 
 /// Whether at least `min_len` token characters, including a digit or a capital, follow a service's prefix.
-pub(super) fn is_token(line: &[u8], at: usize, end: usize, least: usize) -> bool {
-    let text = line.get(end..end + run(line, end)).unwrap_or_default();
-    text.len() >= least && !is_inside(line, at) && text.iter().any(|b| b.is_ascii_digit() || b.is_ascii_uppercase())
+pub(super) fn is_token(line: &[u8], at: usize, end: usize, min_len: usize) -> bool {
+    let text = line.get(end..end + token_len(line, end)).unwrap_or_default();
+    text.len() >= min_len && !is_inside_word(line, at) && text.iter().any(|b| b.is_ascii_digit() || b.is_ascii_uppercase())
 }
 
 /// Whether exactly `count` capitals and digits follow the trigger.
 pub(super) fn is_capitals(line: &[u8], at: usize, end: usize, count: usize) -> bool {
     let run = line.get(end..).unwrap_or_default().iter().take_while(|b| b.is_ascii_uppercase() || b.is_ascii_digit()).count();
-    run == count && !is_inside(line, at) && !line.get(end + run).is_some_and(u8::is_ascii_alphanumeric)
+    run == count && !is_inside_word(line, at) && !line.get(end + run).is_some_and(u8::is_ascii_alphanumeric)
 }
 
 /// Matches `eyJ…` with at least two parts, of which the first is JSON with an `alg` field.
 pub(super) fn is_json_web_token(line: &[u8], at: usize, _: usize) -> bool {
-    let word = line.get(at..at + run(line, at)).unwrap_or_default();
+    let word = line.get(at..at + token_len(line, at)).unwrap_or_default();
     let mut parts = word.split(|b| *b == b'.');
     let head: Vec<u8> = parts
         .next()
@@ -66,7 +66,7 @@ pub(super) fn is_secret_key(line: &[u8], _: usize, end: usize) -> bool {
 pub(super) fn is_k3s(line: &[u8], at: usize, end: usize) -> bool {
     let rest = line.get(end..).unwrap_or_default();
     let digits = rest.iter().take_while(|b| b.is_ascii_hexdigit()).count();
-    digits >= 32 && !is_inside(line, at) && rest.get(digits..).is_some_and(|rest| rest.starts_with(b"::"))
+    digits >= 32 && !is_inside_word(line, at) && rest.get(digits..).is_some_and(|rest| rest.starts_with(b"::"))
 }
 
 /// Matches a bootstrap token like `abcdef.0123456789abcdef` after its name, or etcd's simple token: 16 letters, a dot and a number.

@@ -7,20 +7,20 @@ use std::{
 };
 
 /// The maximum number of addresses with their own pseudonym. Internet scanners leave many addresses in a log.
-const MOST: usize = 32_000;
+const MAX_ADDRESSES: usize = 32_000;
 /// The pseudonyms shared by all addresses beyond that limit.
-const FURTHER: [IpAddr; 2] =
+const FALLBACK_PSEUDONYMS: [IpAddr; 2] =
     [IpAddr::V4(Ipv4Addr::new(255, 255, 255, 254)), IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0xffff, 0, 0, 0, 0, 1))];
 /// The first octets of pseudonyms: 240.0.0.0/4 is reserved (RFC 1112, section 4). Under 255, only addresses that are not netmasks are used.
-const FIRST: std::ops::RangeInclusive<u8> = 240..=254;
+const FIRST_OCTETS: std::ops::RangeInclusive<u8> = 240..=254;
 /// The first octet for further /8 networks once `FIRST_OCTETS` is used up.
 const OVERFLOW: u8 = 255;
 
 /// The table of addresses.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Addresses {
-    given: BTreeMap<IpAddr, IpAddr>,
-    back: BTreeMap<IpAddr, IpAddr>,
+    to_pseudonym: BTreeMap<IpAddr, IpAddr>,
+    to_real: BTreeMap<IpAddr, IpAddr>,
     new: BTreeSet<IpAddr>,
     /// For each real prefix of up to three octets, the mapping of the next octet.
     octets: BTreeMap<Vec<u8>, BTreeMap<u8, u8>>,
@@ -32,17 +32,17 @@ pub(super) struct Addresses {
 
 impl Addresses {
     pub(super) fn learn(&mut self, line: &[u8]) {
-        let (given, new) = (&self.given, &mut self.new);
+        let (given, new) = (&self.to_pseudonym, &mut self.new);
         find(line, |_, address, _| {
-            let address = plain(address);
-            if !stays(address) && !given.contains_key(&address) && given.len() + new.len() < MOST {
+            let address = canonical(address);
+            if !is_exempt(address) && !given.contains_key(&address) && given.len() + new.len() < MAX_ADDRESSES {
                 new.insert(address);
             }
         });
     }
 
     /// Assigns pseudonyms in the text order of the addresses.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn assign_pseudonyms(&mut self) {
         let mut new: Vec<(String, IpAddr)> = std::mem::take(&mut self.new).into_iter().map(|a| (a.to_string(), a)).collect();
         new.sort();
         for (_, address) in new {
@@ -50,23 +50,23 @@ impl Addresses {
                 IpAddr::V4(address) => IpAddr::V4(self.v4(address)),
                 IpAddr::V6(address) => IpAddr::V6(self.v6(address)),
             };
-            self.enter(address, with);
+            self.insert(address, with);
         }
     }
 
-    fn enter(&mut self, address: IpAddr, with: IpAddr) {
-        self.given.insert(address, with);
-        self.back.insert(with, address);
+    fn insert(&mut self, address: IpAddr, with: IpAddr) {
+        self.to_pseudonym.insert(address, with);
+        self.to_real.insert(with, address);
     }
 
     /// Returns each real address with its pseudonym.
     pub(super) fn pairs(&self) -> impl Iterator<Item = (&IpAddr, &IpAddr)> {
-        self.given.iter()
+        self.to_pseudonym.iter()
     }
 
     /// Adds a pair from a saved map. Returns false if the pseudonym is taken or of another IP version.
     pub(super) fn restore(&mut self, address: IpAddr, with: IpAddr) -> bool {
-        if self.back.contains_key(&with) {
+        if self.to_real.contains_key(&with) {
             return false;
         }
         match (address, with) {
@@ -90,7 +90,7 @@ impl Addresses {
             }
             _ => return false,
         }
-        self.enter(address, with);
+        self.insert(address, with);
         true
     }
 
@@ -98,7 +98,7 @@ impl Addresses {
         let a = address.octets();
         let known = self.octets.get(&Vec::new()).and_then(|first| first.get(&a[0])).copied();
         let used: BTreeSet<u8> = self.octets.get(&Vec::new()).map(|first| first.values().copied().collect()).unwrap_or_default();
-        let first = known.or_else(|| FIRST.clone().find(|octet| !used.contains(octet)));
+        let first = known.or_else(|| FIRST_OCTETS.clone().find(|octet| !used.contains(octet)));
         let Some(first) = first else {
             let number = u16::try_from(self.beyond.len() + 256).unwrap_or(u16::MAX).to_be_bytes();
             let pair = *self.beyond.entry([a[0], a[1], a[2]]).or_insert((number[0], number[1]));
@@ -111,8 +111,8 @@ impl Addresses {
     }
 
     /// Returns the pseudonym of an octet after `prefix`. 0 and 255, the network and broadcast addresses, are kept. Three-digit values are used first, so that numeric and text order agree.
-    fn octet(&mut self, below: Vec<u8>, octet: u8) -> u8 {
-        let known = self.octets.entry(below).or_default();
+    fn octet(&mut self, prefix: Vec<u8>, octet: u8) -> u8 {
+        let known = self.octets.entry(prefix).or_default();
         if let Some(with) = known.get(&octet) {
             return *with;
         }
@@ -142,9 +142,13 @@ impl Addresses {
     /// Calls `take` with the span and pseudonym of each address in a line.
     pub(super) fn find(&self, line: &[u8], mut take: impl FnMut(Range<usize>, String)) {
         find(line, |span, address, form| {
-            let known = plain(address);
-            if !stays(known) {
-                let with = self.given.get(&known).copied().unwrap_or(if known.is_ipv4() { FURTHER[0] } else { FURTHER[1] });
+            let known = canonical(address);
+            if !is_exempt(known) {
+                let with = self.to_pseudonym.get(&known).copied().unwrap_or(if known.is_ipv4() {
+                    FALLBACK_PSEUDONYMS[0]
+                } else {
+                    FALLBACK_PSEUDONYMS[1]
+                });
                 take(span, form.text(address, with));
             }
         });
@@ -153,7 +157,7 @@ impl Addresses {
     /// Calls `take` with the span and real address of each pseudonym in a line.
     pub(super) fn find_back(&self, line: &[u8], mut take: impl FnMut(Range<usize>, String)) {
         find(line, |span, address, form| {
-            if let Some(real) = self.back.get(&plain(address)) {
+            if let Some(real) = self.to_real.get(&canonical(address)) {
                 take(span, form.text(address, *real));
             }
         });
@@ -166,7 +170,7 @@ fn prefix(octets: &[u8; 4], length: usize) -> Vec<u8> {
 }
 
 /// Converts an IPv4-mapped IPv6 address to IPv4.
-fn plain(address: IpAddr) -> IpAddr {
+fn canonical(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V6(v6) => v6.to_ipv4_mapped().map_or(address, IpAddr::V4),
         IpAddr::V4(_) => address,
@@ -174,7 +178,7 @@ fn plain(address: IpAddr) -> IpAddr {
 }
 
 /// Whether an address reveals nothing about a site or already looks like a pseudonym.
-fn stays(address: IpAddr) -> bool {
+fn is_exempt(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(address) => {
             let first = address.octets()[0];

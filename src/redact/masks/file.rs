@@ -27,7 +27,7 @@ struct Map {
 pub enum MapError {
     /// The file is not a pseudonym map in a known format.
     #[error("is no map of pseudonyms: {0}")]
-    Other(String),
+    InvalidFormat(String),
     /// A pseudonym is malformed or is used for two names.
     #[error("is no map of pseudonyms: \"{0}\" is none, or stands for two")]
     Ambiguous(String),
@@ -54,9 +54,9 @@ impl Masks {
     /// # Errors
     /// Fails if `text` is not a pseudonym map or is damaged.
     pub fn read(text: &str) -> Result<Self, MapError> {
-        let map: Map = serde_json::from_str(text).map_err(|error| MapError::Other(error.to_string()))?;
+        let map: Map = serde_json::from_str(text).map_err(|error| MapError::InvalidFormat(error.to_string()))?;
         if map.format != FORMAT {
-            return Err(MapError::Other(format!("its format is {}", map.format)));
+            return Err(MapError::InvalidFormat(format!("its format is {}", map.format)));
         }
         let mut masks = Self { hosts: map.hosts, domains: map.domains, names: map.names, ..Self::default() };
         let mut seen = std::collections::BTreeSet::new();
@@ -73,7 +73,7 @@ impl Masks {
                 return Err(MapError::Ambiguous(with));
             }
         }
-        masks.settle();
+        masks.assign_pseudonyms();
         Ok(masks)
     }
 }

@@ -18,10 +18,10 @@ use aho_corasick::AhoCorasick;
 
 use addresses::Addresses;
 pub use file::MapError;
-use places::Place;
+use places::NameKind;
 
 /// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay unmasked; no cluster has that many.
-const MOST: usize = 4096;
+const MAX_NAMES: usize = 4096;
 
 /// A kind of identifier that can be masked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,7 +36,7 @@ pub enum Hide {
 
 impl Hide {
     /// Returns the name under which the manifest counts this kind.
-    fn counted(self) -> &'static str {
+    fn label(self) -> &'static str {
         match self {
             Self::Addresses => "address",
             Self::Hosts => "host name",
@@ -78,7 +78,7 @@ struct Search {
 }
 
 /// A span of a line, its replacement and its kind.
-type Swap = (Range<usize>, String, Hide);
+type Replacement = (Range<usize>, String, Hide);
 
 impl Masks {
     /// Creates an empty table that masks the given kinds.
@@ -96,7 +96,7 @@ impl Masks {
 
     /// Learns a host name that does not come from a line of evidence.
     pub fn learn_host(&mut self, name: &str) {
-        self.learn_name(name.as_bytes(), Place::Host);
+        self.learn_name(name.as_bytes(), NameKind::Host);
     }
 
     /// Learns the names and addresses in a line of evidence, given without its newline.
@@ -108,19 +108,19 @@ impl Masks {
             words::pseudonyms(line, |found| {
                 self.taken.insert(found);
             });
-            for (span, place) in places::of(line) {
+            for (span, place) in places::find_names(line) {
                 self.learn_name(line.get(span).unwrap_or_default(), place);
             }
         }
     }
 
-    fn learn_name(&mut self, name: &[u8], place: Place) {
+    fn learn_name(&mut self, name: &[u8], place: NameKind) {
         let Ok(name) = std::str::from_utf8(name) else { return };
         match place {
-            Place::Host if self.hides.contains(&Hide::Hosts) && words::is_of_site(name) => {
+            NameKind::Host if self.hides.contains(&Hide::Hosts) && words::is_site_specific(name) => {
                 let name = name.to_ascii_lowercase();
                 let (label, domain) = name.split_once('.').map_or((&*name, None), |(label, domain)| (label, Some(domain)));
-                let room = |set: &BTreeSet<String>| set.len() < MOST;
+                let room = |set: &BTreeSet<String>| set.len() < MAX_NAMES;
                 if !self.hosts.contains_key(label) && room(&self.new_hosts) && words::is_label(label) {
                     self.new_hosts.insert(label.to_owned());
                 }
@@ -128,7 +128,9 @@ impl Masks {
                     self.new_domains.insert(domain.to_owned());
                 }
             }
-            Place::Member if self.hides.contains(&Hide::Names) && words::is_member(name) && self.new_names.len() < MOST => {
+            NameKind::Member
+                if self.hides.contains(&Hide::Names) && words::is_member(name) && self.new_names.len() < MAX_NAMES =>
+            {
                 self.new_names.insert(name.to_owned());
             }
             _ => {}
@@ -136,8 +138,8 @@ impl Masks {
     }
 
     /// Assigns pseudonyms to everything learnt so far.
-    pub fn settle(&mut self) {
-        self.addresses.settle();
+    pub fn assign_pseudonyms(&mut self) {
+        self.addresses.assign_pseudonyms();
         let taken = std::mem::take(&mut self.taken);
         let mut names = std::mem::take(&mut self.new_names);
         let is_host = |name: &str| self.hosts.contains_key(name) || self.new_hosts.contains(name);
@@ -146,14 +148,14 @@ impl Masks {
         }
         number(&mut self.hosts, std::mem::take(&mut self.new_hosts), |n| format!("host-{n}"), &taken);
         number(&mut self.domains, std::mem::take(&mut self.new_domains), |n| format!("site-{n}.example"), &taken);
-        names.retain(|name| !self.is_told_by_hosts(name));
+        names.retain(|name| !self.is_covered_by_host(name));
         number(&mut self.names, names, |n| format!("member-{n}"), &taken);
         self.taken = taken;
         self.search = self.search();
     }
 
     /// Whether a member's name is a host name, possibly combined with generic words. Masking the host then covers it.
-    fn is_told_by_hosts(&self, name: &str) -> bool {
+    fn is_covered_by_host(&self, name: &str) -> bool {
         let lower = name.to_ascii_lowercase();
         if self.hosts.contains_key(&lower) {
             return true;
@@ -166,14 +168,14 @@ impl Masks {
             let (before, after) = lower.split_once(host.as_str())?;
             let is_edge = |text: &str, end: Option<char>| text.is_empty() || matches!(end, Some('-' | '_' | '.'));
             let edges = is_edge(before, before.chars().next_back()) && is_edge(after, after.chars().next());
-            (edges && words::tells_nothing(before) && words::tells_nothing(after)).then_some(())
+            (edges && words::is_generic(before) && words::is_generic(after)).then_some(())
         };
-        self.hosts.keys().filter(|host| words::is_free(host)).any(|host| with_host(host).is_some())
+        self.hosts.keys().filter(|host| words::is_distinctive(host)).any(|host| with_host(host).is_some())
     }
 
     fn search(&self) -> Option<Search> {
         let of = |table: &BTreeMap<String, String>, hide| {
-            let free = table.iter().filter(|(name, _)| words::is_free(name));
+            let free = table.iter().filter(|(name, _)| words::is_distinctive(name));
             free.map(|(name, with)| (name.clone(), (with.clone(), hide))).collect::<Vec<_>>()
         };
         let hosts = of(&self.hosts, Hide::Hosts);
@@ -191,13 +193,13 @@ impl Masks {
 
     /// Masks a line, and borrows it if nothing changes. Adds the replacements to `counts` by kind.
     pub fn mask<'a>(&self, line: &'a [u8], counts: &mut BTreeMap<String, u64>) -> Cow<'a, [u8]> {
-        let mut swaps: Vec<Swap> = Vec::new();
+        let mut swaps: Vec<Replacement> = Vec::new();
         if self.hides.contains(&Hide::Addresses) {
             self.addresses.find(line, |span, with| swaps.push((span, with, Hide::Addresses)));
         }
         self.words(line, &mut swaps);
         if self.hides.contains(&Hide::Hosts) || self.hides.contains(&Hide::Names) {
-            for (span, place) in places::of(line) {
+            for (span, place) in places::find_names(line) {
                 let Some(name) = line.get(span.clone()).and_then(|name| std::str::from_utf8(name).ok()) else { continue };
                 if let Some((with, hide)) = self.name(name, place) {
                     swaps.push((span, with, hide));
@@ -205,19 +207,19 @@ impl Masks {
             }
         }
         for (_, _, hide) in &swaps {
-            *counts.entry(hide.counted().to_owned()).or_default() += 1;
+            *counts.entry(hide.label().to_owned()).or_default() += 1;
         }
-        swap(line, swaps)
+        apply_replacements(line, swaps)
     }
 
     /// Returns the pseudonym of a host name, or the name itself if it has none.
     pub fn host(&self, name: &str) -> String {
-        self.name(name, Place::Host).map_or_else(|| name.to_owned(), |(with, _)| with)
+        self.name(name, NameKind::Host).map_or_else(|| name.to_owned(), |(with, _)| with)
     }
 
     /// Returns the pseudonym of a name that was found in a host or member position.
-    fn name(&self, name: &str, place: Place) -> Option<(String, Hide)> {
-        if place == Place::Member
+    fn name(&self, name: &str, place: NameKind) -> Option<(String, Hide)> {
+        if place == NameKind::Member
             && let Some(with) = self.names.get(name)
         {
             return Some((with.clone(), Hide::Names));
@@ -234,7 +236,7 @@ impl Masks {
     }
 
     /// Adds replacements for known names that occur as a word anywhere in the line.
-    fn words(&self, line: &[u8], swaps: &mut Vec<Swap>) {
+    fn words(&self, line: &[u8], swaps: &mut Vec<Replacement>) {
         let Some(search) = &self.search else { return };
         for found in search.words.find_overlapping_iter(line) {
             let (mut span, Some((with, hide))) = (found.range(), search.with.get(found.pattern().as_usize())) else { continue };
@@ -252,14 +254,14 @@ impl Masks {
     /// Returns the end and the pseudonym of a single-label domain like `.lan` at `at`.
     fn short_domain(&self, line: &[u8], at: usize) -> Option<(usize, &str)> {
         let behind = line.get(at..)?.strip_prefix(b".")?;
-        let length = behind.iter().take_while(|b| words::is_of_name(**b)).count();
+        let length = behind.iter().take_while(|b| words::is_name_byte(**b)).count();
         let word = std::str::from_utf8(behind.get(..length)?).ok()?.to_ascii_lowercase();
         self.domains.get(&word).map(|domain| (at + 1 + length, domain.as_str()))
     }
 
     /// Restores the real names and addresses in a line of a report.
     pub fn unmask<'a>(&self, line: &'a [u8]) -> Cow<'a, [u8]> {
-        let mut swaps: Vec<Swap> = Vec::new();
+        let mut swaps: Vec<Replacement> = Vec::new();
         self.addresses.find_back(line, |span, with| swaps.push((span, with, Hide::Addresses)));
         words::pseudonym_spans(line, |span| {
             let Some(word) = line.get(span.clone()).and_then(|word| std::str::from_utf8(word).ok()) else { return };
@@ -269,7 +271,7 @@ impl Masks {
                 swaps.push((span, real.clone(), Hide::Hosts));
             }
         });
-        swap(line, swaps)
+        apply_replacements(line, swaps)
     }
 }
 
@@ -292,7 +294,7 @@ fn number(
 }
 
 /// Applies replacements to a line. Of two that overlap, the earlier one wins, then the longer one.
-fn swap(line: &[u8], mut swaps: Vec<Swap>) -> Cow<'_, [u8]> {
+fn apply_replacements(line: &[u8], mut swaps: Vec<Replacement>) -> Cow<'_, [u8]> {
     if swaps.is_empty() {
         return Cow::Borrowed(line);
     }

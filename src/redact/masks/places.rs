@@ -4,11 +4,11 @@ use std::{ops::Range, sync::LazyLock};
 
 use aho_corasick::AhoCorasick;
 
-use super::words::is_of_name;
+use super::words::is_name_byte;
 
 /// The kind of name at a position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum NameKind {
     Host,
     Member,
 }
@@ -73,7 +73,7 @@ static SEARCH: LazyLock<Option<AhoCorasick>> =
     LazyLock::new(|| AhoCorasick::builder().ascii_case_insensitive(true).build(LEADS.iter().map(|(word, _)| word)).ok());
 
 /// The suffixes of settings that take URLs. Such a name before `=` is not a member name.
-const SETTINGS: &[&str] = &[
+const URL_SETTING_SUFFIXES: &[&str] = &[
     "urls",
     "url",
     "cluster",
@@ -93,18 +93,18 @@ const SETTINGS: &[&str] = &[
     "uri",
 ];
 
-const LONGEST: usize = 253;
+const MAX_NAME_LEN: usize = 253;
 
 /// Returns the span and kind of each host or member name in a line.
-pub(super) fn of(line: &[u8]) -> Vec<(Range<usize>, Place)> {
+pub(super) fn find_names(line: &[u8]) -> Vec<(Range<usize>, NameKind)> {
     let mut places = Vec::new();
-    places.extend(logged_by(line).map(|span| (span, Place::Host)));
+    places.extend(leading_host(line).map(|span| (span, NameKind::Host)));
     let Some(search) = &*SEARCH else { return places };
     for found in search.find_overlapping_iter(line) {
         let Some((_, lead)) = LEADS.get(found.pattern().as_usize()) else { continue };
         let (start, end) = (found.start(), found.end());
         let mut add = |span: Range<usize>, place| {
-            if !span.is_empty() && span.len() <= LONGEST {
+            if !span.is_empty() && span.len() <= MAX_NAME_LEN {
                 places.push((span, place));
             }
         };
@@ -112,46 +112,46 @@ pub(super) fn of(line: &[u8]) -> Vec<(Range<usize>, Place)> {
             // gRPC's own URLs have synthetic hosts: `endpoint://client-…/`.
             Lead::Url if !is_http(line, start) => {}
             Lead::Url => {
-                add(host_of_url(line, end), Place::Host);
-                add(member_before(line, start), Place::Member);
+                add(host_of_url(line, end), NameKind::Host);
+                add(member_before(line, start), NameKind::Member);
             }
             Lead::Lookup => {
                 let span = word(line, end);
                 let behind = rest(line, span.end);
                 if behind.starts_with(b" on ") || behind.starts_with(b":") {
-                    add(span, Place::Host);
+                    add(span, NameKind::Host);
                 }
             }
-            Lead::Host => add(word(line, end), Place::Host),
+            Lead::Host => add(word(line, end), NameKind::Host),
             Lead::Node => {
                 let blanks = rest(line, end).iter().take_while(|b| **b == b' ').count();
                 let span = word(line, end + blanks);
                 if byte(line, span.end) == Some(b'/') {
-                    add(span, Place::Host);
+                    add(span, NameKind::Host);
                 }
             }
             Lead::Subject => {
                 let span = word(line, end);
                 if line.get(span.clone()).is_some_and(|name| name.contains(&b'.')) {
-                    add(span, Place::Host);
+                    add(span, NameKind::Host);
                 }
             }
-            Lead::QuotedHost => add(in_quotes(line, end), Place::Host),
-            Lead::Hosts => list(line, end, |span| add(span, Place::Host)),
-            Lead::ValidFor => valid_for(line, end, |span| add(span, Place::Host)),
+            Lead::QuotedHost => add(in_quotes(line, end), NameKind::Host),
+            Lead::Hosts => list(line, end, |span| add(span, NameKind::Host)),
+            Lead::ValidFor => valid_for(line, end, |span| add(span, NameKind::Host)),
             Lead::Port if !byte(line, end).is_some_and(|b| b.is_ascii_alphanumeric()) => {
-                add(word_before(line, start), Place::Host);
+                add(word_before(line, start), NameKind::Host);
             }
             Lead::Port => {}
-            Lead::Name => add(member_of_setting(line, start, end), Place::Member),
+            Lead::Name => add(member_of_setting(line, start, end), NameKind::Member),
             Lead::Listed => {
                 let blanks = rest(line, end).iter().take_while(|b| **b == b' ').count();
-                add(until(line, end + blanks, |b| matches!(b, b',' | b' ' | b'|')), Place::Member);
+                add(until(line, end + blanks, |b| matches!(b, b',' | b' ' | b'|')), NameKind::Member);
             }
             Lead::Member => {
                 let span = word(line, end);
                 if rest(line, span.end).starts_with(b" has already been bootstrapped") {
-                    add(span, Place::Member);
+                    add(span, NameKind::Member);
                 }
             }
         }
@@ -168,19 +168,19 @@ fn rest(line: &[u8], at: usize) -> &[u8] {
 }
 
 fn until(line: &[u8], from: usize, ends: impl Fn(u8) -> bool) -> Range<usize> {
-    from..from + rest(line, from).iter().take(LONGEST + 1).take_while(|b| !ends(**b)).count()
+    from..from + rest(line, from).iter().take(MAX_NAME_LEN + 1).take_while(|b| !ends(**b)).count()
 }
 
 /// Returns the name that starts at `from`, without trailing dots or dashes.
 fn word(line: &[u8], from: usize) -> Range<usize> {
-    let span = until(line, from, |b| !is_of_name(b));
+    let span = until(line, from, |b| !is_name_byte(b));
     let points = line.get(span.clone()).unwrap_or_default().iter().rev().take_while(|b| matches!(b, b'.' | b'-')).count();
     span.start..span.end - points
 }
 
 fn word_before(line: &[u8], end: usize) -> Range<usize> {
-    let before = line.get(end.saturating_sub(LONGEST + 1)..end).unwrap_or_default();
-    end - before.iter().rev().take_while(|b| is_of_name(**b)).count()..end
+    let before = line.get(end.saturating_sub(MAX_NAME_LEN + 1)..end).unwrap_or_default();
+    end - before.iter().rev().take_while(|b| is_name_byte(**b)).count()..end
 }
 
 /// Returns the host after `://` and any credentials. The span is empty for a bracketed address.
@@ -204,7 +204,7 @@ fn member_before(line: &[u8], colon: usize) -> Range<usize> {
     let Some(sign) = (colon - length).checked_sub(1).filter(|at| byte(line, *at) == Some(b'=')) else { return none };
     let span = word_before(line, sign);
     let name = String::from_utf8_lossy(line.get(span.clone()).unwrap_or_default()).to_ascii_lowercase();
-    let is_setting = name.starts_with('-') || SETTINGS.iter().any(|end| name.ends_with(end));
+    let is_setting = name.starts_with('-') || URL_SETTING_SUFFIXES.iter().any(|end| name.ends_with(end));
     if is_setting { none } else { span }
 }
 
@@ -230,7 +230,7 @@ fn list(line: &[u8], from: usize, mut add: impl FnMut(Range<usize>)) {
 }
 
 fn until_bracket(line: &[u8], from: usize) -> usize {
-    let near = line.get(from..line.len().min(from + 16 * LONGEST)).unwrap_or_default();
+    let near = line.get(from..line.len().min(from + 16 * MAX_NAME_LEN)).unwrap_or_default();
     from + memchr::memchr(b']', near).unwrap_or(0)
 }
 
@@ -261,7 +261,7 @@ fn member_of_setting(line: &[u8], start: usize, end: usize) -> Range<usize> {
     let before = line.get(start.saturating_sub(24)..start).unwrap_or_default();
     let is_flag = before.ends_with(b"--") || before.ends_with(b" -") || before.ends_with(b"\"-");
     let is_variable = before.ends_with(b"ETCD_");
-    let is_edge = |text: &[u8]| text.last().is_none_or(|b| !is_of_name(*b));
+    let is_edge = |text: &[u8]| text.last().is_none_or(|b| !is_name_byte(*b));
     match byte(line, end) {
         Some(b'=') if is_flag || is_variable => quoted_or_word(line, end + 1),
         Some(b' ') if is_flag => quoted_or_word(line, end + 1),
@@ -293,8 +293,8 @@ fn has(line: &[u8], word: &[u8]) -> bool {
 }
 
 /// Returns the host at the start of a line. In syslog and `journalctl -o short-iso` it is between the date and `PROGRAM[NUMBER]:`.
-fn logged_by(line: &[u8]) -> Option<Range<usize>> {
-    let head = line.get(..line.len().min(2 * LONGEST)).unwrap_or_default();
+fn leading_host(line: &[u8]) -> Option<Range<usize>> {
+    let head = line.get(..line.len().min(2 * MAX_NAME_LEN)).unwrap_or_default();
     if head.starts_with(b"host: ") {
         // A manifest records the host name in this form.
         return Some(word(line, 6));
@@ -318,5 +318,5 @@ fn logged_by(line: &[u8]) -> Option<Range<usize>> {
     let level = ["info", "warn", "error", "debug", "fatal", "panic", "warning"];
     let name = line.get(span.clone())?;
     let is_level = level.iter().any(|level| name.eq_ignore_ascii_case(level.as_bytes()));
-    (byte(line, next.end.checked_sub(1)?) == Some(b':') && !is_level && name.iter().all(|b| is_of_name(*b))).then_some(span)
+    (byte(line, next.end.checked_sub(1)?) == Some(b':') && !is_level && name.iter().all(|b| is_name_byte(*b))).then_some(span)
 }

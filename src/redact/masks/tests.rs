@@ -10,7 +10,7 @@ const ALL: [Hide; 3] = [Hide::Addresses, Hide::Hosts, Hide::Names];
 fn learnt(lines: &str, hides: &[Hide]) -> Masks {
     let mut masks = Masks::new(hides.iter().copied());
     lines.lines().for_each(|line| masks.learn(line.as_bytes()));
-    masks.settle();
+    masks.assign_pseudonyms();
     masks
 }
 
@@ -47,19 +47,19 @@ fn addresses_of_one_subnet_stay_in_one_and_sort_as_before_and_ports_stay() {
 }
 
 #[test]
-fn addresses_that_tell_nothing_of_a_site_stay() {
+fn addresses_that_are_not_site_specific_are_kept() {
     let text = "127.0.0.1:2379 0.0.0.0:* 169.254.1.2 224.0.0.1 255.255.255.0 [::1]:2379 [::]:2380 fe80::1%eth0 ff02::1 240.0.0.1 2001:db8::1";
     assert_eq!(all(text), text);
 }
 
 #[test]
-fn what_only_looks_like_an_address_stays() {
+fn text_that_only_resembles_an_address_is_kept() {
     let text = "v1.2.3.4 1.2.3.4.5 2026-11-22T10:00:00.123Z 10:00:00 00:11:22:33:44:55 std::fs db::open 3.5.16 1.2.3.400 etcd-3.5.16.tar";
     assert_eq!(all(text), text);
 }
 
 #[test]
-fn addresses_of_ipv6_keep_their_subnet_in_every_writing() {
+fn ipv6_addresses_keep_their_subnet_in_every_notation() {
     assert_eq!(
         all("[fd00:1:2:3::5]:2380 [fd00:1:2:3::6]:2380 fd00:1:2:4::5 ::ffff:10.0.0.1"),
         "[2001:db8:1001:1001::1001]:2380 [2001:db8:1001:1001::1002]:2380 2001:db8:1001:1002::1001 ::ffff:240.0.0.100"
@@ -67,7 +67,7 @@ fn addresses_of_ipv6_keep_their_subnet_in_every_writing() {
 }
 
 #[test]
-fn an_address_in_a_host_s_name_or_beside_its_number_is_the_same_address() {
+fn dashed_and_hexadecimal_addresses_get_the_same_pseudonym() {
     let text = "Reference ID    : 0A000035 (10.0.0.53)\nkubelet ip-10-0-0-53 is ready";
     let masks = learnt(text, &[Hide::Addresses]);
     let once = masked(&masks, text);
@@ -82,7 +82,7 @@ etcd-db-1 in /etc/etcd/db-1.crt of db-1.corp.example.com, and db-10 is another
 8e9e05c52164694d, started, infra1, https://db-1-a:2380, https://db-1-a:2379, false"#;
 
 #[test]
-fn hosts_short_and_long_and_within_one_another_keep_what_joins_them() {
+fn short_qualified_and_embedded_host_names_are_masked_consistently() {
     let once = all(JOURNAL);
     for kept in [
         "+0000 host-1 etcd[9]: {",
@@ -120,7 +120,7 @@ fn a_short_name_is_replaced_in_etcd_s_arguments_and_in_a_table_with_drawn_lines(
 }
 
 #[test]
-fn a_program_that_is_called_as_its_host_keeps_its_name_in_a_log() {
+fn a_program_named_like_its_host_keeps_its_name_in_a_log() {
     let text = "Nov 22 16:00:00 etcd1 etcd1[9]: etcd1: hello";
     assert_eq!(all(text), "Nov 22 16:00:00 host-1 etcd1[9]: host-1: hello");
 }
@@ -140,19 +140,19 @@ fn only_what_was_asked_for_is_replaced() {
 }
 
 #[test]
-fn a_real_host_that_is_called_like_a_pseudonym_stays_and_its_number_goes_to_nobody() {
+fn a_host_named_like_a_pseudonym_is_kept_and_its_number_is_not_reused() {
     assert_eq!(all("https://host-1:2380 https://berlin:2380"), "https://host-1:2380 https://host-2:2380");
 }
 
 #[test]
-fn a_map_that_is_read_again_goes_on_where_it_ended() {
+fn a_reloaded_map_continues_its_numbering() {
     let first = learnt(JOURNAL, &ALL);
     let text = first.to_text().unwrap();
     let mut second = Masks::read(&text).unwrap().hiding(ALL);
     assert_eq!(second.to_text().unwrap(), text);
     let more = "https://aachen.corp.example.com:2380 https://db-1:2380 10.0.0.2 10.0.0.3 fd00::1";
     second.learn(more.as_bytes());
-    second.settle();
+    second.assign_pseudonyms();
     assert_eq!(
         masked(&second, more),
         "https://host-3.site-1.example:2380 https://host-1:2380 240.0.0.102 240.0.0.100 2001:db8:1001::1001"

@@ -5,7 +5,7 @@ use std::{ops::Range, sync::LazyLock};
 use aho_corasick::AhoCorasick;
 
 /// Words that are common in the logs of etcd and related programs. A host or member with such a name is masked only in name positions; otherwise half of a log would be replaced.
-const ORDINARY: &str = "admin agent alpha api apiserver app auth backup base beta boot bootstrap cache client cloud cluster compute control \
+const GENERIC_WORDS: &str = "admin agent alpha api apiserver app auth backup base beta boot bootstrap cache client cloud cluster compute control \
     controller controlplane core coreos data database debian default dev disk docker etc etcd etcdctl etcdmain etcdserver \
     event events example external file follower front gateway grpc head health host http https infra ingress internal \
     kernel kube kubelet kubernetes leader learner linux load local localhost lock log logs machine main manager master \
@@ -22,16 +22,16 @@ const PUBLIC: &str = "members localhost localhost.localdomain localdomain kubern
     openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
 
 /// The prefixes of pseudonyms, which are followed by digits.
-const BEGINNINGS: [&str; 3] = ["host-", "site-", "member-"];
+const PSEUDONYM_PREFIXES: [&str; 3] = ["host-", "site-", "member-"];
 
 /// The suffix of a domain's pseudonym.
-const OF_SITE: &str = ".example";
+const DOMAIN_SUFFIX: &str = ".example";
 
 /// The matcher for the prefixes. It is never `None` in practice: the patterns are few and constant.
-static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| AhoCorasick::new(BEGINNINGS).ok());
+static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| AhoCorasick::new(PSEUDONYM_PREFIXES).ok());
 
 /// Whether a byte can be in a name.
-pub(super) fn is_of_name(byte: u8) -> bool {
+pub(super) fn is_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_')
 }
 
@@ -41,33 +41,33 @@ pub(super) fn is_label(label: &str) -> bool {
 }
 
 /// Whether a word is a generated hexadecimal ID, like etcd's member IDs: 16 digits, or fewer without leading zeros.
-pub(super) fn is_number(word: &str) -> bool {
+pub(super) fn is_hex_id(word: &str) -> bool {
     word.len() >= 12 && word.bytes().all(|b| b.is_ascii_hexdigit()) && word.bytes().any(|b| b.is_ascii_digit())
 }
 
 /// Whether `name` is a member name that needs a pseudonym.
 pub(super) fn is_member(name: &str) -> bool {
-    !is_pseudonym(name) && !is_number(name)
+    !is_pseudonym(name) && !is_hex_id(name)
 }
 
 /// Whether a host name is specific to the site: not an address, a pseudonym or a public host.
-pub(super) fn is_of_site(name: &str) -> bool {
+pub(super) fn is_site_specific(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let is_public = |public: &str| lower.strip_suffix(public).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'));
     name.len() <= 253
-        && name.bytes().all(is_of_name)
+        && name.bytes().all(is_name_byte)
         && name.bytes().any(|b| b.is_ascii_alphabetic())
         && !name.starts_with(['.', '-'])
         && !name.ends_with(['.', '-'])
-        && !is_number(&lower)
+        && !is_hex_id(&lower)
         && !is_pseudonym(lower.split('.').next().unwrap_or_default())
         && !PUBLIC.split(' ').any(is_public)
 }
 
 /// Whether a name has the form `host-1`, `member-03` or `site-1.example`.
 pub(super) fn is_pseudonym(name: &str) -> bool {
-    BEGINNINGS.iter().any(|beginning| {
-        let number = name.strip_prefix(beginning).map(|rest| rest.strip_suffix(OF_SITE).unwrap_or(rest));
+    PSEUDONYM_PREFIXES.iter().any(|beginning| {
+        let number = name.strip_prefix(beginning).map(|rest| rest.strip_suffix(DOMAIN_SUFFIX).unwrap_or(rest));
         number.is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
     })
 }
@@ -85,10 +85,10 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
         let digits = rest.iter().take_while(|b| b.is_ascii_digit()).count();
         let mut end = found.end() + digits;
         if line.get(found.start()..).is_some_and(|here| here.starts_with(b"site-")) {
-            if !line.get(end..).is_some_and(|rest| rest.starts_with(OF_SITE.as_bytes())) {
+            if !line.get(end..).is_some_and(|rest| rest.starts_with(DOMAIN_SUFFIX.as_bytes())) {
                 continue;
             }
-            end += OF_SITE.len();
+            end += DOMAIN_SUFFIX.len();
         }
         if digits > 0 && is_edge_before(line, found.start()) && !line.get(end).is_some_and(u8::is_ascii_alphanumeric) {
             take(found.start()..end);
@@ -97,22 +97,23 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
 }
 
 /// Whether a name is long and distinctive enough to be replaced wherever it occurs as a word.
-pub(super) fn is_free(name: &str) -> bool {
+pub(super) fn is_distinctive(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let is_plain = lower.bytes().all(|b| b.is_ascii_alphabetic());
-    let least = if is_plain { 4 } else { 3 };
-    lower.len() >= least
+    let min_len = if is_plain { 4 } else { 3 };
+    lower.len() >= min_len
         && lower.bytes().any(|b| b.is_ascii_alphabetic())
-        && lower.bytes().all(is_of_name)
-        && !tells_nothing(&lower)
+        && lower.bytes().all(is_name_byte)
+        && !is_generic(&lower)
 }
 
 /// Whether every part of a name is a generic word, as in `etcd-server`.
-pub(super) fn tells_nothing(name: &str) -> bool {
+pub(super) fn is_generic(name: &str) -> bool {
     let mut parts = name.split(['-', '_', '.']).filter(|part| !part.is_empty());
     // `etcd2` and `etcd3` are the names of Kubernetes storage backends.
     parts.all(|part| {
-        ORDINARY.split(' ').any(|word| word == part) || matches!(part, "etcd2" | "etcd3" | "k8s" | "v2" | "v3" | "k3s" | "rke2")
+        GENERIC_WORDS.split(' ').any(|word| word == part)
+            || matches!(part, "etcd2" | "etcd3" | "k8s" | "v2" | "v3" | "k3s" | "rke2")
     })
 }
 
@@ -140,10 +141,10 @@ mod tests {
     #[test]
     fn a_name_that_is_a_word_of_etcd_is_not_replaced_everywhere() {
         for bound in ["etcd", "default", "etcd-server", "m1", "a", "etcd3", "17"] {
-            assert!(!is_free(bound), "{bound}");
+            assert!(!is_distinctive(bound), "{bound}");
         }
         for free in ["db-1", "etcd-a", "paris", "node1", "etcd-0", "infra0", "db1"] {
-            assert!(is_free(free), "{free}");
+            assert!(is_distinctive(free), "{free}");
         }
     }
 }

@@ -17,7 +17,7 @@ proptest::proptest! {
         let line = pieces.concat();
         let mut redactor = Redactor::new(b"salt");
         let once = redactor.line(line.as_bytes()).into_owned();
-        redactor.begin();
+        redactor.start_file();
         let twice = redactor.line(&once).into_owned();
         assert_eq!(String::from_utf8_lossy(&twice), String::from_utf8_lossy(&once), "{line}");
         assert!(once.len() <= 24 * (line.len() + 1), "{line}");
@@ -44,7 +44,7 @@ proptest::proptest! {
 }
 
 #[test]
-fn an_ordinary_line_is_borrowed_and_foreign_bytes_stay() {
+fn an_ordinary_line_is_borrowed_and_invalid_utf8_is_kept() {
     let mut redactor = Redactor::new(b"salt");
     let gbk = b"\xcf\xb5\xcd\xb3 etcd[1]: ready";
     assert!(matches!(redactor.line(gbk), Cow::Borrowed(line) if line == gbk));
@@ -62,7 +62,7 @@ fn cpu_ticks() -> u64 {
 
 /// With an unbounded search for the end of a secret, each of these lines takes a minute.
 #[test]
-fn a_line_of_nothing_but_beginnings_takes_linear_time() {
+fn a_line_full_of_triggers_takes_linear_time() {
     for piece in [
         "password",
         "key:\"",

@@ -3,8 +3,8 @@
 use super::redacted;
 
 #[test]
-fn a_password_of_two_words_goes_as_a_whole_from_a_command_that_was_joined() {
-    for (line, says) in [
+fn a_two_word_password_is_removed_from_a_joined_command_line() {
+    for (line, expected) in [
         (
             "COMMAND=/usr/bin/etcdctl --user root --password hu sh endpoint health",
             "COMMAND=/usr/bin/etcdctl --user root --password HERE endpoint health",
@@ -25,13 +25,13 @@ fn a_password_of_two_words_goes_as_a_whole_from_a_command_that_was_joined() {
             "COMMAND=/usr/bin/etcdctl --password [password removed] HERE endpoint health",
         ),
     ] {
-        assert_eq!(redacted(line), says.replace("HERE", "[password removed]"));
+        assert_eq!(redacted(line), expected.replace("HERE", "[password removed]"));
     }
 }
 
 #[test]
-fn what_the_audit_of_the_kernel_says_of_a_command_goes_but_for_its_program() {
-    for (line, says) in [
+fn audit_records_lose_their_arguments_but_keep_the_program() {
+    for (line, expected) in [
         ("audit: type=1327 audit(1.2:3): proctitle=68757368", "audit: type=1327 audit(1.2:3): proctitle=HERE"),
         (
             r#"audit: type=1309 audit(1.2:3): argc=3 a0="etcdctl" a1="--user" a2="root:hush""#,
@@ -48,14 +48,14 @@ fn what_the_audit_of_the_kernel_says_of_a_command_goes_but_for_its_program() {
         ),
         ("audit: type=1319 audit(1.2:3): tty pid=9 data=687573680D", "audit: type=1319 audit(1.2:3): tty pid=9 data=HERE"),
     ] {
-        assert_eq!(redacted(line), says.replace("HERE", "[value removed]"));
+        assert_eq!(redacted(line), expected.replace("HERE", "[value removed]"));
     }
     let call = "audit: type=1300 audit(1.2:3): arch=c000003e syscall=59 success=yes exit=0 a0=55d0 a1=55d1 comm=\"etcd\"";
     assert_eq!(redacted(call), call);
 }
 
 #[test]
-fn what_systemd_ignores_in_a_file_goes_and_what_the_journal_ignores_stays() {
+fn ignored_unit_text_is_removed_but_other_ignoring_messages_are_kept() {
     let line = "systemd[1]: /etc/systemd/system/etcd.service:10: Invalid environment assignment, ignoring: ";
     for word in ["hush", "pass phrase=hush", "hu sh"] {
         assert_eq!(redacted(&format!("{line}{word}")), format!("{line}[value removed]"));

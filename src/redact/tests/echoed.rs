@@ -1,10 +1,10 @@
 //! Tests input that etcd echoes, and its configuration file.
 
-use super::{super::Config, redacted};
+use super::{super::ConfigFilter, redacted};
 
 #[test]
-fn what_etcd_does_not_know_goes_and_its_own_words_stay() {
-    for (line, says) in [
+fn unknown_words_are_removed_and_etcds_own_are_kept() {
+    for (line, expected) in [
         (
             r#"I | http2: Framer 0xc0001: wrote DATA flags=END_STREAM stream=1 len=27 data="\x00\n\x04root\x12\x0ehu\",sh""#,
             "I | http2: Framer 0xc0001: wrote DATA flags=END_STREAM stream=1 len=27 data=HERE",
@@ -45,7 +45,7 @@ fn what_etcd_does_not_know_goes_and_its_own_words_stay() {
             r#"{"msg":"Running: ","args":["/usr/bin/etcd","--name","db-1","--enable-v2","true","HERE"]}"#,
         ),
     ] {
-        assert_eq!(redacted(line), says.replace("HERE", "[value removed]"), "{line}");
+        assert_eq!(redacted(line), expected.replace("HERE", "[value removed]"), "{line}");
     }
     for line in [
         r#"http2: Framer 0xc0001: wrote GOAWAY len=33 LastStreamID=1 ErrCode=ENHANCE_YOUR_CALM Debug="too_many_pings""#,
@@ -65,8 +65,8 @@ fn what_etcd_does_not_know_goes_and_its_own_words_stay() {
 }
 
 #[test]
-fn a_token_of_discovery_and_a_password_go_wherever_a_url_or_a_path_has_them() {
-    for (line, says) in [
+fn discovery_tokens_and_passwords_are_removed_from_urls_and_paths() {
+    for (line, expected) in [
         ("embed: discovery URL= http://10.0.0.9:2379/cd43", "embed: discovery URL= http://10.0.0.9:2379/[token removed]"),
         (
             r#"{"discovery-url":"https://d.example","path":"/cd43/_config/size"}"#,
@@ -93,7 +93,7 @@ fn a_token_of_discovery_and_a_password_go_wherever_a_url_or_a_path_has_them() {
             "unrecognized environment variable ETCD_PASSPHRASE=[password removed][password removed]",
         ),
     ] {
-        assert_eq!(redacted(line), says);
+        assert_eq!(redacted(line), expected);
     }
     for line in [
         "http://10.0.0.1:2379/a@b",
@@ -107,7 +107,7 @@ fn a_token_of_discovery_and_a_password_go_wherever_a_url_or_a_path_has_them() {
 }
 
 #[test]
-fn of_a_configuration_file_etcds_own_settings_stay_and_nothing_else() {
+fn a_configuration_file_keeps_only_etcds_settings() {
     let file = "# login ops / hush\nname: db-1 # hush\nlog-outputs:\n- stderr\ninitial-cluster: \"a=http://a:2380,b=http://b:2380\"\n\
                 peer-transport-security:\n  cert-file: /a#b.crt\n  pin: hush\n\nbackup:\n  name: hush\n  args:\n  - hush\n\n  hush\n密码: hush\n\
                 experimental-max-learners: 2\nETCD_DATA_DIR=/a\nnote=hush\nhush\n";
@@ -115,7 +115,7 @@ fn of_a_configuration_file_etcds_own_settings_stay_and_nothing_else() {
                 peer-transport-security:\n  cert-file: /a#b.crt\n  pin: HERE\n\nbackup:\n  name: HERE\n  args:\n  - HERE\n\n  HERE\n密码: HERE\n\
                 experimental-max-learners: 2\nETCD_DATA_DIR=/a\nnote=HERE\nHERE\n";
     let left = |file: &str| {
-        let mut config = Config::default();
+        let mut config = ConfigFilter::default();
         file.lines().map(|line| String::from_utf8(config.line(line.as_bytes()).into_owned()).unwrap() + "\n").collect::<String>()
     };
     let once = left(file);

@@ -4,7 +4,7 @@ use super::{Redactor, nameless, redacted};
 
 #[test]
 fn a_resource_stays_readable_and_the_rest_of_a_key_does_not() {
-    for (key, says) in [
+    for (key, expected) in [
         ("/registry/secrets/default/foo", "/registry/secrets/[key]"),
         ("/registry/pods/", "/registry/pods/"),
         ("/registry/pods", "/registry/pods"),
@@ -33,14 +33,14 @@ fn a_resource_stays_readable_and_the_rest_of_a_key_does_not() {
             (r#"{"MESSAGE":"{\"request\":\"key:\\\""#, r#"\\\" \",\"took\":\"1s\"}"}"#),
             (r#"{"detail":"{key:"#, r#"; req_size:266; response_revision:5; }"}"#),
         ] {
-            assert_eq!(nameless(&format!("{before}{key}{after}")), format!("{before}{says}{after}"));
+            assert_eq!(nameless(&format!("{before}{key}{after}")), format!("{before}{expected}{after}"));
         }
     }
 }
 
 #[test]
 fn every_generation_of_etcd_keeps_its_numbers_and_loses_its_names() {
-    for (line, says) in [
+    for (line, expected) in [
         (
             r#"Nov 22 16:00:26 db01 etcd[3531]: request "header:<ID:96724055004401672 > put:<key:\"/registry/pods/ns0/p000137\" value_size:256 >" with result "size:5" took too long (800.1628ms) to execute"#,
             r#"Nov 22 16:00:26 db01 etcd[3531]: request "header:<ID:96724055004401672 > put:<key:\"/registry/pods/[key]\" value_size:256 >" with result "size:5" took too long (800.1628ms) to execute"#,
@@ -95,12 +95,12 @@ fn every_generation_of_etcd_keeps_its_numbers_and_loses_its_names() {
             r#"{"level":"fatal","msg":"range failed to find revision pair","revision-main":5,"key":"[key]","end":"[key]","len-values":0}"#,
         ),
     ] {
-        assert_eq!(nameless(line), says);
+        assert_eq!(nameless(line), expected);
     }
 }
 
 #[test]
-fn a_key_in_a_trace_can_hold_what_would_end_it() {
+fn a_key_in_a_trace_can_contain_delimiters() {
     for key in [
         r#"{\"a\":\"hush\",\"b\":\"hush\"}"#,
         r#"tags\",hush"#,
@@ -121,7 +121,7 @@ fn a_key_in_a_trace_can_hold_what_would_end_it() {
 }
 
 #[test]
-fn signs_that_dockers_log_driver_escapes_stand_before_keys_too() {
+fn keys_are_found_after_dockers_escaped_brackets() {
     let line =
         r#"{"log":"{\"request\":\"put:\u003ckey:\\\"/registry/secrets/a/b\\\" value_size:1 \u003e\"}\n","stream":"stderr"}"#;
     let says =
@@ -131,7 +131,7 @@ fn signs_that_dockers_log_driver_escapes_stand_before_keys_too() {
 
 #[test]
 fn requests_and_answers_of_etcd_2_lose_keys_and_values() {
-    for (line, says) in [
+    for (line, expected) in [
         (
             r#"2016-01-02 03:04:05.000001 D | etcdhttp: [GET] /v2/keys/db/users?wait=true&recursive=true remote:10.0.0.9:51234"#,
             r#"2016-01-02 03:04:05.000001 D | etcdhttp: [GET] /v2/keys/[key]?wait=true&recursive=true remote:10.0.0.9:51234"#,
@@ -168,13 +168,13 @@ fn requests_and_answers_of_etcd_2_lose_keys_and_values() {
             "curl http://127.0.0.1:2379/v2/keys/[key] -XPUT -d value=\"[value removed]\"",
         ),
     ] {
-        assert_eq!(nameless(line).replace("/v2/keys[key]", "/v2/keys/[key]"), says);
+        assert_eq!(nameless(line).replace("/v2/keys[key]", "/v2/keys/[key]"), expected);
     }
 }
 
 #[test]
 fn the_gateways_json_is_read_through_its_base64() {
-    for (line, says) in [
+    for (line, expected) in [
         (
             r#"{"key":"L3JlZ2lzdHJ5L3BvZHMv","range_end":"L3JlZ2lzdHJ5L3BvZHMw"}"#,
             r#"{"key":"L3JlZ2lzdHJ5L3BvZHMv","range_end":"L3JlZ2lzdHJ5L3BvZHMw"}"#,
@@ -186,7 +186,7 @@ fn the_gateways_json_is_read_through_its_base64() {
         (r#"{"keys": ["Zm9v", "YmFy"], "ttl": 5}"#, r#"{"keys": ["[key]", "[key]"], "ttl": 5}"#),
         (r#"{"key": "AA==", "range_end": "AA=="}"#, r#"{"key": "AA==", "range_end": "AA=="}"#),
     ] {
-        assert_eq!(nameless(line), says);
+        assert_eq!(nameless(line), expected);
     }
 }
 
@@ -210,7 +210,7 @@ fn one_key_has_one_pseudonym_in_all_forms_and_another_under_another_salt() {
 }
 
 #[test]
-fn a_torn_line_gives_no_name_away() {
+fn a_truncated_line_reveals_no_key_name() {
     let line = r#"{"level":"warn","request":"put:<key:\"/vault/core/master\" value:\"hush-hush\" >"}"#;
     for cut in 0..line.len() {
         let out = redacted(&line[..cut]);

@@ -15,7 +15,7 @@ use super::Redactor;
 fn redacted(line: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
     let once = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
-    redactor.begin();
+    redactor.start_file();
     let twice = String::from_utf8(redactor.line(once.as_bytes()).into_owned()).unwrap();
     assert_eq!(twice, once, "a second pass over {line}");
     if let Some(object) = line.find('{').map(|at| &line[at..]).filter(|object| is_json(object)) {

@@ -3,8 +3,8 @@
 use super::{file, nameless, redacted};
 
 #[test]
-fn a_password_before_a_host_goes_where_it_is_no_url() {
-    for (line, says) in [
+fn a_password_before_a_host_is_removed_outside_urls() {
+    for (line, expected) in [
         (
             r#"{"msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc000/root:hush@10.0.0.1:2379","attempt":0}"#,
             r#"{"msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc000/root:HERE@10.0.0.1:2379","attempt":0}"#,
@@ -14,7 +14,7 @@ fn a_password_before_a_host_goes_where_it_is_no_url() {
         ("dsn app:hush@tcp(10.0.0.9:3306)/etcd", "dsn app:HERE@tcp(10.0.0.9:3306)/etcd"),
         (r#"parse "http://root:hu/sh@10.0.0.1:2379": invalid port"#, r#"parse "http://root:HERE@10.0.0.1:2379": invalid port"#),
     ] {
-        assert_eq!(redacted(line), says.replace("HERE", "[password removed]"));
+        assert_eq!(redacted(line), expected.replace("HERE", "[password removed]"));
     }
     for line in [
         "image quay.io/coreos/etcd:v3.5.9@sha256:0123456789abcdef",
@@ -27,8 +27,8 @@ fn a_password_before_a_host_goes_where_it_is_no_url() {
 }
 
 #[test]
-fn the_name_of_a_refused_user_goes_and_the_line_stays() {
-    for (line, says) in [
+fn only_the_name_of_a_refused_user_is_removed() {
+    for (line, expected) in [
         (
             r#"{"msg":"invalid authentication was requested","user":"hush","error":"auth: authentication failed, invalid user ID or password"}"#,
             r#"{"msg":"invalid authentication was requested","user":"HERE","error":"auth: authentication failed, invalid user ID or password"}"#,
@@ -41,7 +41,7 @@ fn the_name_of_a_refused_user_goes_and_the_line_stays() {
         ("invalid authentication request to user hush was issued", "invalid authentication request to user HERE was issued"),
         ("invalid user name hush for permission checking", "invalid user name HERE for permission checking"),
     ] {
-        assert_eq!(redacted(line), says.replace("HERE", "[user removed]"));
+        assert_eq!(redacted(line), expected.replace("HERE", "[user removed]"));
     }
     for line in [r#"{"msg":"invalid password","user-name":"root"}"#, "invalid authentication request to user root was issued"] {
         assert_eq!(redacted(line), line);
@@ -49,7 +49,7 @@ fn the_name_of_a_refused_user_goes_and_the_line_stays() {
 }
 
 #[test]
-fn what_a_shell_or_sudo_says_of_its_commands_has_no_secret() {
+fn secrets_are_removed_from_shell_and_sudo_logs() {
     let gone = "[password removed]";
     for (line, says) in [
         ("+ DB_PASS='a b'", "+ DB_PASS='HERE'"),
@@ -108,8 +108,8 @@ fn settings_of_other_programs_lose_their_secrets() {
 }
 
 #[test]
-fn a_key_that_a_sentence_names_goes() {
-    for (line, says) in [
+fn a_key_in_a_message_is_hidden() {
+    for (line, expected) in [
         (
             r#"failed to list secrets: unable to transform key "/registry/secrets/a/b": invalid padding"#,
             r#"failed to list secrets: unable to transform key "/registry/secrets/[key]": invalid padding"#,
@@ -127,6 +127,6 @@ fn a_key_that_a_sentence_names_goes() {
         ("cannot load key /etc/etcd/server: permission denied", "cannot load key /etc/etcd/server: permission denied"),
         ("stat /var/lib/registry/docker/a: no such file", "stat /var/lib/registry/docker/a: no such file"),
     ] {
-        assert_eq!(nameless(line), says);
+        assert_eq!(nameless(line), expected);
     }
 }

@@ -25,7 +25,7 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
 }
 
 #[test]
-fn a_secret_that_fills_many_pieces_goes_from_all_and_what_follows_it_stays() {
+fn a_secret_across_many_pieces_is_removed_and_later_text_is_kept() {
     let date = "2026-11-26T09:00:00.000000001Z";
     let (a, b, c) = ("{\"request\":\"put:<key:\\\"/a\\\" value:\\\"", "hush/".repeat(1000), "hush\\\" >\",\"took\":\"1s\"}");
     let other = format!("{date} stdout F password: of another stream");
@@ -54,7 +54,7 @@ fn dockers_pieces_stay_json() {
 }
 
 #[test]
-fn what_journald_cuts_is_read_on_for_the_same_process_alone() {
+fn a_split_journal_line_continues_only_for_the_same_process() {
     let header = "2026-11-26T09:00:00+0000 db-1 etcd[9]: ";
     let begun = "request key:\"/vault/";
     let first = format!("{header}{begun}{}", "x".repeat(49_152 - begun.len()));
@@ -77,7 +77,7 @@ fn what_journald_cuts_is_read_on_for_the_same_process_alone() {
 fn a_piece_at_the_end_of_a_file_does_not_reach_into_the_next() {
     let mut redactor = Redactor::new(b"");
     redactor.line(b"2026-11-26T09:00:00.000000001Z stderr P key:\"/a");
-    redactor.begin();
+    redactor.start_file();
     let line = b"2026-11-26T09:00:00.000000001Z stderr F ready";
     assert_eq!(&*redactor.line(line), line);
 }

@@ -3,7 +3,7 @@
 use super::{Redactor, file, redacted};
 
 #[test]
-fn passwords_go_and_what_stands_around_them_stays() {
+fn passwords_are_removed_and_surrounding_text_is_kept() {
     let gone = "[password removed]";
     for (line, says) in [
         ("export ETCDCTL_USER=root:hunter2", "export ETCDCTL_USER=root:HERE"),
@@ -57,7 +57,7 @@ fn passwords_go_and_what_stands_around_them_stays() {
 }
 
 #[test]
-fn tokens_go_and_names_of_clusters_and_kinds_of_tokens_stay() {
+fn tokens_are_removed_but_cluster_names_and_token_types_are_kept() {
     let gone = "[token removed]";
     for (line, says) in [
         ("Authorization: Bearer abc.def", "Authorization: Bearer HERE"),
@@ -123,7 +123,7 @@ fn tokens_go_and_names_of_clusters_and_kinds_of_tokens_stay() {
 }
 
 #[test]
-fn private_keys_go_over_lines_and_within_one_and_certificates_stay() {
+fn private_keys_are_removed_on_one_or_many_lines_and_certificates_are_kept() {
     let pem = "a: |\n  -----BEGIN RSA PRIVATE KEY-----\n  MIIEowIBAAKCAQEAxyzxyzxyzxyzxyzxyzxyzxyzxyzxyzxyzxyzxyzxyzxyz\n  q8Zw==\n  -----END RSA PRIVATE KEY-----\nb: 1";
     assert_eq!(file(pem), "a: |\n  [private key removed]\n  \n  \n  \nb: 1");
     let logged = "Nov 22 16:00:00 h app[1]: -----BEGIN EC PRIVATE KEY-----\nNov 22 16:00:00 h etcd[2]: ready to serve client requests\n\
@@ -161,12 +161,12 @@ fn private_keys_go_over_lines_and_within_one_and_certificates_stay() {
 fn an_open_private_key_does_not_reach_into_the_next_file() {
     let mut redactor = Redactor::new(b"");
     redactor.line(b"-----BEGIN PRIVATE KEY-----");
-    redactor.begin();
+    redactor.start_file();
     assert_eq!(&*redactor.line(b"q8Zw=="), b"q8Zw==");
 }
 
 #[test]
-fn a_secret_below_its_name_goes_in_manifests() {
+fn a_secret_on_the_line_after_its_name_is_removed() {
     let yaml =
         "- name: DB_PASSWORD\n  value: hunter 2\n- name: ETCD_NAME\n  value: etcd-a\n- --password\n- hunter2\n- --user\n- root";
     let says = "- name: DB_PASSWORD\n  value: [password removed]\n- name: ETCD_NAME\n  value: etcd-a\n- --password\n- [password removed]\n- --user\n- root";
@@ -179,7 +179,7 @@ fn a_secret_below_its_name_goes_in_manifests() {
 }
 
 #[test]
-fn what_was_taken_out_is_counted_by_kind() {
+fn redactions_are_counted_by_kind() {
     let mut redactor = Redactor::new(b"");
     for line in [
         "key:\"a\" value:\"b\"",
@@ -206,9 +206,9 @@ fn a_message_that_journald_writes_as_bytes_is_read() {
 }
 
 #[test]
-fn a_token_that_etcd_names_at_level_debug_goes_and_no_whole_log_with_it() {
+fn a_token_in_a_debug_line_is_removed_so_the_log_is_not_withheld() {
     let line = "2026-12-21 04:59:45.774937 D | auth: authorized root, token is XpwRPbPVhvShPmmw.31";
     let clean = redacted(line);
     assert!(clean.ends_with("authorized root, token is [token removed]"), "{clean}");
-    assert_eq!(crate::redact::recognise(clean.as_bytes()), None);
+    assert_eq!(crate::redact::detect_secret(clean.as_bytes()), None);
 }

@@ -3,7 +3,7 @@
 use super::redacted;
 
 #[test]
-fn what_etcd_and_its_machine_say_of_themselves_stays() {
+fn ordinary_etcd_and_system_lines_are_unchanged() {
     for line in LINES.lines() {
         assert_eq!(redacted(line), line);
     }

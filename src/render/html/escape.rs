@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use crate::{render::units::grouped, text::escape};
 
 /// Maximum number of characters shown of one piece of text. The cited file has the rest.
-const MOST: usize = 4000;
+const MAX_TEXT_CHARS: usize = 4000;
 
 /// Maximum number of line-break opportunities in a path.
-const MOST_PARTS: usize = 32;
+const MAX_PATH_BREAKS: usize = 32;
 
 /// A page that is being written.
 #[derive(Default)]
@@ -25,12 +25,12 @@ impl Html {
 
     /// Appends escaped text, for use between tags or in a quoted attribute.
     pub(super) fn text(&mut self, words: &str) -> &mut Self {
-        self.short(words, MOST)
+        self.short(words, MAX_TEXT_CHARS)
     }
 
     /// Appends escaped text, truncated to `max_chars` characters.
-    pub(super) fn short(&mut self, words: &str, most: usize) -> &mut Self {
-        let end = words.char_indices().nth(most).map_or(words.len(), |(at, _)| at);
+    pub(super) fn short(&mut self, words: &str, max_chars: usize) -> &mut Self {
+        let end = words.char_indices().nth(max_chars).map_or(words.len(), |(at, _)| at);
         for c in escape(words.get(..end).unwrap_or_default()).to_string().chars() {
             self.character(c);
         }
@@ -44,7 +44,7 @@ impl Html {
     pub(super) fn path(&mut self, path: &str) -> &mut Self {
         let mut rest = path;
         // The tail of a path with thousands of parts gets no breaks; it is truncated anyway.
-        for _ in 0..MOST_PARTS {
+        for _ in 0..MAX_PATH_BREAKS {
             let Some((part, after)) = rest.split_once('/') else { break };
             self.text(part).tag("/<wbr>");
             rest = after;
@@ -103,24 +103,24 @@ impl Html {
 mod tests {
     use super::*;
 
-    fn of(write: impl Fn(&mut Html)) -> String {
+    fn rendered(write: impl Fn(&mut Html)) -> String {
         let mut html = Html::default();
         write(&mut html);
         html.into_string()
     }
 
     #[test]
-    fn words_cannot_become_tags_or_end_an_attribute_or_steer_the_eye() {
+    fn markup_quotes_and_control_characters_are_escaped() {
         let hostile = "<script>\"'&\u{1b}[31m\u{9b}\u{202e}`</code>`";
         let safe = "&lt;script&gt;&quot;&#39;&amp;\\u{1b}[31m\\u{9b}\\u{202e}";
         assert_eq!(
-            of(|h| {
+            rendered(|h| {
                 h.text(hostile);
             }),
             format!("{safe}`&lt;/code&gt;`")
         );
         assert_eq!(
-            of(|h| {
+            rendered(|h| {
                 h.prose(hostile);
             }),
             format!("{safe}<code>&lt;/code&gt;</code>")
@@ -130,35 +130,35 @@ mod tests {
     #[test]
     fn a_path_can_be_broken_behind_each_slash_and_nowhere_becomes_a_tag() {
         let path = |words: &str| {
-            of(|h| {
+            rendered(|h| {
                 h.path(words);
             })
         };
         assert_eq!(path("nodes/<b>/etcd.log"), "nodes/<wbr>&lt;b&gt;/<wbr>etcd.log");
-        assert!(path(&"a/".repeat(100_000)).len() < 2 * MOST);
+        assert!(path(&"a/".repeat(100_000)).len() < 2 * MAX_TEXT_CHARS);
     }
 
     #[test]
     fn long_words_are_cut_with_a_mark() {
         assert_eq!(
-            of(|h| {
+            rendered(|h| {
                 h.short("集群正常", 2);
             }),
             "集群…"
         );
         assert!(
-            of(|h| {
+            rendered(|h| {
                 h.text(&"x".repeat(1_000_000));
             })
             .len()
-                < 2 * MOST
+                < 2 * MAX_TEXT_CHARS
         );
     }
 
     #[test]
     fn numbers_are_short_and_counts_are_grouped() {
         assert_eq!(
-            of(|h| {
+            rendered(|h| {
                 h.number(1.0 / 3.0).tag(" ").number(-0.001).tag(" ").number(12.0);
             }),
             "0.33 0 12"

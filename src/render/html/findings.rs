@@ -1,6 +1,6 @@
 //! Renders the findings: each cause with its evidence, steps and checks, and its consequences folded below.
 
-use super::{Html, Report, named, severity_name, state_name, to_the_second};
+use super::{Html, Report, lookup_text, severity_name, state_name, to_the_second};
 use crate::{
     diagnosis::{Code, Evidence, Finding, Moment, Risk, Severity, State, Step, tree},
     render::{commands, instant::in_sentence},
@@ -9,8 +9,8 @@ use crate::{
 };
 
 /// The number of quotes visible without unfolding, for an active and for a recovered finding.
-const SEEN_QUOTES: usize = 4;
-const SEEN_PAST_QUOTES: usize = 2;
+const VISIBLE_QUOTES: usize = 4;
+const VISIBLE_PAST_QUOTES: usize = 2;
 
 /// The section in which a top-level finding is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,18 +38,18 @@ pub(super) fn of_group(all: &[Finding], wanted: Group) -> Vec<(&Finding, Vec<&Fi
 }
 
 pub(super) fn causes(html: &mut Html, report: &Report<'_>) {
-    of_group(&report.diagnosis.findings, Group::Cause).iter().for_each(|(finding, below)| whole(html, report, finding, below));
+    of_group(&report.diagnosis.findings, Group::Cause).iter().for_each(|(finding, below)| detailed(html, report, finding, below));
 }
 
 pub(super) fn past(html: &mut Html, report: &Report<'_>) {
-    of_group(&report.diagnosis.findings, Group::Past).iter().for_each(|(finding, below)| whole(html, report, finding, below));
+    of_group(&report.diagnosis.findings, Group::Past).iter().for_each(|(finding, below)| detailed(html, report, finding, below));
 }
 
 pub(super) fn notes(html: &mut Html, report: &Report<'_>) {
     of_group(&report.diagnosis.findings, Group::Note).iter().for_each(|(finding, _)| brief(html, report, finding));
 }
 
-fn whole(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Finding]) {
+fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Finding]) {
     html.tag("<article class=\"finding ").tag(tone(finding)).tag("\">\n");
     heading(html, report, finding);
     // Do not repeat the headline.
@@ -71,26 +71,26 @@ fn whole(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Fin
         html.tag("</ul>\n");
     }
     html.element("<h4>", report.text.means, "</h4>\n<p class=\"means\">").prose(&finding.means).tag("</p>\n");
-    below(html, report, follow);
+    consequences(html, report, follow);
     html.tag("</article>\n");
 }
 
 /// Writes a finding's consequences, folded.
-fn below(html: &mut Html, report: &Report<'_>, its: &[&Finding]) {
+fn consequences(html: &mut Html, report: &Report<'_>, findings: &[&Finding]) {
     let [one, many] = report.words.accounts_for;
-    let title = match its.len() {
+    let title = match findings.len() {
         0 => return,
         1 => one.to_owned(),
         n => fill(many, &Values::from([("n", n.to_string())])),
     };
     html.tag("<details class=\"below\"><summary>").text(&title);
-    let mut codes: Vec<Code> = its.iter().map(|f| f.code).collect();
+    let mut codes: Vec<Code> = findings.iter().map(|f| f.code).collect();
     codes.dedup();
     codes.iter().for_each(|code| {
         html.tag(" <code>").text(code.as_str()).tag("</code>");
     });
     html.tag("</summary>\n");
-    its.iter().for_each(|finding| brief(html, report, finding));
+    findings.iter().for_each(|finding| brief(html, report, finding));
     html.tag("</details>\n");
 }
 
@@ -120,8 +120,8 @@ fn heading(html: &mut Html, report: &Report<'_>, finding: &Finding) {
         html.text(finding.code.as_str()).tag("\"");
     }
     html.tag("><code>").text(finding.code.as_str()).tag("</code> <span class=\"mark severity\">");
-    html.text(named(report.text.severities, severity_name(finding.severity))).tag("</span> <span class=\"mark state\">");
-    html.text(named(report.text.states, state_name(finding.state))).tag("</span></h3>\n");
+    html.text(lookup_text(report.text.severities, severity_name(finding.severity))).tag("</span> <span class=\"mark state\">");
+    html.text(lookup_text(report.text.states, state_name(finding.state))).tag("</span></h3>\n");
 }
 
 /// Writes a finding's members, time range and count, with any links, clients and cause.
@@ -203,7 +203,7 @@ pub(super) fn risk(html: &mut Html, report: &Report<'_>, risk: Risk) {
         Risk::Careful => "careful",
         Risk::Dangerous => "dangerous",
     };
-    html.tag("<strong class=\"risk ").tag(name).tag("\">").text(named(report.text.risks, name)).tag("</strong> ");
+    html.tag("<strong class=\"risk ").tag(name).tag("\">").text(lookup_text(report.text.risks, name)).tag("</strong> ");
 }
 
 /// Writes a command that one click selects. The prompt comes from the stylesheet, so that it is not copied.
@@ -214,19 +214,19 @@ pub(super) fn command(html: &mut Html, command: &str) {
 }
 
 fn quotes_of(html: &mut Html, report: &Report<'_>, finding: &Finding) {
-    let seen = if finding.state == State::Recovered { SEEN_PAST_QUOTES } else { SEEN_QUOTES };
-    folded(html, report, &finding.evidence, seen);
+    let visible = if finding.state == State::Recovered { VISIBLE_PAST_QUOTES } else { VISIBLE_QUOTES };
+    folded(html, report, &finding.evidence, visible);
 }
 
 /// Writes quotes, folding all but the first few.
 pub(super) fn quotes(html: &mut Html, report: &Report<'_>, evidence: &[Evidence]) {
-    folded(html, report, evidence, SEEN_QUOTES);
+    folded(html, report, evidence, VISIBLE_QUOTES);
 }
 
-fn folded(html: &mut Html, report: &Report<'_>, evidence: &[Evidence], seen: usize) {
+fn folded(html: &mut Html, report: &Report<'_>, evidence: &[Evidence], visible: usize) {
     // A single extra quote takes no more space than its fold would.
-    let (seen, more) = if evidence.len() <= seen + 1 { (evidence, [].as_slice()) } else { evidence.split_at(seen) };
-    list(html, seen);
+    let (visible, more) = if evidence.len() <= visible + 1 { (evidence, [].as_slice()) } else { evidence.split_at(visible) };
+    list(html, visible);
     if !more.is_empty() {
         let title = fill(report.words.more_evidence, &Values::from([("n", more.len().to_string())]));
         html.element("<details class=\"more\"><summary>", &title, "</summary>\n");

@@ -9,13 +9,13 @@ use super::{
 };
 use crate::{
     diagnosis::{Measurement, Quantile},
-    render::units::{about, bucket, grouped, seconds, share},
+    render::units::{axis_label, bucket, grouped, seconds, share},
     words::{Values, fill},
 };
 
 /// Heights in pixels: the top margin, the plot, and the whole chart with its labels.
-const ABOVE: f64 = 30.0;
-const PLOT: f64 = 120.0;
+const TOP_MARGIN_PX: f64 = 30.0;
+const PLOT_HEIGHT_PX: f64 = 120.0;
 const HEIGHT: f64 = 186.0;
 
 /// The left edge of the plot, in percent of the width. The grid labels are to its left.
@@ -25,11 +25,11 @@ const LEFT: f64 = 14.0;
 const DECADES: f64 = 5.0;
 
 /// The diagnosis's name for the window since etcd started.
-const PAST: &str = "since start";
+const SINCE_START: &str = "since start";
 
 pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
     let words = &report.all.charts;
-    let is_drawn = |is_past: bool| report.diagnosis.measurements.iter().any(|m| (m.window == PAST) == is_past);
+    let is_drawn = |is_past: bool| report.diagnosis.measurements.iter().any(|m| (m.window == SINCE_START) == is_past);
     html.tag("<ul class=\"legend\">\n");
     if is_drawn(true) {
         html.element("<li><span class=\"swatch past\"></span> ", words.past, "</li>\n");
@@ -43,15 +43,15 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
 pub(super) fn group(html: &mut Html, report: &Report<'_>, kind: &Kind, all: &[&Measurement]) {
     html.element("<h3>", kind.title, "</h3>\n<p class=\"note\">").prose(kind.note).tag("</p>\n<div class=\"plots\">\n");
     let bounds = bounds(all);
-    for of in figures(all) {
-        let member = of.first().and_then(|m| m.member.as_ref());
+    for windows in figures(all) {
+        let member = windows.first().and_then(|m| m.member.as_ref());
         let name = member.map_or_else(|| report.all.charts.some_member.to_owned(), |key| key.escaped().to_string());
         html.tag("<figure class=\"plot\">\n<figcaption>").element("<strong>", &name, "</strong>");
         findings::codes_at(html, report, "disk.", member);
-        of.iter().for_each(|m| told(html, report, kind, m));
+        windows.iter().for_each(|m| caption(html, report, kind, m));
         html.tag("</figcaption>\n");
-        draw(html, report, kind, &name, &of, &bounds);
-        numbers(html, report, &name, &of, &bounds);
+        draw(html, report, kind, &name, &windows, &bounds);
+        numbers(html, report, &name, &windows, &bounds);
         html.tag("</figure>\n");
     }
     html.tag("</div>\n");
@@ -79,58 +79,58 @@ fn bounds(all: &[&Measurement]) -> Vec<f64> {
 
 /// The position of a 99th percentile relative to a threshold. A histogram gives only a bucket, which may straddle the threshold.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Against {
+enum Comparison {
     Within,
     Beyond,
     Around,
 }
 
-fn against(quantile: Quantile, wish: f64) -> Against {
+fn compare_to_threshold(quantile: Quantile, threshold: f64) -> Comparison {
     match quantile.le {
-        Some(le) if le <= wish => Against::Within,
-        _ if quantile.gt >= wish => Against::Beyond,
-        _ => Against::Around,
+        Some(le) if le <= threshold => Comparison::Within,
+        _ if quantile.gt >= threshold => Comparison::Beyond,
+        _ => Comparison::Around,
     }
 }
 
 /// Minimum number of operations for a meaningful 99th percentile (`docs/contracts.md`, "Histograms").
-const FEWEST: u64 = 100;
+const MIN_OPERATIONS: u64 = 100;
 
 /// Compares a window's p99 with a threshold. Returns `None` if there are too few operations.
-fn judged(m: &Measurement, threshold: f64) -> Option<Against> {
-    m.p99.filter(|_| m.count >= FEWEST).map(|p99| against(p99, threshold))
+fn compare_p99(m: &Measurement, threshold: f64) -> Option<Comparison> {
+    m.p99.filter(|_| m.count >= MIN_OPERATIONS).map(|p99| compare_to_threshold(p99, threshold))
 }
 
 /// Returns the CSS class: `bad` above the mixin's alert threshold, `warn` above the recommended one.
 fn tone(m: &Measurement, kind: &Kind) -> &'static str {
-    match (judged(m, kind.wish), judged(m, kind.alert)) {
-        (_, Some(Against::Beyond)) => "bad",
-        (Some(Against::Beyond), _) => "warn",
+    match (compare_p99(m, kind.recommended), compare_p99(m, kind.alert)) {
+        (_, Some(Comparison::Beyond)) => "bad",
+        (Some(Comparison::Beyond), _) => "warn",
         _ => "plain",
     }
 }
 
 /// Returns the opening tag of a p99 cell, coloured by the thresholds that it exceeds.
 pub(super) fn cell(p99: Quantile, kind: &Kind) -> &'static str {
-    match (against(p99, kind.wish), against(p99, kind.alert)) {
-        (_, Against::Beyond) => "<td class=\"p99-cell bad\">",
-        (Against::Beyond, _) => "<td class=\"p99-cell warn\">",
-        (Against::Within, _) => "<td class=\"p99-cell good\">",
+    match (compare_to_threshold(p99, kind.recommended), compare_to_threshold(p99, kind.alert)) {
+        (_, Comparison::Beyond) => "<td class=\"p99-cell bad\">",
+        (Comparison::Beyond, _) => "<td class=\"p99-cell warn\">",
+        (Comparison::Within, _) => "<td class=\"p99-cell good\">",
         _ => "<td class=\"p99-cell\">",
     }
 }
 
 /// Writes a window's caption: the p99 compared with the threshold, the median and the count.
-fn told(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
+fn caption(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     let words = &report.all.charts;
     let [within, beyond, around, too_few] = words.against;
     // Mention the alert threshold rather than the recommended one if both are exceeded.
-    let (sentence, threshold) = match (judged(m, kind.alert), judged(m, kind.wish)) {
-        (Some(Against::Beyond), _) => (beyond, kind.alert),
-        (_, Some(Against::Beyond)) => (beyond, kind.wish),
-        (_, Some(Against::Within)) => (within, kind.wish),
-        (_, Some(Against::Around)) => (around, kind.wish),
-        (_, None) => (too_few, kind.wish),
+    let (sentence, threshold) = match (compare_p99(m, kind.alert), compare_p99(m, kind.recommended)) {
+        (Some(Comparison::Beyond), _) => (beyond, kind.alert),
+        (_, Some(Comparison::Beyond)) => (beyond, kind.recommended),
+        (_, Some(Comparison::Within)) => (within, kind.recommended),
+        (_, Some(Comparison::Around)) => (around, kind.recommended),
+        (_, None) => (too_few, kind.recommended),
     };
     html.tag("<span class=\"told ").tag(tone(m, kind)).tag("\">");
     if let Some(p99) = m.p99 {
@@ -138,7 +138,7 @@ fn told(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
         html.element("", &fill(sentence, &Values::from([("wish", seconds(threshold))])), "</span><br>");
     }
     let mut values = Values::from([
-        ("window", if m.window == PAST { words.past } else { words.recent }.to_owned()),
+        ("window", if m.window == SINCE_START { words.past } else { words.recent }.to_owned()),
         ("count", grouped(m.count)),
     ]);
     values.extend(m.p50.map(|q| ("p50", bucket(q))));
@@ -146,7 +146,7 @@ fn told(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
 }
 
 /// Returns the x position of a duration, in percent of the width. The axis extends one doubling below the first bound and one beyond the last.
-fn across(duration: f64, bounds: &[f64]) -> f64 {
+fn x_percent(duration: f64, bounds: &[f64]) -> f64 {
     let (Some(first), Some(last)) = (bounds.first(), bounds.last()) else { return LEFT };
     let steps = (last / first).log2() + 2.0;
     let step = ((duration / first).log2() + 1.0).clamp(0.0, steps);
@@ -154,34 +154,34 @@ fn across(duration: f64, bounds: &[f64]) -> f64 {
 }
 
 /// Returns the height of a share on the logarithmic y-axis, from 0 to 1.
-fn up(share: f64) -> f64 {
+fn bar_height(share: f64) -> f64 {
     if share <= 0.0 { 0.0 } else { ((share.log10() + DECADES) / DECADES).clamp(0.02, 1.0) }
 }
 
-fn draw(html: &mut Html, report: &Report<'_>, kind: &Kind, name: &str, of: &[&Measurement], bounds: &[f64]) {
+fn draw(html: &mut Html, report: &Report<'_>, kind: &Kind, name: &str, windows: &[&Measurement], bounds: &[f64]) {
     html.tag("<svg role=\"img\" width=\"100%\" height=\"").number(HEIGHT).tag("\"><title>");
     let values = Values::from([("name", kind.title.to_owned()), ("member", name.to_owned())]);
     html.text(&fill(report.all.charts.label, &values)).tag("</title>\n<desc>").text(kind.note).tag("</desc>\n");
     grid(html);
     let words = &report.all.charts;
-    shapes::word(html, "axis-name", Anchor::Start, (0.0, 9.0), words.up);
+    shapes::label(html, "axis-name", Anchor::Start, (0.0, 9.0), words.up);
     let name_across = fill(words.across, &Values::from([("name", kind.title.to_owned())]));
-    shapes::word(html, "axis-name", Anchor::End, (100.0, HEIGHT - 4.0), &name_across);
-    of.iter().for_each(|m| bars(html, kind, m, bounds));
+    shapes::label(html, "axis-name", Anchor::End, (100.0, HEIGHT - 4.0), &name_across);
+    windows.iter().for_each(|m| bars(html, kind, m, bounds));
     ticks(html, bounds);
-    for (class, threshold) in [("wish", kind.wish), ("alert", kind.alert)] {
-        let x = across(threshold, bounds);
-        shapes::line(html, class, (x, 26.0), (x, ABOVE + PLOT));
-        shapes::word(html, class, Anchor::Middle, (x, 23.0), &seconds(threshold));
+    for (class, threshold) in [("wish", kind.recommended), ("alert", kind.alert)] {
+        let x = x_percent(threshold, bounds);
+        shapes::line(html, class, (x, 26.0), (x, TOP_MARGIN_PX + PLOT_HEIGHT_PX));
+        shapes::label(html, class, Anchor::Middle, (x, 23.0), &seconds(threshold));
     }
     html.tag("</svg>\n");
 }
 
 fn grid(html: &mut Html) {
     for (share, name) in [(1.0, "100 %"), (0.1, "10 %"), (0.01, "1 %"), (0.001, "0.1 %"), (0.0001, "0.01 %")] {
-        let y = ABOVE + PLOT * (1.0 - up(share));
+        let y = TOP_MARGIN_PX + PLOT_HEIGHT_PX * (1.0 - bar_height(share));
         shapes::line(html, "grid", (LEFT, y), (100.0, y));
-        shapes::word(html, "scale", Anchor::End, (LEFT - 1.5, y + 4.0), name);
+        shapes::label(html, "scale", Anchor::End, (LEFT - 1.5, y + 4.0), name);
     }
     html.tag("\n");
 }
@@ -191,18 +191,18 @@ fn bars(html: &mut Html, kind: &Kind, m: &Measurement, bounds: &[f64]) {
     let Some(last) = bounds.last().copied() else { return };
     let (mut below, mut from) = (0_u64, 0.0_f64);
     // Draw the recent window inside the one since start, half as wide.
-    let (class, inset) = if m.window == PAST { ("past", 0.06) } else { ("recent", 0.3) };
+    let (class, inset) = if m.window == SINCE_START { ("past", 0.06) } else { ("recent", 0.3) };
     let tone = tone(m, kind);
     let kept = m.buckets.iter().filter(|b| b.le > 0.0 && b.le.is_finite()).map(|b| (b.le, b.n));
     // Operations beyond the last bound get their own bar.
     for (le, n) in kept.chain([(last * 2.0, m.count)]) {
         let share = n.saturating_sub(below) as f64 / m.count.max(1) as f64;
-        let left = if from > 0.0 { across(from, bounds) } else { LEFT };
-        let width = across(le, bounds) - left;
+        let left = if from > 0.0 { x_percent(from, bounds) } else { LEFT };
+        let width = x_percent(le, bounds) - left;
         if share > 0.0 && width > 0.0 {
-            let tone = if from >= kind.wish { tone } else { "plain" };
-            let height = PLOT * up(share);
-            let corner = (left + inset * width, ABOVE + PLOT - height);
+            let tone = if from >= kind.recommended { tone } else { "plain" };
+            let height = PLOT_HEIGHT_PX * bar_height(share);
+            let corner = (left + inset * width, TOP_MARGIN_PX + PLOT_HEIGHT_PX - height);
             shapes::bar(html, [class, tone], corner, width * (1.0 - 2.0 * inset), height);
         }
         (below, from) = (below.max(n), le);
@@ -212,13 +212,13 @@ fn bars(html: &mut Html, kind: &Kind, m: &Measurement, bounds: &[f64]) {
 
 /// Labels the x-axis with as many bounds as fit.
 fn ticks(html: &mut Html, bounds: &[f64]) {
-    let y = ABOVE + PLOT;
+    let y = TOP_MARGIN_PX + PLOT_HEIGHT_PX;
     shapes::line(html, "axis", (LEFT, y), (100.0, y));
     let mut last = f64::NEG_INFINITY;
     for le in bounds {
-        let x = across(*le, bounds);
+        let x = x_percent(*le, bounds);
         if x - last >= 17.0 && x <= 95.0 {
-            shapes::word(html, "scale", Anchor::Middle, (x, y + 16.0), &about(*le));
+            shapes::label(html, "scale", Anchor::Middle, (x, y + 16.0), &axis_label(*le));
             shapes::line(html, "axis", (x, y), (x, y + 4.0));
             last = x;
         }
@@ -227,7 +227,7 @@ fn ticks(html: &mut Html, bounds: &[f64]) {
 }
 
 /// Writes the cumulative bucket counts as a table.
-fn numbers(html: &mut Html, report: &Report<'_>, name: &str, of: &[&Measurement], bounds: &[f64]) {
+fn numbers(html: &mut Html, report: &Report<'_>, name: &str, windows: &[&Measurement], bounds: &[f64]) {
     let words = &report.all.charts;
     html.element(
         "<details class=\"table\"><summary>",
@@ -236,14 +236,14 @@ fn numbers(html: &mut Html, report: &Report<'_>, name: &str, of: &[&Measurement]
     );
     html.text(words.numbers).tag(": ").text(name).tag("\"><table><caption>");
     html.text(name).tag("</caption>\n<thead><tr>").element("<th scope=\"col\">", words.took, "</th>");
-    for m in of {
-        let window = if m.window == PAST { words.past } else { words.recent };
+    for m in windows {
+        let window = if m.window == SINCE_START { words.past } else { words.recent };
         html.element("<th scope=\"col\" colspan=\"2\">", window, "</th>");
     }
     html.tag("</tr></thead>\n<tbody>\n");
     for le in bounds {
         html.element("<tr><th scope=\"row\">", &seconds(*le), "</th>");
-        for m in of {
+        for m in windows {
             match m.buckets.iter().find(|b| b.le == *le) {
                 Some(b) => cells(html, b.n, m.count),
                 None => {
@@ -254,14 +254,14 @@ fn numbers(html: &mut Html, report: &Report<'_>, name: &str, of: &[&Measurement]
         html.tag("</tr>\n");
     }
     html.element("<tr><th scope=\"row\">", words.slower, "</th>");
-    for m in of {
+    for m in windows {
         cells(html, m.count - m.buckets.last().map_or(0, |b| b.n.min(m.count)), m.count);
     }
     html.tag("</tr>\n</tbody></table></div></details>\n");
 }
 
-fn cells(html: &mut Html, n: u64, of: u64) {
-    html.tag("<td>").count(n).element("</td><td>", &share(n, of), "</td>");
+fn cells(html: &mut Html, n: u64, total: u64) {
+    html.tag("<td>").count(n).element("</td><td>", &share(n, total), "</td>");
 }
 
 #[cfg(test)]
@@ -269,20 +269,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_percentile_is_within_beyond_or_around_a_wish_that_is_no_bound() {
+    fn a_percentile_is_within_beyond_or_around_a_threshold_inside_a_bucket() {
         let quantile = |gt, le| Quantile { gt, le };
-        assert!(against(quantile(0.004, Some(0.008)), 0.010) == Against::Within);
-        assert!(against(quantile(0.008, Some(0.016)), 0.010) == Against::Around);
-        assert!(against(quantile(0.016, Some(0.032)), 0.010) == Against::Beyond);
-        assert!(against(quantile(8.192, None), 0.010) == Against::Beyond);
+        assert!(compare_to_threshold(quantile(0.004, Some(0.008)), 0.010) == Comparison::Within);
+        assert!(compare_to_threshold(quantile(0.008, Some(0.016)), 0.010) == Comparison::Around);
+        assert!(compare_to_threshold(quantile(0.016, Some(0.032)), 0.010) == Comparison::Beyond);
+        assert!(compare_to_threshold(quantile(8.192, None), 0.010) == Comparison::Beyond);
     }
 
     #[test]
-    fn each_doubling_takes_the_same_room_and_each_tenth_the_same_height() {
+    fn both_axes_are_logarithmic() {
         let bounds = [0.001, 0.002, 0.004, 0.008];
-        let places: Vec<f64> = bounds.iter().map(|le| across(*le, &bounds)).collect();
+        let places: Vec<f64> = bounds.iter().map(|le| x_percent(*le, &bounds)).collect();
         assert!(places.windows(2).all(|w| (w[1] - w[0] - (100.0 - LEFT) / 5.0).abs() < 1e-9), "{places:?}");
-        assert_eq!((across(0.0005, &bounds), across(1e9, &bounds)), (LEFT, 100.0));
-        assert!((up(0.1) - up(0.01) - 0.2).abs() < 1e-9 && up(1.0) == 1.0 && up(0.0) == 0.0 && up(1e-9) > 0.0);
+        assert_eq!((x_percent(0.0005, &bounds), x_percent(1e9, &bounds)), (LEFT, 100.0));
+        assert!(
+            (bar_height(0.1) - bar_height(0.01) - 0.2).abs() < 1e-9
+                && bar_height(1.0) == 1.0
+                && bar_height(0.0) == 0.0
+                && bar_height(1e-9) > 0.0
+        );
     }
 }

@@ -1,7 +1,7 @@
 //! Draws the timeline chart. Its x coordinates are shares of the width, so that text keeps its size on a phone and on paper.
 
 use super::{
-    Html, Report, named,
+    Html, Report, lookup_text,
     shapes::{self, Anchor},
     timeline::{Picture, time_of},
     verdict,
@@ -26,13 +26,13 @@ fn top(picture: &Picture<'_>) -> f64 {
 const SLOTS: f64 = 36.0;
 
 /// The shape of a merged mark, which shows the number of events. It differs from all other shapes, since the events can be of any kind. It is hollow if all are ordinary.
-const SEVERAL: &str = "<rect x=\"-11\" y=\"-8\" width=\"22\" height=\"16\" rx=\"8\"/>";
+const MERGED_MARK: &str = "<rect x=\"-11\" y=\"-8\" width=\"22\" height=\"16\" rx=\"8\"/>";
 
 /// Minimum distance between axis labels, as a share of the width.
-const APART: f64 = 0.24;
+const MIN_LABEL_DISTANCE: f64 = 0.24;
 
 /// Converts a position from 0 to 1 into percent of the width, leaving half a mark of margin on both sides.
-fn across(place: f64) -> f64 {
+fn x_percent(place: f64) -> f64 {
     1.5 + 97.0 * place
 }
 
@@ -50,7 +50,7 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) 
     axis(html, report.diagnosis, picture);
     for (at, lane) in (0..).zip(&picture.lanes) {
         let y = top(picture) + LANE * f64::from(at);
-        shapes::word(html, "name", Anchor::Start, (0.0, y + 14.0), &name_of(report, *lane));
+        shapes::label(html, "name", Anchor::Start, (0.0, y + 14.0), &name_of(report, *lane));
         shapes::line(html, "lane", (0.0, y + 30.0), (100.0, y + 30.0));
         marks(html, report, picture, &of_lane(report.diagnosis, *lane), y + 30.0);
     }
@@ -81,7 +81,7 @@ fn described(report: &Report<'_>) -> String {
 /// Draws the band that highlights the incident.
 fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let Some(window) = picture.window else { return };
-    let (left, right) = (across(picture.scale.place(window.from)), across(picture.scale.place(window.to)));
+    let (left, right) = (x_percent(picture.scale.place(window.from)), x_percent(picture.scale.place(window.to)));
     // Widen the band so that a single moment is visible too.
     let left = (left - 1.0).max(0.0);
     let width = (right + 1.0 - left).min(100.0 - left);
@@ -89,29 +89,29 @@ fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     shapes::bar(html, ["window", verdict::tone(report)], (left, top(picture) - 4.0), width, height);
     // Align the label to the side that has space.
     let (anchor, x) = if left > 60.0 { (Anchor::End, left + width) } else { (Anchor::Start, left) };
-    shapes::word(html, "window", anchor, (x, 11.0), report.all.timeline.window);
+    shapes::label(html, "window", anchor, (x, 11.0), report.all.timeline.window);
 }
 
 /// Draws the axis with its cuts and time labels.
 fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>) {
     let y = top(picture) + LANE * picture.lanes.len() as f64 + 8.0;
     for stretch in &picture.scale.stretches {
-        shapes::line(html, "axis", (across(stretch.left), y), (across(stretch.right), y));
+        shapes::line(html, "axis", (x_percent(stretch.left), y), (x_percent(stretch.right), y));
     }
     for (left, right, gap) in picture.scale.cuts() {
-        let (left, right) = (across(left), across(right));
+        let (left, right) = (x_percent(left), x_percent(right));
         shapes::line(html, "cut", (left, y), (right, y));
-        shapes::word(html, "cut", Anchor::Middle, ((left + right) / 2.0, y + 32.0), &units::span(gap));
+        shapes::label(html, "cut", Anchor::Middle, ((left + right) / 2.0, y + 32.0), &units::span(gap));
     }
     let labels = labels(diagnosis, picture);
     for Label { place, words, .. } in &labels {
-        shapes::line(html, "tick", (across(*place), y - 3.0), (across(*place), y + 3.0));
+        shapes::line(html, "tick", (x_percent(*place), y - 3.0), (x_percent(*place), y + 3.0));
         let anchor = match place {
             ..0.06 => Anchor::Start,
             ..0.94 => Anchor::Middle,
             _ => Anchor::End,
         };
-        shapes::word(html, "time", anchor, (across(*place), y + 17.0), words);
+        shapes::label(html, "time", anchor, (x_percent(*place), y + 17.0), words);
     }
     html.tag("\n");
 }
@@ -138,8 +138,8 @@ fn labels_with(diagnosis: &Diagnosis, picture: &Picture<'_>, is_fine: bool) -> V
     let mut out: Vec<Label> = Vec::new();
     for at in wanted {
         let place = picture.scale.place(at);
-        if out.iter().all(|label| (label.place - place).abs() > APART) {
-            out.extend(word(diagnosis, picture, at, is_fine).map(|words| Label { place, words }));
+        if out.iter().all(|label| (label.place - place).abs() > MIN_LABEL_DISTANCE) {
+            out.extend(label_text(diagnosis, picture, at, is_fine).map(|words| Label { place, words }));
         }
     }
     out.sort_by(|a, b| a.place.total_cmp(&b.place));
@@ -147,7 +147,7 @@ fn labels_with(diagnosis: &Diagnosis, picture: &Picture<'_>, is_fine: bool) -> V
 }
 
 /// Formats an axis label: the time of day, with the date if the axis spans a day or more. Without absolute times, uses the time as written in the log.
-fn word(diagnosis: &Diagnosis, picture: &Picture<'_>, at: u64, is_fine: bool) -> Option<String> {
+fn label_text(diagnosis: &Diagnosis, picture: &Picture<'_>, at: u64, is_fine: bool) -> Option<String> {
     if let Some(base) = picture.base_us {
         let instant = jiff::Timestamp::from_microsecond(base.checked_add(i64::try_from(at).ok()?)?).ok()?;
         let is_on_one_day = picture.scale.stretches.iter().map(|s| s.to).max().unwrap_or(0) < 86_400_000_000;
@@ -176,8 +176,8 @@ fn round_times(picture: &Picture<'_>, from: u64, to: u64) -> Vec<u64> {
 
 /// Ranks an event: 0 ordinary, 1 an error without a fault finding, 2 recovered, 3 warning, 4 critical.
 fn weight(diagnosis: &Diagnosis, event: &Event) -> u8 {
-    let of = |code| diagnosis.findings.iter().find(|f| f.code == code);
-    match event.code.and_then(of).map(|f| (f.state, f.severity)) {
+    let finding_for = |code| diagnosis.findings.iter().find(|f| f.code == code);
+    match event.code.and_then(finding_for).map(|f| (f.state, f.severity)) {
         Some((State::Recovered, _)) => 2,
         Some((State::Active, Severity::Critical)) => 4,
         Some((State::Active, Severity::Warning)) => 3,
@@ -191,7 +191,7 @@ fn marks(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, events: &[
         let Some(lasted) = event.lasted_us.filter(|lasted| *lasted > 0) else { continue };
         let (left, right) = (picture.scale.place(at), picture.scale.place(at.saturating_add(lasted)));
         let classes = [class(weight(report.diagnosis, event)), "lasted"];
-        shapes::bar(html, classes, (across(left), y - 2.0), (right - left) * 97.0, 4.0);
+        shapes::bar(html, classes, (x_percent(left), y - 2.0), (right - left) * 97.0, 4.0);
     }
     for slot in slots(picture, events) {
         mark(html, report, slot.place, &slot.events, y);
@@ -235,27 +235,27 @@ fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f6
     html.tag("<svg class=\"mark ")
         .tag(class(weight(report.diagnosis, worst)))
         .tag("\" x=\"")
-        .number(across(place))
+        .number(x_percent(place))
         .tag("%\" y=\"");
     html.number(y).tag("\" overflow=\"visible\"><title>");
     let time = time_of(worst, report.words.unknown);
     if slot.len() > 1 {
-        let mut seen: Vec<&str> = slot.iter().map(|event| event.what.as_str()).collect();
-        seen.dedup();
-        let values = Values::from([("n", slot.len().to_string()), ("what", seen.join(" "))]);
+        let mut descriptions: Vec<&str> = slot.iter().map(|event| event.what.as_str()).collect();
+        descriptions.dedup();
+        let values = Values::from([("n", slot.len().to_string()), ("what", descriptions.join(" "))]);
         html.text(&format!("{time} · {}", fill(report.all.timeline.several, &values)));
         html.tag("</title>")
-            .tag(SEVERAL)
+            .tag(MERGED_MARK)
             .tag("<text text-anchor=\"middle\" y=\"4\">")
             .number(slot.len().min(99) as f64)
             .tag("</text></svg>");
         return;
     }
-    html.text(&format!("{time} · {}", worst.what)).tag("</title>").tag(form(worst.kind)).tag("</svg>");
+    html.text(&format!("{time} · {}", worst.what)).tag("</title>").tag(shape(worst.kind)).tag("</svg>");
 }
 
 /// Returns the shape for a kind of event, so that kinds do not differ by colour alone.
-fn form(kind: &str) -> &'static str {
+fn shape(kind: &str) -> &'static str {
     match kind {
         "start" => "<path d=\"M-5 -6L7 0L-5 6Z\"/>",
         "stop" => "<path d=\"M-5 -5H5V5H-5Z\"/>",
@@ -270,8 +270,8 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
     html.tag("<ul class=\"legend\">\n");
     for kind in ["start", "stop", "fault", "peer-down"].into_iter().filter(|kind| is_there(kind)) {
         html.tag("<li><svg class=\"mark plain\" width=\"16\" height=\"16\" viewBox=\"-8 -8 16 16\" aria-hidden=\"true\">")
-            .tag(form(kind));
-        html.tag("</svg> ").text(named(report.all.timeline.kinds, kind)).tag("</li>\n");
+            .tag(shape(kind));
+        html.tag("</svg> ").text(lookup_text(report.all.timeline.kinds, kind)).tag("</li>\n");
     }
     legend_of_several(html, report, picture);
     let weights = |w: u8| report.diagnosis.timeline.iter().any(|event| weight(report.diagnosis, event) == w);
@@ -280,7 +280,11 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
         html.tag("<li><svg class=\"mark ")
             .tag(class(w))
             .tag("\" width=\"16\" height=\"16\" viewBox=\"-8 -8 16 16\" aria-hidden=\"true\"><circle r=\"6\"/></svg> ");
-        let name = if severity.is_empty() { named(report.text.states, state) } else { named(report.text.severities, severity) };
+        let name = if severity.is_empty() {
+            lookup_text(report.text.states, state)
+        } else {
+            lookup_text(report.text.severities, severity)
+        };
         html.text(name).tag("</li>\n");
     }
     html.tag("</ul>\n");
@@ -294,7 +298,7 @@ fn legend_of_several(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
     for (of_ordinary, name) in [true, false].into_iter().zip(report.all.timeline.together) {
         if several.iter().any(|slot| is_ordinary(slot) == of_ordinary) {
             html.tag("<li><svg class=\"mark ").tag(class(u8::from(!of_ordinary)));
-            html.tag("\" width=\"24\" height=\"18\" viewBox=\"-12 -9 24 18\" aria-hidden=\"true\">").tag(SEVERAL);
+            html.tag("\" width=\"24\" height=\"18\" viewBox=\"-12 -9 24 18\" aria-hidden=\"true\">").tag(MERGED_MARK);
             html.tag("<text text-anchor=\"middle\" y=\"4\">2</text></svg> ").text(name).tag("</li>\n");
         }
     }

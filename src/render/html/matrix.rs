@@ -9,11 +9,11 @@ use crate::{
 };
 
 /// The mixin's `etcdMemberCommunicationSlow` (3.4 to 3.7) fires above this 99th percentile, in seconds.
-const SLOW: f64 = 0.15;
+const SLOW_ROUND_TRIP_SECS: f64 = 0.15;
 
 /// Maximum number of members in the matrix, and of characters in a heading.
-const MOST: usize = 16;
-const MOST_NAME: usize = 40;
+const MAX_MEMBERS: usize = 16;
+const MAX_NAME_CHARS: usize = 40;
 
 pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
     let words = &report.all.charts;
@@ -34,8 +34,8 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
         name(html, report, *from);
         html.tag("</th>");
         for to in &columns {
-            let of: Vec<&RoundTrip> = trips.iter().filter(|t| t.from.as_ref() == *from && Some(&t.to) == *to).collect();
-            match of.as_slice() {
+            let between: Vec<&RoundTrip> = trips.iter().filter(|t| t.from.as_ref() == *from && Some(&t.to) == *to).collect();
+            match between.as_slice() {
                 [] if from == to => {
                     html.tag("<td class=\"self\">·</td>");
                 }
@@ -51,12 +51,13 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
 }
 
 /// Returns the distinct sources or targets of the round trips, in the order of the member table.
-fn in_order<'a>(report: &Report<'a>, of: &dyn Fn(&'a RoundTrip) -> Option<&'a Untrusted>) -> Vec<Option<&'a Untrusted>> {
+fn in_order<'a>(report: &Report<'a>, member_of: &dyn Fn(&'a RoundTrip) -> Option<&'a Untrusted>) -> Vec<Option<&'a Untrusted>> {
     let trips = &report.diagnosis.round_trips;
-    let known = report.diagnosis.members.iter().map(|row| Some(&row.key)).filter(|key| trips.iter().any(|trip| of(trip) == *key));
+    let known =
+        report.diagnosis.members.iter().map(|row| Some(&row.key)).filter(|key| trips.iter().any(|trip| member_of(trip) == *key));
     let mut out: Vec<Option<&Untrusted>> = Vec::new();
-    for key in known.chain(trips.iter().map(of)) {
-        if !out.contains(&key) && out.len() < MOST {
+    for key in known.chain(trips.iter().map(member_of)) {
+        if !out.contains(&key) && out.len() < MAX_MEMBERS {
             out.push(key);
         }
     }
@@ -65,15 +66,15 @@ fn in_order<'a>(report: &Report<'a>, of: &dyn Fn(&'a RoundTrip) -> Option<&'a Un
 
 fn name(html: &mut Html, report: &Report<'_>, key: Option<&Untrusted>) {
     match key {
-        Some(key) => html.short(key.raw(), MOST_NAME),
+        Some(key) => html.short(key.raw(), MAX_NAME_CHARS),
         None => html.text(report.all.charts.some_member),
     };
 }
 
 /// Writes the cell for one direction. It has several values if several unidentified members measured the same peer.
 fn cell(html: &mut Html, report: &Report<'_>, trips: &[&RoundTrip]) {
-    let is_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.gt >= SLOW);
-    let may_be_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.le.is_none_or(|le| le > SLOW));
+    let is_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.gt >= SLOW_ROUND_TRIP_SECS);
+    let may_be_slow = |trip: &&RoundTrip| trip.p99.is_some_and(|p99| p99.le.is_none_or(|le| le > SLOW_ROUND_TRIP_SECS));
     html.tag(match trips {
         trips if trips.iter().any(is_slow) => "<td class=\"slow\">",
         trips if trips.iter().any(may_be_slow) => "<td class=\"around\">",

@@ -5,14 +5,14 @@ use crate::{
     diagnosis::{Diagnosis, Measurement},
     render::{
         units::{bucket, seconds},
-        who::tail,
+        who::member_p99,
     },
     text::Untrusted,
     words::{Values, fill},
 };
 
 /// Maximum number of characters shown of a name.
-const MOST_NAME: usize = 80;
+const MAX_NAME_CHARS: usize = 80;
 
 /// Whether there is anything to show.
 pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
@@ -27,28 +27,40 @@ pub(super) struct Kind {
     /// A sentence that states the thresholds and their source.
     pub(super) note: &'static str,
     /// The recommended upper limit of the 99th percentile, in seconds.
-    pub(super) wish: f64,
+    pub(super) recommended: f64,
     /// The 99th percentile above which the mixin alerts, in seconds.
     pub(super) alert: f64,
 }
 
 /// The limits that etcd's FAQ recommends for the 99th percentile of `wal_fsync_duration_seconds` and `backend_commit_duration_seconds` (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats and slow applies).
-const FSYNC_WISH: f64 = 0.010;
-const COMMIT_WISH: f64 = 0.025;
+const RECOMMENDED_FSYNC_SECS: f64 = 0.010;
+const RECOMMENDED_COMMIT_SECS: f64 = 0.025;
 
 /// The mixin's `etcdHighFsyncDurations` and `etcdHighCommitDurations` (3.4 to 3.7) warn above these 99th percentiles, in seconds.
-const FSYNC_ALERT: f64 = 0.5;
-const COMMIT_ALERT: f64 = 0.25;
+const FSYNC_ALERT_SECS: f64 = 0.5;
+const COMMIT_ALERT_SECS: f64 = 0.25;
 
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     let words = &report.all.charts;
     let kinds = [
-        Kind { metric: "wal_fsync", title: words.fsync, note: words.fsync_wish, wish: FSYNC_WISH, alert: FSYNC_ALERT },
-        Kind { metric: "backend_commit", title: words.commit, note: words.commit_wish, wish: COMMIT_WISH, alert: COMMIT_ALERT },
+        Kind {
+            metric: "wal_fsync",
+            title: words.fsync,
+            note: words.fsync_wish,
+            recommended: RECOMMENDED_FSYNC_SECS,
+            alert: FSYNC_ALERT_SECS,
+        },
+        Kind {
+            metric: "backend_commit",
+            title: words.commit,
+            note: words.commit_wish,
+            recommended: RECOMMENDED_COMMIT_SECS,
+            alert: COMMIT_ALERT_SECS,
+        },
     ];
     let all = &report.diagnosis.measurements;
     if !all.is_empty() {
-        now(html, report, &kinds);
+        p99_table(html, report, &kinds);
         histogram::legend(html, report);
     }
     for kind in &kinds {
@@ -66,7 +78,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
 }
 
 /// Writes the table above the charts, which compares each member's most recent p99 with the recommended limit.
-fn now(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
+fn p99_table(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     let (words, all) = (&report.all.charts, &report.diagnosis.measurements);
     let mut members: Vec<&Untrusted> = Vec::new();
     for key in all.iter().filter_map(|m| m.member.as_ref()) {
@@ -82,14 +94,14 @@ fn now(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     let [member, columns @ ..] = words.now_columns;
     html.element("<th scope=\"col\">", member, "</th>");
     for (column, kind) in columns.iter().zip(kinds) {
-        let limit = fill(words.limit, &Values::from([("wish", seconds(kind.wish))]));
+        let limit = fill(words.limit, &Values::from([("wish", seconds(kind.recommended))]));
         html.element("<th scope=\"col\">", column, "<br><span class=\"limit\">").text(&limit).tag("</span></th>");
     }
     html.tag("</tr></thead>\n<tbody>\n");
     for key in members {
-        html.tag("<tr><th scope=\"row\">").short(key.raw(), MOST_NAME).tag("</th>");
+        html.tag("<tr><th scope=\"row\">").short(key.raw(), MAX_NAME_CHARS).tag("</th>");
         for kind in kinds {
-            match tail(report.diagnosis, key, kind.metric) {
+            match member_p99(report.diagnosis, key, kind.metric) {
                 Some(p99) => html.tag(histogram::cell(p99, kind)).text(&bucket(p99)),
                 None => html.tag("<td>").text(report.words.unknown),
             };

@@ -1,35 +1,35 @@
 //! Renders the member table, the cluster summary, the open questions and the coverage.
 
-use super::{Html, Report, findings, named, to_the_second};
+use super::{Html, Report, findings, lookup_text, to_the_second};
 use crate::{
     diagnosis::{Gap, Impact},
-    render::{cluster, instant::in_sentence, who::Who},
+    render::{cluster, instant::in_sentence, who::MemberTable},
     text::Untrusted,
     words::{Values, fill},
 };
 
 /// Maximum number of characters shown of a path.
-const MOST_PATH: usize = 200;
+const MAX_PATH_CHARS: usize = 200;
 
 /// Maximum number of unread entries listed.
-const MOST_UNREAD: usize = 200;
+const MAX_UNREAD: usize = 200;
 
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
-    let who = Who::of(report.diagnosis, report.text, true);
+    let table = MemberTable::of(report.diagnosis, report.text, true);
     html.tag("<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"")
         .text(report.text.members)
         .tag("\"><table class=\"who\">\n<thead><tr>");
-    for name in &who.head {
+    for name in &table.head {
         html.element("<th scope=\"col\">", name, "</th>");
     }
     html.tag("</tr></thead>\n<tbody>\n");
-    let state = who.state();
-    for row in &who.rows {
+    let state = table.state_column();
+    for row in &table.rows {
         html.tag("<tr>");
         for (cell, at) in row.cells.iter().zip(0..) {
             let (open, close) = match at {
                 0 => ("<th scope=\"row\">", "</th>"),
-                at if row.is_ill && state == Some(at) => ("<td class=\"health bad\">", "</td>"),
+                at if row.is_unhealthy && state == Some(at) => ("<td class=\"health bad\">", "</td>"),
                 _ => ("<td>", "</td>"),
             };
             html.element(open, if cell.is_empty() { report.words.unknown } else { cell }, close);
@@ -37,12 +37,12 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         html.tag("</tr>\n");
     }
     html.tag("</tbody></table></div>\n");
-    for note in &who.notes {
+    for note in &table.notes {
         html.element("<p class=\"note\">", note, "</p>\n");
     }
     let Some(row) = &report.diagnosis.cluster else { return };
     let is_recovery = matches!(report.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
-    let sentences = cluster::sentences(row, is_recovery, cluster::Most::USUAL, &report.all.cluster);
+    let sentences = cluster::sentences(row, is_recovery, cluster::ListLimits::DEFAULT, &report.all.cluster);
     if !sentences.is_empty() {
         html.element("<h3>", report.all.cluster.title, "</h3>\n<ul class=\"sentences\">\n");
         sentences.iter().for_each(|sentence| {
@@ -53,7 +53,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
 }
 
 /// Writes the open questions with the commands that settle them.
-pub(super) fn open(html: &mut Html, report: &Report<'_>) {
+pub(super) fn open_questions(html: &mut Html, report: &Report<'_>) {
     html.tag("<ul class=\"gaps\">\n");
     for Gap { code, why, ask, .. } in &report.diagnosis.undecided {
         html.element("<li><p><code>", code.as_str(), "</code> ")
@@ -72,7 +72,7 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
     let coverage = &report.diagnosis.coverage;
     let mut values = Values::from([
         ("artifacts", coverage.artifacts.to_string()),
-        ("layout", named(report.text.layouts, report.diagnosis.input.layout).to_owned()),
+        ("layout", lookup_text(report.text.layouts, report.diagnosis.input.layout).to_owned()),
         ("seen", coverage.members_seen.to_string()),
         ("expected", coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string())),
     ]);
@@ -93,14 +93,17 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
             .count(coverage.unread.len() as u64)
             .text(report.all.marks.aside[1])
             .tag("</summary>\n<ul>\n");
-        for unread in coverage.unread.iter().take(MOST_UNREAD) {
+        for unread in coverage.unread.iter().take(MAX_UNREAD) {
             html.tag("<li>");
             if !unread.path.is_empty() {
-                html.tag("<span class=\"path\">").short(unread.path.raw(), MOST_PATH).tag("</span>").text(report.all.marks.colon);
+                html.tag("<span class=\"path\">")
+                    .short(unread.path.raw(), MAX_PATH_CHARS)
+                    .tag("</span>")
+                    .text(report.all.marks.colon);
             }
             html.prose(&unread.why).tag("</li>\n");
         }
-        if let Some(more) = coverage.unread.len().checked_sub(MOST_UNREAD).filter(|more| *more > 0) {
+        if let Some(more) = coverage.unread.len().checked_sub(MAX_UNREAD).filter(|more| *more > 0) {
             html.element("<li>", &fill(report.text.more, &Values::from([("n", more.to_string())])), "</li>\n");
         }
         html.tag("</ul></details>\n");

@@ -23,7 +23,7 @@ use std::io::{self, Write};
 use self::escape::Html;
 use super::{
     answer::Answer,
-    names::{named, severity_name, state_name},
+    names::{lookup_text, severity_name, state_name},
 };
 use crate::{
     diagnosis::Diagnosis,
@@ -37,7 +37,7 @@ use crate::{
 pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::Result<()> {
     let answer = Answer::of(diagnosis, words);
     let report = Report { diagnosis, answer, all: words, words: &words.html, text: &words.text };
-    out.write_all(page::whole(&report).as_bytes())
+    out.write_all(page::render(&report).as_bytes())
 }
 
 /// The diagnosis and the texts from which every part of the page is rendered.
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fractions_of_seconds_are_cut_and_what_is_no_instant_stays_as_it_is() {
+    fn fractional_seconds_are_truncated_and_other_text_is_unchanged() {
         let time = "2026-11-22T16:22:24.123456Z";
         assert_eq!([to_the_second(time), to_the_millisecond(time)], ["2026-11-22 16:22:24", "2026-11-22 16:22:24.123"]);
         assert_eq!(to_the_millisecond("2026-11-22T16:22:24Z"), "2026-11-22 16:22:24");

@@ -3,15 +3,15 @@
 use super::{Report, escape::Html, findings, findings::Group, measured, members, style, timeline, verdict, why};
 use crate::{
     diagnosis::Code,
-    render::lines::source,
+    render::lines::evidence_title,
     words::{Values, fill},
 };
 
 /// The width available to the last line, which is meant for pasting into a chat.
-const WIDEST: usize = 160;
+const LAST_LINE_COLUMNS: usize = 160;
 
 /// Renders the page. Equal diagnoses give identical bytes.
-pub(super) fn whole(report: &Report<'_>) -> String {
+pub(super) fn render(report: &Report<'_>) -> String {
     let mut html = Html::default();
     head(&mut html, report);
     html.tag("<body>\n<a class=\"skip\" href=\"#verdict\">").text(report.words.skip).tag("</a>\n");
@@ -56,7 +56,7 @@ fn head(html: &mut Html, report: &Report<'_>) {
 /// Writes the header, with the hosts and time range of the evidence.
 fn header(html: &mut Html, report: &Report<'_>) {
     html.tag("<header class=\"top\"><span class=\"brand\">").text(report.diagnosis.tool.name);
-    html.element("</span> <span class=\"source\">", &source(report.diagnosis, report.text), "</span></header>\n");
+    html.element("</span> <span class=\"source\">", &evidence_title(report.diagnosis, report.text), "</span></header>\n");
 }
 
 fn footer(html: &mut Html, report: &Report<'_>) {
@@ -67,7 +67,7 @@ fn footer(html: &mut Html, report: &Report<'_>) {
         ("id", report.diagnosis.id.clone()),
         ("digest", report.diagnosis.input.digest.clone()),
     ]);
-    html.tag("<footer>\n<p class=\"last\">").text(&report.answer.last(WIDEST)).tag("</p>\n<p>");
+    html.tag("<footer>\n<p class=\"last\">").text(&report.answer.last_line(LAST_LINE_COLUMNS)).tag("</p>\n<p>");
     html.text(&fill(report.words.footer, &values)).tag("</p>\n</footer>\n");
 }
 
@@ -98,7 +98,7 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
     let grounds = !diagnosis.verdict.grounds.is_empty();
     add(grounds, "<section id=\"health\" class=\"health", "#health", text.why_healthy, verdict::grounds);
     let open = !diagnosis.undecided.is_empty();
-    add(open, "<section id=\"open\" class=\"open", "#open", text.open, members::open);
+    add(open, "<section id=\"open\" class=\"open", "#open", text.open, members::open_questions);
     add(has(Group::Note), "<section id=\"notes\" class=\"causes", "#notes", text.notes, findings::notes);
     add(true, "<section id=\"coverage\" class=\"coverage", "#coverage", text.coverage, members::coverage);
     out

@@ -1,14 +1,14 @@
 //! The time axis of the timeline, with long quiet periods cut out.
 
 /// Maximum number of cuts in the axis. More would leave no space for the events between them.
-const MOST_CUTS: usize = 3;
+const MAX_CUTS: usize = 3;
 
 /// A gap is cut out if it exceeds this share of the remaining time. The rest then gets four times as much space.
-const WORTH: f64 = 0.75;
+const MIN_GAP_SHARE: f64 = 0.75;
 
 /// The width of a cut and the minimum width of a stretch, as shares of the axis.
-const CUT: f64 = 0.08;
-const LEAST: f64 = 0.14;
+const CUT_WIDTH: f64 = 0.08;
+const MIN_STRETCH_WIDTH: f64 = 0.14;
 
 /// A stretch of time that is drawn without a cut.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -39,14 +39,14 @@ impl Scale {
             .chain(cuts.iter().map(|(_, after)| *after))
             .zip(cuts.iter().map(|(before, _)| *before).chain([last]))
             .collect();
-        let room = 1.0 - CUT * cuts.len() as f64;
-        let spare = room - LEAST * ends.len() as f64;
+        let room = 1.0 - CUT_WIDTH * cuts.len() as f64;
+        let spare = room - MIN_STRETCH_WIDTH * ends.len() as f64;
         let total: u64 = ends.iter().map(|(from, to)| to - from).sum();
         let mut left = 0.0;
         let stretch = |(from, to): (u64, u64)| {
             let share = if total > 0 { (to - from) as f64 / total as f64 } else { 1.0 / ends.len() as f64 };
-            let (begins, right) = (left, left + LEAST + spare * share);
-            left = right + CUT;
+            let (begins, right) = (left, left + MIN_STRETCH_WIDTH + spare * share);
+            left = right + CUT_WIDTH;
             Stretch { from, to, left: begins, right }
         };
         Some(Self { stretches: ends.iter().copied().map(stretch).collect() })
@@ -77,10 +77,10 @@ fn cuts(times: &[u64], span: u64) -> Vec<(u64, u64)> {
     gaps.sort_by_key(|(before, after)| std::cmp::Reverse(after - before));
     let mut left = span as f64;
     let mut out = Vec::new();
-    for (before, after) in gaps.into_iter().take(MOST_CUTS) {
+    for (before, after) in gaps.into_iter().take(MAX_CUTS) {
         let gap = (after - before) as f64;
         // Two distant times are just two marks on a line and need no cut.
-        if gap <= left * WORTH || times.len() < 3 {
+        if gap <= left * MIN_GAP_SHARE || times.len() < 3 {
             break;
         }
         left -= gap;
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_gap_is_cut_and_what_lies_around_it_keeps_its_order_and_its_room() {
+    fn a_long_gap_is_cut_and_the_other_times_keep_their_order_and_space() {
         let day = 86_400_000_000;
         let scale = Scale::of(vec![0, 1_000_000, 2_000_000, day, day + 1_000_000]).unwrap();
         assert_eq!(scale.stretches.len(), 2);
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn even_times_are_not_cut_and_one_moment_stands_in_the_middle() {
+    fn evenly_spaced_times_are_not_cut_and_a_single_time_is_centred() {
         let scale = Scale::of((0..20).map(|n| n * 1_000_000).collect()).unwrap();
         assert_eq!((scale.stretches.len(), scale.place(0), scale.place(19_000_000)), (1, 0.0, 1.0));
         assert_eq!(Scale::of(vec![7]).unwrap().place(7), 0.5);

@@ -30,14 +30,14 @@ pub(super) fn bar(html: &mut Html, classes: [&'static str; 2], corner: Point, wi
     html.number(corner.1).tag("\" width=\"").number(width).tag("%\" height=\"").number(height).tag("\"/>");
 }
 
-pub(super) fn word(html: &mut Html, class: &'static str, anchor: Anchor, at: Point, words: &str) {
+pub(super) fn label(html: &mut Html, class: &'static str, anchor: Anchor, at: Point, words: &str) {
     html.tag("<text class=\"").tag(class).tag(match anchor {
         Anchor::Start => "\" x=\"",
         Anchor::Middle => "\" text-anchor=\"middle\" x=\"",
         Anchor::End => "\" text-anchor=\"end\" x=\"",
     });
-    html.number(at.0).tag("%\" y=\"").number(at.1).tag("\">").short(words, MOST_WORDS).tag("</text>");
+    html.number(at.0).tag("%\" y=\"").number(at.1).tag("\">").short(words, MAX_LABEL_CHARS).tag("</text>");
 }
 
 /// Maximum number of characters in a label.
-const MOST_WORDS: usize = 40;
+const MAX_LABEL_CHARS: usize = 40;

@@ -36,7 +36,7 @@ mod tests {
     }
 
     #[test]
-    fn the_style_asks_for_nothing_and_cannot_end_its_element() {
+    fn the_stylesheet_loads_nothing_and_cannot_close_its_element() {
         for word in ["url(", "@import", "</", "http", "\r"] {
             assert!(!STYLE.contains(word), "style.css holds {word}");
         }

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::{Html, Report, lanes, named, scale::Scale, to_the_millisecond};
+use super::{Html, Report, lanes, lookup_text, scale::Scale, to_the_millisecond};
 use crate::{
     diagnosis::{Diagnosis, Event, Finding, State},
     text::Untrusted,
@@ -65,8 +65,8 @@ fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {
     times.extend(placed().map(|(elapsed, event)| elapsed.saturating_add(event.lasted_us.unwrap_or(0))));
     // Extend the axis for an incident that ends after the last event, but not for one that begins before the first.
     times.extend(window.map(|w| w.to).filter(|to| *to > last));
-    let is_told_of = |key: &Untrusted| placed().any(|(_, event)| event.member.as_ref() == Some(key));
-    let rows = diagnosis.members.iter().map(|row| &row.key).filter(|key| is_told_of(key));
+    let has_events = |key: &Untrusted| placed().any(|(_, event)| event.member.as_ref() == Some(key));
+    let rows = diagnosis.members.iter().map(|row| &row.key).filter(|key| has_events(key));
     let mut lanes: Vec<Option<&Untrusted>> = Vec::new();
     let others = placed().filter_map(|(_, event)| event.member.as_ref());
     for key in rows.chain(others) {
@@ -87,44 +87,44 @@ fn base(event: &Event, elapsed: u64) -> Option<i64> {
 /// Returns the incident's window, from the first to the last sign of the verdict's findings. An active fault extends to the end of the axis.
 fn window(diagnosis: &Diagnosis, base_us: Option<i64>) -> Option<Window> {
     let because = &diagnosis.verdict.because;
-    let is_it = |f: &&Finding| because.contains(&f.code);
+    let supports_verdict = |f: &&Finding| because.contains(&f.code);
     let moment = |m: Option<&crate::diagnosis::Moment>| {
         let us = m?.at?.as_microsecond().checked_sub(base_us?)?;
         u64::try_from(us).ok()
     };
-    let of_findings = diagnosis.findings.iter().filter(is_it);
+    let of_findings = diagnosis.findings.iter().filter(supports_verdict);
     let signs = of_findings.flat_map(|f| [moment(f.first_seen.as_ref()), moment(f.last_seen.as_ref())]).flatten();
     let of_events = diagnosis.timeline.iter().filter(|event| event.code.is_some_and(|code| because.contains(&code)));
     let spans =
         of_events.filter_map(|event| Some([event.elapsed_us?, event.elapsed_us? + event.lasted_us.unwrap_or(0)])).flatten();
     let mut all: Vec<u64> = signs.chain(spans).collect();
     if all.is_empty() {
-        all = lasting(diagnosis);
+        all = lasting_errors(diagnosis);
     }
     let (from, last) = (all.iter().min().copied()?, all.iter().max().copied()?);
-    let goes_on = diagnosis.findings.iter().any(|f| is_it(&f) && f.state == State::Active);
+    let goes_on = diagnosis.findings.iter().any(|f| supports_verdict(&f) && f.state == State::Active);
     let end = diagnosis.timeline.iter().filter_map(|event| event.elapsed_us).max().unwrap_or(last);
     Some(Window { from, to: if goes_on { last.max(end) } else { last } })
 }
 
 /// Returns the start and end times of errors that last until the end, for faults that only metrics or answers show. Prefers errors on the members that the findings name.
-fn lasting(diagnosis: &Diagnosis) -> Vec<u64> {
+fn lasting_errors(diagnosis: &Diagnosis) -> Vec<u64> {
     let because = &diagnosis.verdict.because;
-    let is_its = |f: &&Finding| f.state == State::Active && because.contains(&f.code);
-    let named: Vec<&Untrusted> = diagnosis.findings.iter().filter(is_its).flat_map(|f| &f.members).collect();
+    let supports_verdict = |f: &&Finding| f.state == State::Active && because.contains(&f.code);
+    let named: Vec<&Untrusted> = diagnosis.findings.iter().filter(supports_verdict).flat_map(|f| &f.members).collect();
     let span = |event: &Event| Some((event.elapsed_us?, event.elapsed_us?.saturating_add(event.lasted_us.filter(|us| *us > 0)?)));
     let errors = diagnosis.timeline.iter().filter(|event| matches!(event.kind, "fault" | "peer-down"));
     let spans: Vec<(&Event, (u64, u64))> = errors.filter_map(|event| Some((event, span(event)?))).collect();
     let end = spans.iter().map(|(_, (_, to))| *to).max().unwrap_or(0);
     let goes_on = |(_, (_, to)): &&(&Event, (u64, u64))| *to >= end - end / 10;
     let is_named = |event: &Event| event.member.as_ref().is_some_and(|key| named.contains(&key));
-    let of = |is_any: bool| -> Vec<u64> {
-        let told = spans.iter().filter(goes_on).filter(|(event, _)| is_any || is_named(event));
-        told.flat_map(|(_, (from, to))| [*from, *to]).collect()
+    let times = |is_any: bool| -> Vec<u64> {
+        let selected = spans.iter().filter(goes_on).filter(|(event, _)| is_any || is_named(event));
+        selected.flat_map(|(_, (from, to))| [*from, *to]).collect()
     };
-    match of(false) {
+    match times(false) {
         _ if named.is_empty() => Vec::new(),
-        none if none.is_empty() => of(true),
+        none if none.is_empty() => times(true),
         own => own,
     }
 }
@@ -179,7 +179,7 @@ fn row(html: &mut Html, report: &Report<'_>, event: &Event, has_codes: bool) {
         "peer-down" => "<span class=\"kind peer\">",
         _ => "<span class=\"kind fault\">",
     });
-    html.text(named(report.all.timeline.kinds, event.kind)).tag("</span> ").prose(&event.what);
+    html.text(lookup_text(report.all.timeline.kinds, event.kind)).tag("</span> ").prose(&event.what);
     if has_codes {
         html.tag("</td><td>");
     }

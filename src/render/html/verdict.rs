@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// Maximum number of characters shown of a member's name. A hostile bundle can supply a megabyte.
-const MOST_NAME: usize = 80;
+const MAX_NAME_CHARS: usize = 80;
 
 /// Writes the answer at the top of the page.
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
@@ -15,7 +15,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("<section id=\"verdict\" aria-labelledby=\"headline\" class=\"verdict ").tag(tone(report)).tag("\">\n");
     html.tag("<h1 id=\"headline\"><span class=\"state-word\">").text(answer.state()).tag("</span> ");
     html.prose(&answer.headline()).tag("</h1>\n");
-    answer.sentences().iter().for_each(|says| said(html, says));
+    answer.sentences().iter().for_each(|says| labelled_sentence(html, says));
     fsync_share(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {
@@ -35,15 +35,15 @@ fn fsync_share(html: &mut Html, report: &Report<'_>) {
     let Some(share) = fsync::share(measured, report.text) else { return };
     html.tag("<p class=\"said\">");
     if let Some(member) = &measured.member {
-        html.tag("<strong>").short(member.raw(), MOST_NAME).tag("</strong>").text(report.all.marks.colon);
+        html.tag("<strong>").short(member.raw(), MAX_NAME_CHARS).tag("</strong>").text(report.all.marks.colon);
     }
     html.text(&share).tag("</p>\n");
 }
 
 /// Writes a sentence with the part before its colon in bold.
-fn said(html: &mut Html, says: &str) {
-    let at = says.find([':', '：']);
-    let (mark, rest) = says.split_at(at.unwrap_or(0));
+fn labelled_sentence(html: &mut Html, sentence: &str) {
+    let at = sentence.find([':', '：']);
+    let (mark, rest) = sentence.split_at(at.unwrap_or(0));
     html.element("<p class=\"said\"><strong>", mark, "</strong>").prose(rest).tag("</p>\n");
 }
 

@@ -16,7 +16,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
 fn list(html: &mut Html, report: &Report<'_>, items: &[Item]) {
     html.tag("<ul>\n");
     for item in items {
-        html.element("<li><strong>", &item.title(report.all.marks), "</strong>").prose(&item.says);
+        html.element("<li><strong>", &item.title(report.all.marks), "</strong>").prose(&item.text);
         if !item.place.is_empty() {
             html.element(" <span class=\"path\">", &item.place, "</span>");
         }

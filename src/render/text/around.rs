@@ -10,11 +10,11 @@ use crate::{
 };
 
 /// Maximum number of quotes for a proving ground, and maximum number of supporting grounds.
-const MOST_QUOTES: usize = 4;
-const MOST_SUPPORTS: usize = 4;
+const MAX_QUOTES: usize = 4;
+const MAX_SUPPORTS: usize = 4;
 
 /// Maximum number of unread entries listed.
-const MOST_UNREAD: usize = 8;
+const MAX_UNREAD: usize = 8;
 
 impl Page<'_> {
     pub(super) fn grounds(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -25,17 +25,17 @@ impl Page<'_> {
         let (proofs, supports): (Vec<&Ground>, Vec<&Ground>) = grounds.iter().partition(|g| g.weight == Weight::Proof);
         for ground in &proofs {
             self.item(out, "  + ", &ground.says)?;
-            self.quotes(out, "    ", &ground.evidence, MOST_QUOTES)?;
+            self.quotes(out, "    ", &ground.evidence, MAX_QUOTES)?;
         }
-        let most = self.most(MOST_SUPPORTS);
-        for ground in supports.iter().take(most) {
+        let limit = self.limit(MAX_SUPPORTS);
+        for ground in supports.iter().take(limit) {
             self.item(out, "  + ", &format!("{}{}", ground.says, self.words.marks.aside(self.words.text.support)))?;
             self.brief_quote(out, "    ", &ground.evidence)?;
         }
-        self.more(out, "  ", supports.len(), most)
+        self.more(out, "  ", supports.len(), limit)
     }
 
-    pub(super) fn open(&self, out: &mut dyn Write) -> io::Result<()> {
+    pub(super) fn open_questions(&self, out: &mut dyn Write) -> io::Result<()> {
         if !self.diagnosis.undecided.is_empty() {
             self.title(out, self.words.text.open)?;
         }
@@ -50,9 +50,11 @@ impl Page<'_> {
     pub(super) fn cluster(&self, out: &mut dyn Write) -> io::Result<()> {
         let Some(row) = &self.diagnosis.cluster else { return Ok(()) };
         let is_recovery = matches!(self.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
-        let most =
-            cluster::Most { elections: self.most(cluster::Most::USUAL.elections), links: self.most(cluster::Most::USUAL.links) };
-        let sentences = cluster::sentences(row, is_recovery, most, &self.words.cluster);
+        let limits = cluster::ListLimits {
+            elections: self.limit(cluster::ListLimits::DEFAULT.elections),
+            links: self.limit(cluster::ListLimits::DEFAULT.links),
+        };
+        let sentences = cluster::sentences(row, is_recovery, limits, &self.words.cluster);
         if !sentences.is_empty() {
             self.title(out, self.words.cluster.title)?;
         }
@@ -64,7 +66,7 @@ impl Page<'_> {
         self.title(out, words.coverage)?;
         let mut values = Values::from([
             ("artifacts", coverage.artifacts.to_string()),
-            ("layout", scale::named(words.layouts, self.diagnosis.input.layout).to_owned()),
+            ("layout", scale::lookup_text(words.layouts, self.diagnosis.input.layout).to_owned()),
             ("seen", coverage.members_seen.to_string()),
             ("expected", coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string())),
         ]);
@@ -96,8 +98,8 @@ impl Page<'_> {
     }
 
     fn unread(&self, out: &mut dyn Write, unread: &[&Unreadable]) -> io::Result<()> {
-        let most = self.most(MOST_UNREAD);
-        for unread in unread.iter().take(most) {
+        let limit = self.limit(MAX_UNREAD);
+        for unread in unread.iter().take(limit) {
             // An error in the archive itself has no path.
             let place = if unread.path.is_empty() {
                 String::new()
@@ -106,6 +108,6 @@ impl Page<'_> {
             };
             self.item(out, "  - ", &format!("{place}{}", unread.why))?;
         }
-        self.more(out, "  - ", unread.len(), most)
+        self.more(out, "  - ", unread.len(), limit)
     }
 }

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Minimum terminal width for the column with a histogram's shares.
-const WIDE: usize = 120;
+const MIN_COLUMNS_FOR_SHARES: usize = 120;
 
 impl Page<'_> {
     pub(super) fn timeline(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -54,8 +54,8 @@ impl Page<'_> {
             let within: Vec<String> = measured.within.iter().map(share).collect();
             [
                 measured.member.as_ref().map_or_else(|| "-".to_owned(), |key| key.escaped().to_string()),
-                scale::named(words.metrics, measured.name).to_owned(),
-                scale::named(words.windows, measured.window).to_owned(),
+                scale::lookup_text(words.metrics, measured.name).to_owned(),
+                scale::lookup_text(words.windows, measured.window).to_owned(),
                 measured.count.to_string(),
                 measured.p50.map_or_else(|| "-".to_owned(), bucket),
                 measured.p99.map_or_else(|| "-".to_owned(), bucket),
@@ -71,7 +71,7 @@ impl Page<'_> {
     fn table(&self, out: &mut dyn Write, head: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> io::Result<()> {
         let head = head.iter().map(|name| Cell::styled(name, FAINT)).collect();
         let mut rows: Vec<Vec<Cell>> = std::iter::once(head).chain(rows).collect();
-        if self.width < WIDE {
+        if self.width < MIN_COLUMNS_FOR_SHARES {
             // Drop the last column, which is the widest and least informative.
             rows.iter_mut().for_each(|row| drop(row.pop()));
         }

@@ -6,48 +6,48 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{FAINT, HEAD, Page};
 use crate::render::{
-    lines::{Line, MOST, source},
+    lines::{Line, MAX_EVIDENCE_LINES, evidence_title},
     table::{self, Cell},
     wrap,
 };
 
 /// Minimum width of an evidence line's text, however narrow the terminal is.
-const LEAST: usize = 16;
+const MIN_FACT_COLUMNS: usize = 16;
 
 impl Page<'_> {
     /// Writes the evidence section, with at most `max_lines` output lines per entry.
-    pub(super) fn evidence(&self, out: &mut dyn Write, lines: &[Line], most: usize) -> io::Result<()> {
+    pub(super) fn evidence(&self, out: &mut dyn Write, lines: &[Line], max_lines: usize) -> io::Result<()> {
         let words = &self.words.text;
-        let source = source(self.diagnosis, words);
+        let source = evidence_title(self.diagnosis, words);
         if source == words.evidence && lines.is_empty() {
             return Ok(());
         }
         writeln!(out)?;
-        self.marked(out, words.evidence, HEAD, &source)?;
-        self.facts(out, lines, most)
+        self.highlighted(out, words.evidence, HEAD, &source)?;
+        self.facts(out, lines, max_lines)
     }
 
     /// Writes the table of evidence lines, without its title.
-    pub(super) fn facts(&self, out: &mut dyn Write, lines: &[Line], most: usize) -> io::Result<()> {
+    pub(super) fn facts(&self, out: &mut dyn Write, lines: &[Line], max_lines: usize) -> io::Result<()> {
         if lines.is_empty() {
             return Ok(());
         }
         writeln!(out)?;
         let width = |of: fn(&Line) -> &String| lines.iter().map(|line| of(line).width() + 2).max().unwrap_or(0);
-        let room = self.width.saturating_sub(2 + width(|line| &line.member) + width(|line| &line.place)).max(LEAST);
+        let room = self.width.saturating_sub(2 + width(|line| &line.member) + width(|line| &line.place)).max(MIN_FACT_COLUMNS);
         // Prefer messages over raw data, and lines that fit over truncated ones.
-        let rank = |line: &Line| (line.fact.starts_with('{') || line.fact.contains(" | "), line.fact.width() > room * most);
+        let rank = |line: &Line| (line.fact.starts_with('{') || line.fact.contains(" | "), line.fact.width() > room * max_lines);
         let mut order: Vec<usize> = (0..lines.len()).collect();
         order.sort_by_key(|at| lines.get(*at).map(rank));
-        order.truncate(MOST);
+        order.truncate(MAX_EVIDENCE_LINES);
         order.sort_unstable();
         let rows_of = |line: &Line| {
-            let tail = if line.tail.width() + LEAST > room { "" } else { &line.tail };
+            let tail = if line.tail.width() + MIN_FACT_COLUMNS > room { "" } else { &line.tail };
             let mut facts = wrap::quoted(&format!("{}{tail}", line.fact), room);
-            if facts.len() > most {
+            if facts.len() > max_lines {
                 facts = wrap::quoted(&line.fact, room);
-                let rest = facts.split_off(most.saturating_sub(1).min(facts.len())).join(" ");
-                facts.push(format!("{}{tail}", wrap::cut_within(&rest, room - tail.width())));
+                let rest = facts.split_off(max_lines.saturating_sub(1).min(facts.len())).join(" ");
+                facts.push(format!("{}{tail}", wrap::cut_keeping_reason(&rest, room - tail.width())));
             }
             let row = |(at, fact): (usize, String)| match at {
                 0 => vec![Cell::from(line.member.as_str()), Cell::from(fact.as_str()), Cell::styled(&line.place, FAINT)],

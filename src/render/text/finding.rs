@@ -9,16 +9,16 @@ use crate::{
 };
 
 /// Maximum number of quotes for an active finding and for a recovered one.
-const MOST_QUOTES: usize = 4;
-const MOST_PAST_QUOTES: usize = 2;
+const MAX_QUOTES: usize = 4;
+const MAX_PAST_QUOTES: usize = 2;
 
 impl Page<'_> {
     /// Writes the causes with their consequences, then the recovered faults, then the notes.
     pub(super) fn findings(&self, out: &mut dyn Write) -> io::Result<()> {
         let all = &self.diagnosis.findings;
         let tops = tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
-        let (notes, told): (Vec<_>, Vec<_>) = tops.partition(|(finding, _)| finding.severity == Severity::Info);
-        let (causes, past): (Vec<_>, Vec<_>) = told.into_iter().partition(|(finding, _)| finding.state == State::Active);
+        let (notes, faults): (Vec<_>, Vec<_>) = tops.partition(|(finding, _)| finding.severity == Severity::Info);
+        let (causes, past): (Vec<_>, Vec<_>) = faults.into_iter().partition(|(finding, _)| finding.state == State::Active);
         let mut before: Vec<&Finding> = Vec::new();
         for (title, group) in [(self.words.text.cause, causes), (self.words.text.what_it_was, past)] {
             if !group.is_empty() {
@@ -45,23 +45,23 @@ impl Page<'_> {
         if finding.says != self.diagnosis.verdict.headline {
             self.item(out, "  ", &instant::in_sentence(&finding.says))?;
         }
-        let most = if finding.state == State::Recovered { MOST_PAST_QUOTES } else { MOST_QUOTES };
-        self.quotes(out, "    ", &finding.evidence, most)?;
+        let limit = if finding.state == State::Recovered { MAX_PAST_QUOTES } else { MAX_QUOTES };
+        self.quotes(out, "    ", &finding.evidence, limit)?;
         if !follow.is_empty() {
             self.subtitle(out, words.follows)?;
         }
         follow.iter().try_for_each(|symptom| self.in_brief(out, "    ", symptom))?;
         // Causes with the same code share their advice, so print it only once.
-        let is_told = |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
-        if !finding.steps.is_empty() && !is_told(|a, b| a.steps == b.steps) {
+        let was_printed = |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
+        if !finding.steps.is_empty() && !was_printed(|a, b| a.steps == b.steps) {
             self.subtitle(out, words.do_)?;
             finding.steps.iter().zip(1..).try_for_each(|(step, n)| self.step(out, n, step))?;
         }
-        if !finding.confirm.is_empty() && !is_told(|a, b| a.confirm == b.confirm) {
+        if !finding.confirm.is_empty() && !was_printed(|a, b| a.confirm == b.confirm) {
             self.subtitle(out, words.settle)?;
             finding.confirm.iter().try_for_each(|line| self.confirm(out, line))?;
         }
-        if is_told(|a, b| a.means == b.means) {
+        if was_printed(|a, b| a.means == b.means) {
             return Ok(());
         }
         self.subtitle(out, words.means)?;
@@ -77,10 +77,10 @@ impl Page<'_> {
     fn code_line(&self, out: &mut dyn Write, indent: &str, finding: &Finding) -> io::Result<()> {
         let words = &self.words.text;
         let style = scale::style(finding);
-        let mut parts = vec![scale::named(words.severities, scale::severity(finding.severity)).to_owned()];
+        let mut parts = vec![scale::lookup_text(words.severities, scale::severity(finding.severity)).to_owned()];
         // Omit the state of an active note.
-        let is_told = finding.severity != Severity::Info || finding.state == State::Recovered;
-        parts.extend(is_told.then(|| scale::named(words.states, scale::state(finding.state)).to_owned()));
+        let shows_state = finding.severity != Severity::Info || finding.state == State::Recovered;
+        parts.extend(shows_state.then(|| scale::lookup_text(words.states, scale::state(finding.state)).to_owned()));
         let members: Vec<String> = finding.members.iter().map(name).collect();
         parts.extend((!members.is_empty()).then(|| members.join(", ")));
         writeln!(out, "{indent}{style}{}{style:#} · {}", finding.code, parts.join(" · "))

@@ -2,18 +2,18 @@
 
 use std::io::{self, Write};
 
-use super::{HEAD, PROSE, steps::command_line};
+use super::{HEAD, MAX_PROSE_COLUMNS, steps::command_line};
 use crate::render::wrap::item;
 
 /// The indentation of a command below its step.
-const BELOW: &str = "     ";
+const COMMAND_INDENT: &str = "     ";
 
 /// Writes a page wrapped to `width` columns. Fenced blocks are left unchanged.
 ///
 /// # Errors
 /// When the output cannot be written.
 pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let (width, mut open, mut fence) = (width.min(PROSE), String::new(), None);
+    let (width, mut open, mut fence) = (width.min(MAX_PROSE_COLUMNS), String::new(), None);
     for line in page.lines() {
         let marks = line.get(..line.len() - line.trim_start_matches('`').len()).filter(|marks| marks.len() >= 3);
         if fence.is_some() || marks.is_some() {
@@ -26,13 +26,13 @@ pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result
             };
             continue;
         }
-        if let Some(command) = line.strip_prefix(BELOW) {
+        if let Some(command) = line.strip_prefix(COMMAND_INDENT) {
             block(&std::mem::take(&mut open), width, out)?;
-            command_line(out, BELOW, command)?;
+            command_line(out, COMMAND_INDENT, command)?;
             continue;
         }
         let is_title = line.starts_with('#');
-        if is_title || line.is_empty() || marked(line).is_some() {
+        if is_title || line.is_empty() || split_list_item(line).is_some() {
             block(&std::mem::take(&mut open), width, out)?;
         }
         if is_title {
@@ -49,7 +49,7 @@ pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result
 }
 
 /// Splits a list item into its marker and its text.
-fn marked(line: &str) -> Option<(&str, &str)> {
+fn split_list_item(line: &str) -> Option<(&str, &str)> {
     let number = line.len() - line.trim_start_matches(|c: char| c.is_ascii_digit()).len();
     let mark = if number > 0 { number + ". ".len() } else { "- ".len() };
     line.split_at_checked(mark).filter(|(mark, _)| mark.ends_with(if number > 0 { ". " } else { "- " }))
@@ -60,12 +60,12 @@ fn block(text: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
     if text.is_empty() {
         return Ok(());
     }
-    let (mark, words) = marked(text).unwrap_or(("", text));
+    let (mark, words) = split_list_item(text).unwrap_or(("", text));
     // A command followed by its expected result.
     if let Some((command, see)) = words.strip_prefix('`').and_then(|words| words.split_once("`: "))
         && !command.contains('`')
     {
-        command_line(out, BELOW, command)?;
+        command_line(out, COMMAND_INDENT, command)?;
         return item(out, width, "       ", see);
     }
     let end = words.strip_suffix('`').and_then(|words| words.rsplit_once('`'));
@@ -77,7 +77,7 @@ fn block(text: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
             if !says.is_empty() {
                 item(out, width, mark, says)?;
             }
-            command_line(out, BELOW, command)
+            command_line(out, COMMAND_INDENT, command)
         }
         None => item(out, width, mark, words),
     }

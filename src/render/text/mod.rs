@@ -30,7 +30,7 @@ use crate::{
 };
 
 /// Maximum width of prose, since longer lines are hard to read. Quotes and tables use the full width.
-const PROSE: usize = 100;
+const MAX_PROSE_COLUMNS: usize = 100;
 
 const BAD: Style = AnsiColor::Red.on_default().bold();
 const GOOD: Style = AnsiColor::Green.on_default().bold();
@@ -40,18 +40,18 @@ const HEAD: Style = Style::new().bold();
 const FAINT: Style = Style::new().dimmed();
 
 /// The height of a screen. The first page exceeds it only if its shortest form does.
-const SCREEN: usize = 45;
+const SCREEN_LINES: usize = 45;
 
 /// Minimum number of steps on the first page, and maximum output lines for one evidence line there.
-const LEAST_STEPS: usize = 3;
-const MOST_FACT_LINES: usize = 3;
+const MIN_STEPS: usize = 3;
+const MAX_FACT_LINES: usize = 3;
 
 /// Maximum display width of a name. Real host and member names are shorter, but a hostile bundle can supply a megabyte.
-const WIDEST_NAME: usize = 80;
+const MAX_NAME_COLUMNS: usize = 80;
 
 /// Escapes a name for display, truncating it if it is implausibly long.
 fn name(name: &Untrusted) -> String {
-    wrap::cut(&name.escaped().to_string(), WIDEST_NAME)
+    wrap::cut(&name.escaped().to_string(), MAX_NAME_COLUMNS)
 }
 
 /// Writes the one-screen report for `width` columns. Colours are written as escape sequences, which the output stream strips if they are not wanted.
@@ -76,8 +76,8 @@ pub fn write_all(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut d
 /// When the output cannot be written.
 pub fn write_verdict(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let page = Page::new(diagnosis, words, width, false);
-    page.first(out)?;
-    page.last(out)
+    page.summary(out)?;
+    page.last_line(out)
 }
 
 /// Writes the explanation of the verdict if the diagnosis has one, and otherwise only the answer.
@@ -104,61 +104,61 @@ struct Page<'a> {
 
 impl<'a> Page<'a> {
     fn new(diagnosis: &'a Diagnosis, words: &'a Words, width: usize, is_verbose: bool) -> Self {
-        Page { words, width, prose: width.min(PROSE), is_verbose, diagnosis, answer: Answer::of(diagnosis, words) }
+        Page { words, width, prose: width.min(MAX_PROSE_COLUMNS), is_verbose, diagnosis, answer: Answer::of(diagnosis, words) }
     }
 
     /// Writes the first page. To fit the screen, it first shortens the evidence lines and then drops steps. Each part is laid out at most once per length.
     fn report(&self, out: &mut dyn Write) -> io::Result<()> {
         let (all, facts) = (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
-        self.first(&mut head)?;
+        self.summary(&mut head)?;
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
         self.members(&mut foot)?;
         self.more_to_see(&mut foot)?;
-        self.last(&mut foot)?;
+        self.last_line(&mut foot)?;
         let length = |part: &[u8]| part.iter().filter(|byte| **byte == b'\n').count();
-        let room = SCREEN.saturating_sub(length(&head) + length(&questions) + length(&foot));
+        let room = SCREEN_LINES.saturating_sub(length(&head) + length(&questions) + length(&foot));
         let (mut steps, mut evidence) = (Vec::new(), Vec::new());
         self.steps(&mut steps, all)?;
-        for most in (1..=MOST_FACT_LINES).rev() {
+        for max_lines in (1..=MAX_FACT_LINES).rev() {
             evidence.clear();
-            self.evidence(&mut evidence, &facts, most)?;
+            self.evidence(&mut evidence, &facts, max_lines)?;
             if length(&steps) + length(&evidence) <= room {
                 break;
             }
         }
-        for most in (LEAST_STEPS..all).rev() {
+        for max_steps in (MIN_STEPS..all).rev() {
             if length(&steps) + length(&evidence) <= room {
                 break;
             }
             steps.clear();
-            self.steps(&mut steps, most)?;
+            self.steps(&mut steps, max_steps)?;
         }
         [head, steps, questions, evidence, foot].iter().try_for_each(|part| out.write_all(part))
     }
 
     /// Writes the full report.
     fn whole_report(&self, out: &mut dyn Write) -> io::Result<()> {
-        self.first(out)?;
+        self.summary(out)?;
         self.findings(out)?;
         self.grounds(out)?;
-        self.open(out)?;
+        self.open_questions(out)?;
         self.members(out)?;
         self.cluster(out)?;
         self.timeline(out)?;
         self.measurements(out)?;
         self.coverage(out)?;
         writeln!(out)?;
-        self.last(out)
+        self.last_line(out)
     }
 
     /// Writes the headline, the impact and the certainty.
-    fn first(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
         let state = self.answer.state();
         let first = fill(words.first, &Values::from([("state", state.to_owned()), ("headline", self.answer.headline())]));
-        self.marked(out, state, self.style(), &first)?;
+        self.highlighted(out, state, self.style(), &first)?;
         let sentences = self.answer.sentences();
         if !sentences.is_empty() {
             writeln!(out)?;
@@ -167,9 +167,9 @@ impl<'a> Page<'a> {
     }
 
     /// Writes a paragraph with its leading words, `mark`, highlighted.
-    fn marked(&self, out: &mut dyn Write, mark: &str, style: Style, says: &str) -> io::Result<()> {
+    fn highlighted(&self, out: &mut dyn Write, mark: &str, style: Style, text: &str) -> io::Result<()> {
         let mut written = Vec::new();
-        self.item(&mut written, "", says)?;
+        self.item(&mut written, "", text)?;
         // Add the colour after wrapping. The mark is on the first line.
         write!(out, "{}", String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1))
     }
@@ -182,11 +182,11 @@ impl<'a> Page<'a> {
         }
     }
 
-    fn last(&self, out: &mut dyn Write) -> io::Result<()> {
-        let line = self.answer.last(self.prose);
+    fn last_line(&self, out: &mut dyn Write) -> io::Result<()> {
+        let line = self.answer.last_line(self.prose);
         // If the line is too long, move the id to the next line so that the step stays whole.
         let (answer, id) = line.rsplit_once(" · ").filter(|_| line.width() > self.prose).unwrap_or((&line, ""));
-        self.marked(out, self.answer.state(), self.style(), answer)?;
+        self.highlighted(out, self.answer.state(), self.style(), answer)?;
         if id.is_empty() { Ok(()) } else { writeln!(out, "{}", crate::text::escape(id)) }
     }
 
@@ -204,13 +204,13 @@ impl<'a> Page<'a> {
     }
 
     /// Returns the given limit on the length of a list, or no limit in verbose mode.
-    fn most(&self, most: usize) -> usize {
+    fn limit(&self, most: usize) -> usize {
         if self.is_verbose { usize::MAX } else { most }
     }
 
     /// Writes the number of omitted items, if there are any.
-    fn more(&self, out: &mut dyn Write, indent: &str, of: usize, shown: usize) -> io::Result<()> {
-        match of.checked_sub(shown) {
+    fn more(&self, out: &mut dyn Write, indent: &str, total: usize, shown: usize) -> io::Result<()> {
+        match total.checked_sub(shown) {
             None | Some(0) => Ok(()),
             Some(n) => {
                 writeln!(out, "{indent}{FAINT}{}{FAINT:#}", fill(self.words.text.more, &Values::from([("n", n.to_string())])))

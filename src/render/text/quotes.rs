@@ -12,21 +12,21 @@ use crate::{
 };
 
 /// Maximum number of output lines for one quote.
-const MOST_LINES: usize = 3;
+const MAX_LINES_PER_QUOTE: usize = 3;
 
 /// Minimum width next to the location at which a truncated quote is still useful.
-const LEAST_BESIDE: usize = 40;
+const MIN_QUOTE_COLUMNS: usize = 40;
 
 impl Page<'_> {
     /// Writes up to `limit` quotes, each on a few lines.
-    pub(super) fn quotes(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence], most: usize) -> io::Result<()> {
-        let (most, lines) = (self.most(most), self.most(MOST_LINES));
+    pub(super) fn quotes(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence], limit: usize) -> io::Result<()> {
+        let (limit, lines) = (self.limit(limit), self.limit(MAX_LINES_PER_QUOTE));
         let mut path = "";
-        for shown in evidence.iter().take(most) {
+        for shown in evidence.iter().take(limit) {
             self.quote(out, indent, shown, &place(shown, path), lines)?;
             path = shown.quote.citation().path();
         }
-        self.more(out, indent, evidence.len(), most)
+        self.more(out, indent, evidence.len(), limit)
     }
 
     /// Writes the first quote on one or two lines, or all quotes in verbose mode.
@@ -37,9 +37,9 @@ impl Page<'_> {
         evidence.first().map_or(Ok(()), |shown| self.quote(out, indent, shown, &place(shown, ""), 1))
     }
 
-    fn quote(&self, out: &mut dyn Write, indent: &str, shown: &Evidence, place: &str, most: usize) -> io::Result<()> {
+    fn quote(&self, out: &mut dyn Write, indent: &str, shown: &Evidence, place: &str, max_lines: usize) -> io::Result<()> {
         let whole = shown.quote.excerpt().escaped().to_string();
-        let words = if most == 1 { from_message(&whole) } else { whole };
+        let words = if max_lines == 1 { from_message(&whole) } else { whole };
         let time = time_beside(shown, &words).map_or_else(String::new, |time| format!("  {time}"));
         let note = shown
             .note
@@ -49,7 +49,7 @@ impl Page<'_> {
         if taken + words.width() + note.width() <= self.width {
             return writeln!(out, "{indent}{FAINT}{place}{time}{FAINT:#}  {words}{FAINT}{note}{FAINT:#}");
         }
-        if most == 1 && note.is_empty() && taken + LEAST_BESIDE <= self.width {
+        if max_lines == 1 && note.is_empty() && taken + MIN_QUOTE_COLUMNS <= self.width {
             let words = wrap::cut(&words, self.width - taken);
             return writeln!(out, "{indent}{FAINT}{place}{time}{FAINT:#}  {words}");
         }
@@ -63,12 +63,12 @@ impl Page<'_> {
         let inner = format!("{indent}  ");
         let room = self.width.saturating_sub(inner.width()).max(20);
         let mut lines = wrap::quoted(&words, room);
-        if most == 1 {
+        if max_lines == 1 {
             lines = vec![wrap::cut(&words, room)];
-        } else if lines.len() > most {
-            lines.truncate(most);
+        } else if lines.len() > max_lines {
+            lines.truncate(max_lines);
             // The ellipsis replaces the last character if the line is full.
-            lines.iter_mut().skip(most - 1).for_each(|line| *line = wrap::cut(&format!("{line}…"), room));
+            lines.iter_mut().skip(max_lines - 1).for_each(|line| *line = wrap::cut(&format!("{line}…"), room));
         }
         lines.iter().try_for_each(|line| writeln!(out, "{inner}{line}"))?;
         wrap::lines(&below, room).iter().try_for_each(|line| writeln!(out, "{inner}{FAINT}{line}{FAINT:#}"))
@@ -77,7 +77,7 @@ impl Page<'_> {
 
 /// Drops the part of a zap record before its message, for quotes limited to one line.
 fn from_message(words: &str) -> String {
-    match words.find("\"msg\":\"").filter(|at| *at > LEAST_BESIDE) {
+    match words.find("\"msg\":\"").filter(|at| *at > MIN_QUOTE_COLUMNS) {
         Some(at) => format!("… {}", words.get(at..).unwrap_or_default()),
         None => words.to_owned(),
     }

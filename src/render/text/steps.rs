@@ -11,11 +11,11 @@ use crate::{
 };
 
 /// Maximum number of open questions on the first page.
-const MOST_QUESTIONS: usize = 1;
+const MAX_QUESTIONS: usize = 1;
 
 impl Page<'_> {
     /// Writes the first steps, normally up to `limit` of them.
-    pub(super) fn steps(&self, out: &mut dyn Write, most: usize) -> io::Result<()> {
+    pub(super) fn steps(&self, out: &mut dyn Write, limit: usize) -> io::Result<()> {
         let steps = self.answer.steps();
         if steps.is_empty() {
             return Ok(());
@@ -23,14 +23,14 @@ impl Page<'_> {
         self.title(out, self.words.text.do_)?;
         // A step that sets up etcdctl precedes the command that needs it and does not count towards the limit.
         let is_told = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
-        let mut most = most + (0..steps.len().min(most)).filter(is_told).count();
+        let mut limit = limit + (0..steps.len().min(limit)).filter(is_told).count();
         // Never end on a risky step: after removing a member, the user must see how to add it again.
-        while most < steps.len()
-            && most.checked_sub(1).and_then(|last| steps.get(last)).is_some_and(|step| step.risk != Risk::None)
+        while limit < steps.len()
+            && limit.checked_sub(1).and_then(|last| steps.get(last)).is_some_and(|step| step.risk != Risk::None)
         {
-            most += 1;
+            limit += 1;
         }
-        for (step, n) in steps.iter().take(most).zip(1..) {
+        for (step, n) in steps.iter().take(limit).zip(1..) {
             writeln!(out)?;
             self.step_line(out, &format!("{n}. "), step)?;
             if let Some(command) = &step.command {
@@ -38,7 +38,7 @@ impl Page<'_> {
                 command_line(out, "     ", command)?;
             }
         }
-        if let Some(more) = steps.len().checked_sub(most).filter(|more| *more > 0) {
+        if let Some(more) = steps.len().checked_sub(limit).filter(|more| *more > 0) {
             let says = fill(self.words.text.more_steps, &Values::from([("n", more.to_string())]));
             writeln!(out, "\n{FAINT}{}{FAINT:#}", escape(&says))?;
         }
@@ -52,7 +52,7 @@ impl Page<'_> {
             Risk::Careful => ("careful", HEAD),
             Risk::Dangerous => ("dangerous", BAD),
         };
-        let mark = scale::named(self.words.text.risks, risk);
+        let mark = scale::lookup_text(self.words.text.risks, risk);
         let mut written = Vec::new();
         self.item(&mut written, number, &format!("{mark}{}{}", self.words.marks.colon, in_sentence(&step.step)))?;
         // Add the colour after wrapping. The mark is the first word, so it is on the first line.
@@ -69,7 +69,7 @@ impl Page<'_> {
         if is_healthy && verdict.confidence > Confidence::Low {
             return Ok(());
         }
-        for (n, gap) in self.diagnosis.undecided.iter().take(MOST_QUESTIONS).enumerate() {
+        for (n, gap) in self.diagnosis.undecided.iter().take(MAX_QUESTIONS).enumerate() {
             writeln!(out)?;
             // If the verdict is missing or an uncertain healthy one, the first question is already shown at the top as the reason.
             if n > 0 || !(is_open || is_healthy) {

@@ -8,19 +8,19 @@ use super::prelude::*;
 const MESSAGE: MessageId = msg::PEER_CLOCK_DIFFERENCE;
 
 /// etcd's one-second threshold, applied to the offset that a time service reports.
-const SKEW_US: u64 = 1_000_000;
+const MIN_SKEW_US: u64 = 1_000_000;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = Vec::from_iter(by_peers(facts));
     by_time_service(facts, &mut drafts);
-    let is_kept = || facts.clocks().any(|(_, clock)| clock.ahead_us.is_some() && clock.synchronised != Some(false));
-    Ruling::of(drafts, facts.has_logs() || is_kept())
+    let is_synchronized = || facts.clocks().any(|(_, clock)| clock.ahead_us.is_some() && clock.synchronised != Some(false));
+    RuleResult::from_findings(drafts, facts.has_logs() || is_synchronized())
 }
 
 /// Adds the offsets that time services report. They confirm a finding if peers complain too.
-fn by_time_service(facts: &Facts, drafts: &mut Vec<Draft>) {
+fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, clock) in facts.clocks() {
-        let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= SKEW_US) else { continue };
+        let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= MIN_SKEW_US) else { continue };
         let line = screens::line(facts, shown).note("status of its time service");
         let member = screens::member_of(facts, shown);
         if let Some(draft) = drafts.iter_mut().find(|draft| member.is_some_and(|at| draft.members.contains(&at))) {
@@ -28,7 +28,7 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<Draft>) {
             if draft.values.remove("unclear").is_some() {
                 draft.reword_active("active").members = Vec::from_iter(member);
             }
-            draft.agree([line]);
+            draft.confirm([line]);
             continue;
         }
         let mut draft = screens::draft(facts, if ahead_us > 0 { "ahead" } else { "behind" }, shown, line);
@@ -39,7 +39,7 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<Draft>) {
 }
 
 /// Builds a finding from the clock differences that members log about their peers.
-fn by_peers(facts: &Facts) -> Option<Draft> {
+fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
     let mut all = peer_complaints::with_message(facts, MESSAGE);
     // etcd estimates the difference from the response time and half the round trip (`probing_status.go`), so a slow link can fake one.
     let pinged = round_trips::pinged(facts);
@@ -48,11 +48,11 @@ fn by_peers(facts: &Facts) -> Option<Draft> {
             && !complaint.log.repeats_difference(complaint.peer.as_ref(), [complaint.first, complaint.last])
     });
     let first = all.first()?;
-    let mut named = peer_complaints::odd_ones(&all);
+    let mut named = peer_complaints::outliers(&all);
     // With two members, the logs cannot show which clock is right.
     let is_pair = facts.voters() == Some(2);
     if is_pair {
-        named = all.iter().flat_map(|a| [a.by.clone(), a.of.clone()]).flatten().collect();
+        named = all.iter().flat_map(|a| [a.reporter.clone(), a.target.clone()]).flatten().collect();
     }
     // A single log cannot show it either if the cluster size is unknown.
     let is_alone = facts.voters().is_none() && named.len() == 1 && all.iter().all(|a| std::ptr::eq(a.log, first.log));
@@ -64,7 +64,7 @@ fn by_peers(facts: &Facts) -> Option<Draft> {
         [at] => offsets.get(at).map_or("active", |us| if *us > 0 { "fast" } else { "slow" }),
         _ => "active",
     };
-    draft.harms(Harm::None).guess(is_one_pair).over(is_over).reword(match (is_over, is_pair, is_alone) {
+    draft.harms(Harm::None).uncertain_if(is_one_pair).recovered_if(is_over).reword(match (is_over, is_pair, is_alone) {
         (true, ..) => "over",
         (false, true, _) => "pair",
         (false, false, true) => "alone",

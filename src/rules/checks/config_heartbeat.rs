@@ -10,21 +10,21 @@ use super::prelude::*;
 use crate::{
     facts::{DEFAULT_ELECTION, Known, Timing, address_of, host_of, is_local},
     parse::host::ping::Ping,
-    rules::queries::late_heartbeats::Late,
+    rules::queries::late_heartbeats::LateHeartbeats,
 };
 
 /// etcd recommends an election timeout of at least ten round trips (tuning.md, 2.1 to 3.7).
-const TRIPS: f64 = 10.0;
+const MIN_ROUND_TRIPS_PER_TIMEOUT: f64 = 10.0;
 
 /// An election timeout this short is too tight for ordinary disks and schedulers: healthy clusters see occasional fsyncs of 250 ms.
-const SHORT: Duration = Duration::from_millis(250);
+const SHORT_ELECTION_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// Minimum numbers of elections and of late heartbeats. Starts and leader transfers explain fewer.
-const MANY_ELECTIONS: u64 = 10;
-const MANY_LATE: u64 = 20;
+const MIN_ELECTIONS: u64 = 10;
+const MIN_LATE_HEARTBEATS: u64 = 20;
 
 /// Minimum number of ping replies for the fastest one to indicate a host's distance.
-const FEWEST_ANSWERS: u64 = 2;
+const MIN_PING_REPLIES: u64 = 2;
 
 /// The suggested heartbeat interval is rounded up to a multiple of this, in milliseconds.
 const STEP_MS: f64 = 50.0;
@@ -32,19 +32,20 @@ const STEP_MS: f64 = 50.0;
 /// Round trips shorter than this never call for longer timeouts.
 const SHORT_TRIP_MS: f64 = 5.0;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let (trips, is_known) = (trips(facts), !facts.timings.is_empty());
-    let odd = differing(facts);
+    let outliers = differing(facts);
     let trip = slowest(&trips);
     let short: Vec<_> = facts.timings.iter().filter(|(_, timing)| misfit(timing, trip).is_some()).collect();
-    let misfits: Vec<_> = if odd.is_empty() { short } else { facts.timings.iter().filter(|(at, _)| odd.contains(at)).collect() };
+    let misfits: Vec<_> =
+        if outliers.is_empty() { short } else { facts.timings.iter().filter(|(at, _)| outliers.contains(at)).collect() };
     let symptom = symptom(facts);
     let Some((_, first)) = misfits.first() else {
         let far = slowest(trips.iter().filter(|trip| trip.is_far));
-        return Ruling::of(far.zip(symptom).and_then(|(far, symptom)| by_distance(facts, far, symptom)), is_known);
+        return RuleResult::from_findings(far.zip(symptom).and_then(|(far, symptom)| by_distance(facts, far, symptom)), is_known);
     };
     let why = misfit(first, trip);
-    let variant = match (&symptom, odd.is_empty(), why) {
+    let variant = match (&symptom, outliers.is_empty(), why) {
         (None, false, _) => "note-differ",
         (None, true, _) => "note-short",
         (Some(_), false, _) => "differ",
@@ -55,8 +56,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         [("--election-timeout", &timing.election), ("--heartbeat-interval", &timing.heartbeat)]
             .map(|(flag, known)| Some(by_flag(flag, known.as_ref()?)))
     });
-    let Some(mut draft) = Draft::of(variant, shown.flatten()) else { return Ruling::Pass };
-    draft.at(misfits.iter().filter_map(|(at, _)| **at)).harms(Harm::None);
+    let Some(mut draft) = FindingBuilder::from_lines(variant, shown.flatten()) else { return RuleResult::Pass };
+    draft.for_members(misfits.iter().filter_map(|(at, _)| **at)).harms(Harm::None);
     for (name, known) in [("election", &first.election), ("heartbeat", &first.heartbeat)] {
         draft.values.extend(known.as_ref().map(|known| (name, format!("{} ms", known.value.as_millis()))));
     }
@@ -65,10 +66,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     }
     draft.at_most(if symptom.is_some() { Severity::Warning } else { Severity::Info });
     if let Some(symptom) = symptom {
-        draft.agreed(why == Some(Misfit::Trip) || odd.is_empty() && why.is_some());
-        symptom.tell(facts, &mut draft);
+        draft.confirmed_if(why == Some(Misfit::Trip) || outliers.is_empty() && why.is_some());
+        symptom.add_to(facts, &mut draft);
     }
-    Ruling::Fail(vec![draft])
+    RuleResult::Fail(vec![draft])
 }
 
 /// Returns the evidence for a timing flag. Long command lines are truncated, so a flag that was cut off is added as a note.
@@ -79,18 +80,18 @@ fn by_flag(flag: &str, known: &Known<Duration>) -> Evidence {
 }
 
 /// Reports members so far apart that the default election timeout, or a longer one, is too short. An unknown timeout is assumed to be the default.
-fn by_distance(facts: &Facts, trip: &Trip, symptom: Symptom) -> Option<Draft> {
-    let told = facts.timings.values().find_map(|timing| timing.election.as_ref());
-    let election = told.map_or(DEFAULT_ELECTION, |known| known.value);
+fn by_distance(facts: &Facts, trip: &Trip, symptom: Symptom) -> Option<FindingBuilder> {
+    let configured = facts.timings.values().find_map(|timing| timing.election.as_ref());
+    let election = configured.map_or(DEFAULT_ELECTION, |known| known.value);
     if !is_too_long(trip, election) {
         return None;
     }
-    let mut draft = Draft::new("far", trip.line.clone());
-    draft.show(told.map(|known| Evidence::of(known.quote.clone()))).at_most(Severity::Warning);
+    let mut draft = FindingBuilder::new("far", trip.line.clone());
+    draft.show(configured.map(|known| Evidence::of(known.quote.clone()))).at_most(Severity::Warning);
     draft.value("election", format!("{} ms", election.as_millis())).value("trip", format!("{:.0} ms", trip.ms));
     let interval = (trip.ms / STEP_MS).ceil() * STEP_MS;
-    draft.value("interval", interval).value("timeout", interval * TRIPS);
-    symptom.tell(facts, &mut draft);
+    draft.value("interval", interval).value("timeout", interval * MIN_ROUND_TRIPS_PER_TIMEOUT);
+    symptom.add_to(facts, &mut draft);
     Some(draft)
 }
 
@@ -112,15 +113,15 @@ fn misfit(timing: &Timing, trip: Option<&Trip>) -> Option<Misfit> {
     if trip.is_some_and(|trip| is_too_long(trip, election)) {
         return Some(Misfit::Trip);
     }
-    (election <= SHORT).then_some(Misfit::Short)
+    (election <= SHORT_ELECTION_TIMEOUT).then_some(Misfit::Short)
 }
 
 fn is_too_long(trip: &Trip, election: Duration) -> bool {
-    trip.ms >= SHORT_TRIP_MS && trip.ms * TRIPS > election.as_secs_f64() * 1e3
+    trip.ms >= SHORT_TRIP_MS && trip.ms * MIN_ROUND_TRIPS_PER_TIMEOUT > election.as_secs_f64() * 1e3
 }
 
 /// Returns the members whose election timeout differs from the most common one, or all members on a tie. Heartbeat intervals are not compared: they are harmless on a member that never leads.
-fn differing(facts: &Facts) -> BTreeSet<Option<MemberAt>> {
+fn differing(facts: &Facts) -> BTreeSet<Option<MemberIndex>> {
     let known: Vec<_> = facts.timings.iter().filter_map(|(at, timing)| Some((*at, timing.election.as_ref()?.value))).collect();
     let alike = |value: Duration| known.iter().filter(|(_, other)| *other == value).count();
     let most = known.iter().map(|(_, value)| alike(*value)).max().unwrap_or_default();
@@ -155,7 +156,7 @@ fn trips(facts: &Facts) -> Vec<Trip> {
     let pinged = facts.pings.iter().map(|(_, ping)| ping).filter(is_member);
     let mut trips: Vec<Trip> = pinged
         .map(|ping| {
-            let is_far = ping.answers >= FEWEST_ANSWERS && is_far(ping.target.raw());
+            let is_far = ping.answers >= MIN_PING_REPLIES && is_far(ping.target.raw());
             Trip { ms: ping.fastest_ms, is_far, line: Evidence::of(ping.quote.clone()) }
         })
         .collect();
@@ -201,20 +202,20 @@ struct Symptom {
 }
 
 impl Symptom {
-    fn tell(self, facts: &Facts, draft: &mut Draft) {
+    fn add_to(self, facts: &Facts, draft: &mut FindingBuilder) {
         draft.value("elections", self.elections).value("late", self.late);
         // During constant elections no member is healthy. Otherwise writes succeed, but slowly.
         let is_served = facts.health.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
-        draft.harms(if is_served { Harm::Slow } else { Harm::All }).over(self.is_over).show(self.lines);
+        draft.harms(if is_served { Harm::Slow } else { Harm::All }).recovered_if(self.is_over).show(self.lines);
     }
 }
 
 fn symptom(facts: &Facts) -> Option<Symptom> {
-    let changes = leader_changes::most(facts).filter(|changes| changes.count >= leader_changes::MANY);
-    let lates = Late::all(facts);
-    let late = lates.iter().max_by_key(|late| late.moments).filter(|late| late.moments >= MANY_LATE);
+    let changes = leader_changes::most_changes(facts).filter(|changes| changes.count >= leader_changes::MIN_CHANGES);
+    let lates = LateHeartbeats::all(facts);
+    let late = lates.iter().max_by_key(|late| late.moments).filter(|late| late.moments >= MIN_LATE_HEARTBEATS);
     let elections = leader_changes::started(facts);
-    if changes.is_none() && late.is_none() && elections < MANY_ELECTIONS {
+    if changes.is_none() && late.is_none() && elections < MIN_ELECTIONS {
         return None;
     }
     let mut lines = Vec::new();

@@ -5,7 +5,7 @@ mod flags;
 use super::prelude::*;
 use crate::{
     address::{is_loopback, mentions_loopback},
-    facts::{ClientError, Forced, address_of, host_of, is_local},
+    facts::{ClientError, ForcedMember, address_of, host_of, is_local},
     parse::{
         config::{
             cmdline::{EtcdFlags, Origin},
@@ -13,100 +13,102 @@ use crate::{
         },
         tool_output::Listener,
     },
-    words::ITEM,
+    words::ITEM_SEPARATOR,
 };
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_INVALID.search(facts);
     complete(facts, &mut drafts);
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
-fn complete(facts: &Facts, drafts: &mut Vec<Draft>) {
+fn complete(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     flags::refused_setting(facts, drafts);
     if drafts.is_empty() {
         drafts.extend(facts.flags.iter().find_map(|(at, flags)| without_scheme(facts, (*at)?, flags)));
     }
     if drafts.is_empty() {
         drafts.extend(
-            unheard(facts)
-                .or_else(|| zoneless(facts))
-                .or_else(|| deaf(facts))
-                .or_else(|| closed(facts))
-                .or_else(|| founding(facts))
-                .or_else(|| asked_elsewhere(facts)),
+            local_client_listener(facts)
+                .or_else(|| link_local_without_zone(facts))
+                .or_else(|| loopback_peer_listener(facts))
+                .or_else(|| loopback_peer_socket(facts))
+                .or_else(|| all_joining(facts))
+                .or_else(|| wrong_default_endpoint(facts)),
         );
     }
     drafts.extend(proxied(facts));
-    drafts.extend(forced(facts).into_iter().chain(shared(facts)));
+    drafts.extend(force_new_cluster_left_on(facts).into_iter().chain(advertises_localhost(facts)));
     for draft in drafts.iter_mut() {
         name_key_pair(facts, draft);
-        tell_url(facts, draft);
-        setups::tell_addresses(facts, draft);
+        add_corrected_url(facts, draft);
+        setups::add_address_fix(facts, draft);
     }
     setups::complete_refused(facts, drafts);
 }
 
 /// Reports members that advertise `localhost` to clients, as copied examples do. Remote clients find no etcd there, and a health check queries its own host once per member.
-fn shared(facts: &Facts) -> Option<Draft> {
+fn advertises_localhost(facts: &Facts) -> Option<FindingBuilder> {
     let (url, quote) = facts.shared_address()?;
-    let mut draft = Draft::new("shared", Evidence::of(quote.clone()));
-    draft.show(facts.of_whoever.iter().take(3).cloned().map(Evidence::of));
+    let mut draft = FindingBuilder::new("shared", Evidence::of(quote.clone()));
+    draft.show(facts.unattributed_answers.iter().take(3).cloned().map(Evidence::of));
     draft.value("shared-url", url.escaped()).value("other-way", "").harms(Harm::None);
     // Not urgent if each member was queried at its own address.
-    if facts.of_whoever.is_empty() || !facts.health.is_empty() {
+    if facts.unattributed_answers.is_empty() || !facts.health.is_empty() {
         draft.at_most(Severity::Info);
     }
     Some(draft)
 }
 
 /// Reports a member that exits as removed although the cluster still lists it: another server responds in place of its peers.
-fn proxied(facts: &Facts) -> Option<Draft> {
+fn proxied(facts: &Facts) -> Option<FindingBuilder> {
     lines::MEMBER_REMOVED.search(facts).into_iter().find_map(|mut draft| {
         let at = draft.members.first().copied()?;
-        let row = removals::row_all_the_same(facts, at).filter(|_| !draft.is_over())?;
-        draft.reword("proxied").show([told_of(facts, at, row)]).value("proxied", "yes").value("other-way", "");
+        let row = removals::entry_if_still_listed(facts, at).filter(|_| !draft.is_over())?;
+        draft.reword("proxied").show([member_evidence(facts, at, row)]).value("proxied", "yes").value("other-way", "");
         Some(draft)
     })
 }
 
 /// Reports a member that listens for clients only locally but advertises a network address, where connections are refused.
-fn unheard(facts: &Facts) -> Option<Draft> {
+fn local_client_listener(facts: &Facts) -> Option<FindingBuilder> {
     let is_all_local = |urls: &Untrusted| urls.raw().split(',').all(|url| is_local(address_of(url)));
     facts.flags.iter().find_map(|(at, flags)| {
         // A stopped member also refuses connections.
-        let is_down =
-            |at: &MemberAt| facts.halted(*at).is_some() || facts.member(*at).is_some_and(|member| member.stands_still.is_some());
+        let is_down = |at: &MemberIndex| {
+            facts.halted(*at).is_some() || facts.member(*at).is_some_and(|member| member.not_running.is_some())
+        };
         let at = (*at).filter(|at| !is_down(at))?;
-        let heard = flags.value.value("listen-client-urls").filter(|urls| is_all_local(urls))?;
+        let listen_urls = flags.value.value("listen-client-urls").filter(|urls| is_all_local(urls))?;
         flags.value.value("advertise-client-urls").filter(|urls| !is_all_local(urls))?;
         let refused = facts.answers_of(at).find(|answer| answer.health != Health::Healthy)?;
-        let mut draft = Draft::new("unheard", told_of(facts, at, &flags.quote));
-        draft.show([told_of(facts, at, &refused.quote)]).at([at]).harms(Harm::Slow);
-        draft.value("heard", heard.escaped()).value("other-way", "");
+        let mut draft = FindingBuilder::new("unheard", member_evidence(facts, at, &flags.quote));
+        draft.show([member_evidence(facts, at, &refused.quote)]).for_members([at]).harms(Harm::Slow);
+        draft.value("heard", listen_urls.escaped()).value("other-way", "");
         Some(draft)
     })
 }
 
 /// Whether a URL has a loopback address.
-fn is_inside(url: &str) -> bool {
+fn is_loopback_url(url: &str) -> bool {
     is_loopback(address_of(url))
 }
 
 /// Reports a member that advertises a network address to peers but listens only on loopback, which is the default. A serving member is reachable anyway, for example through a sidecar proxy.
-fn deaf(facts: &Facts) -> Option<Draft> {
+fn loopback_peer_listener(facts: &Facts) -> Option<FindingBuilder> {
     const LISTENS: &str = "listening for peers on ";
     let serves = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|seen| seen.message.class == Class::Serving);
     if serves || facts.has_answers() {
         return None;
     }
-    let typed = facts.flags.iter().map(|(at, flags)| (*at, Setup::of(&flags.value, &flags.quote)));
-    let told = facts.setups.iter().map(|setup| (setup.member, setup.told.clone())).chain(typed);
+    let typed = facts.flags.iter().map(|(at, flags)| (*at, Setup::from_flags(&flags.value, &flags.quote)));
+    let told = facts.setups.iter().map(|setup| (setup.member, setup.config.clone())).chain(typed);
     told.into_iter().find_map(|(at, told)| {
-        let advertised = told.0.get("initial-advertise-peer-urls").filter(|said| !said.what.raw().split(',').any(is_inside))?;
+        let advertised =
+            told.0.get("initial-advertise-peer-urls").filter(|said| !said.value.raw().split(',').any(is_loopback_url))?;
         told.value("initial-cluster").filter(|list| list.contains(','))?;
         let (url, quote) = match told.0.get("listen-peer-urls") {
-            Some(said) => (said.what.raw().to_owned(), said.quote.clone()),
+            Some(said) => (said.value.raw().to_owned(), said.quote.clone()),
             None => {
                 // Only the first and last matching lines are kept, so all addresses are known only for up to two lines.
                 let mut own = facts
@@ -114,46 +116,46 @@ fn deaf(facts: &Facts) -> Option<Draft> {
                     .filter(|(log, seen)| seen.count <= 2 && (at.is_none() || log.member == at));
                 let (_, seen) = own.next().filter(|_| own.next().is_none())?;
                 let url = |mark: &Mark| mark.quote.excerpt().raw().split_once(LISTENS).map(|(_, url)| url.trim().to_owned());
-                url(&seen.last).filter(|url| is_inside(url))?;
+                url(&seen.last).filter(|url| is_loopback_url(url))?;
                 (url(&seen.first)?, seen.first.quote.clone())
             }
         };
-        if !url.split(',').all(is_inside) {
+        if !url.split(',').all(is_loopback_url) {
             return None;
         }
-        let mut draft = Draft::new("deaf", told_of(facts, at, &quote));
-        draft.show([told_of(facts, at, &advertised.quote)]).harms(Harm::Untold).at_most(Severity::Warning);
-        draft.on(at, told.0.get("name").map(|said| &said.what));
+        let mut draft = FindingBuilder::new("deaf", member_evidence(facts, at, &quote));
+        draft.show([member_evidence(facts, at, &advertised.quote)]).harms(Harm::Untold).at_most(Severity::Warning);
+        draft.for_host(at, told.0.get("name").map(|said| &said.value));
         draft.value("deaf-url", Untrusted::from(url.as_str()).escaped()).value("other-way", "");
         Some(draft)
     })
 }
 
 /// Reports link-local peer addresses without an interface name. The kernel refuses to connect to them (`invalid argument`).
-fn zoneless(facts: &Facts) -> Option<Draft> {
+fn link_local_without_zone(facts: &Facts) -> Option<FindingBuilder> {
     let is_zoneless = |url: &&str| {
         let host = host_of(address_of(url)).to_ascii_lowercase();
         host.starts_with("fe80:") && !host.contains('%')
     };
-    let typed = facts.flags.iter().map(|(_, flags)| Setup::of(&flags.value, &flags.quote));
-    let told = facts.setups.iter().map(|setup| setup.told.clone()).chain(typed);
+    let typed = facts.flags.iter().map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
+    let told = facts.setups.iter().map(|setup| setup.config.clone()).chain(typed);
     told.into_iter().filter(|_| !facts.is_served()).find_map(|told| {
         let said = told.0.get("initial-cluster")?;
-        let mut urls = said.what.raw().split(',').filter_map(|entry| Some(entry.split_once('=')?.1)).filter(is_zoneless);
+        let mut urls = said.value.raw().split(',').filter_map(|entry| Some(entry.split_once('=')?.1)).filter(is_zoneless);
         let (first, _) = (urls.next()?, urls.next()?);
-        let mut draft = Draft::new("link-local", Evidence::of(said.quote.clone()));
+        let mut draft = FindingBuilder::new("link-local", Evidence::of(said.quote.clone()));
         draft.value("zoneless", Untrusted::from(host_of(address_of(first))).escaped()).value("other-way", "").harms(Harm::All);
         Some(draft)
     })
 }
 
 /// Reports a loopback-only peer listener from the socket list, if another member is refused at a network address.
-fn closed(facts: &Facts) -> Option<Draft> {
+fn loopback_peer_socket(facts: &Facts) -> Option<FindingBuilder> {
     const PORT: u16 = 2380;
     let at_port = || facts.listeners().filter(|(_, listener)| listener.port == PORT);
     let is_etcds = |listener: &Listener| listener.process.as_ref().is_some_and(|process| process.raw() == "etcd");
     let (shown, listener) = at_port().find(|(_, listener)| is_etcds(listener))?;
-    if facts.has_answers() || !at_port().all(|(_, other)| is_inside(other.address.raw())) {
+    if facts.has_answers() || !at_port().all(|(_, other)| is_loopback_url(other.address.raw())) {
         return None;
     }
     // The socket list applies only to its own host.
@@ -163,7 +165,7 @@ fn closed(facts: &Facts) -> Option<Draft> {
         seen.reasons.contains_key(&Reason::Refused) && words.contains(":2380: ") && is_there(words) && !mentions_loopback(words)
     };
     let (log, refused) = facts.logs.iter().find_map(|log| Some((log, log.log.sightings().find(|seen| is_refused(seen))?)))?;
-    let mut draft = Draft::new("deaf", Evidence::of(shown.quote.clone()));
+    let mut draft = FindingBuilder::new("deaf", Evidence::of(shown.quote.clone()));
     draft.show([line_of(facts, log, &refused.last)]).harms(Harm::Untold).at_most(Severity::Warning);
     draft.value("deaf-url", listener.address.escaped()).value("other-way", "");
     Some(draft)
@@ -173,7 +175,7 @@ fn closed(facts: &Facts) -> Option<Draft> {
 const DEFAULT_ENDPOINTS: &[&str] = &["127.0.0.1:2379", "127.0.0.1:4001", "[::1]:2379", "localhost:2379"];
 
 /// Reports an etcdctl that was refused at its default endpoint while the member listens only on a network address.
-fn asked_elsewhere(facts: &Facts) -> Option<Draft> {
+fn wrong_default_endpoint(facts: &Facts) -> Option<FindingBuilder> {
     if facts.has_answers() || facts.has_logs() {
         return None;
     }
@@ -188,33 +190,34 @@ fn asked_elsewhere(facts: &Facts) -> Option<Draft> {
         let is_elsewhere = urls.split(',').all(|url| !is_local(address_of(url)));
         Some((setup, urls.split(',').next()?)).filter(|_| is_elsewhere)
     })?;
-    let mut draft = Draft::new("asked-elsewhere", Evidence::of(refused.quote.clone()));
+    let mut draft = FindingBuilder::new("asked-elsewhere", Evidence::of(refused.quote.clone()));
     draft.show(setup.quote("listen-client-urls").cloned().map(Evidence::of)).harms(Harm::Untold).at_most(Severity::Warning);
     draft.value("asked-url", Untrusted::from(url).escaped()).value("other-way", "");
     Some(draft)
 }
 
 /// Reports members that all try to join an existing cluster. There is none yet, or their data is elsewhere.
-fn founding(facts: &Facts) -> Option<Draft> {
+fn all_joining(facts: &Facts) -> Option<FindingBuilder> {
     let seen: Vec<_> = facts.sightings(msg::START_NO_CLUSTER).filter(|(log, _)| log.member.is_some()).collect();
-    let joins = |at: MemberAt| facts.flag_of(at, "initial-cluster-state").is_some_and(|state| state.raw() == "existing");
+    let joins = |at: MemberIndex| facts.flag_of(at, "initial-cluster-state").is_some_and(|state| state.raw() == "existing");
     let are_all = facts.expected().all(|at| joins(at) && seen.iter().any(|(log, _)| log.member == Some(at)));
     let serves = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| s.message.class == Class::Serving);
     if !are_all || facts.expected().count() < 2 || serves {
         return None;
     }
-    let mut draft = Draft::of("founding", seen.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last)))?;
-    draft.at(facts.expected()).harms(Harm::All).value("founding", "yes").value("other-way", "");
+    let mut draft =
+        FindingBuilder::from_lines("founding", seen.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last)))?;
+    draft.for_members(facts.expected()).harms(Harm::All).value("founding", "yes").value("other-way", "");
     Some(draft)
 }
 
 /// Reports `--force-new-cluster` left in the settings. At each start etcd then removes all other members from its data (`restartAsStandaloneNode`, `raft.go` of 2.0 to 3.5; `bootstrap.go` from 3.6 on).
-fn forced(facts: &Facts) -> Option<Draft> {
-    let Forced { member, flags, removed } = facts.forced()?;
-    let mut draft = Draft::new("forced-left", told_of(facts, member, &flags.quote));
+fn force_new_cluster_left_on(facts: &Facts) -> Option<FindingBuilder> {
+    let ForcedMember { member, flags, removed } = facts.forced()?;
+    let mut draft = FindingBuilder::new("forced-left", member_evidence(facts, member, &flags.quote));
     draft
         .show(removed.iter().map(|(log, _, mark)| line_of(facts, log, mark)))
-        .at([member])
+        .for_members([member])
         .value("forced", "yes")
         .value("other-way", "");
     let gone: Vec<Untrusted> =
@@ -228,18 +231,21 @@ fn forced(facts: &Facts) -> Option<Draft> {
 }
 
 /// Flags that take URLs, each of which needs its scheme (`types.NewURLs`, `client/pkg/types/urls.go` of 2.0 to 3.7).
-const URLS: &[&str] = &["listen-peer-urls", "listen-client-urls", "initial-advertise-peer-urls", "advertise-client-urls"];
+const URL_FLAGS: &[&str] = &["listen-peer-urls", "listen-client-urls", "initial-advertise-peer-urls", "advertise-client-urls"];
 
 /// Reports a URL flag without a scheme on a member that was never seen running. This works without the member's log.
-fn without_scheme(facts: &Facts, at: MemberAt, flags: &Known<EtcdFlags>) -> Option<Draft> {
+fn without_scheme(facts: &Facts, at: MemberIndex, flags: &Known<EtcdFlags>) -> Option<FindingBuilder> {
     let member = facts.member(at)?;
     if member.runs.is_some() || facts.healthy_answer(at).is_some() || facts.takes_part(at) || flags.value.origin != Origin::Bare {
         return None;
     }
     let (name, value) =
-        URLS.iter().find_map(|name| Some((name, flags.value.value(name).filter(|value| lacks_scheme(value.raw()))?)))?;
-    let mut draft = Draft::new("schemeless", told_of(facts, at, &flags.quote));
-    draft.at([at]).value("setting", format!("--{name}")).value("set-to", with_scheme(facts, Some(at), name, value.raw()));
+        URL_FLAGS.iter().find_map(|name| Some((name, flags.value.value(name).filter(|value| lacks_scheme(value.raw()))?)))?;
+    let mut draft = FindingBuilder::new("schemeless", member_evidence(facts, at, &flags.quote));
+    draft
+        .for_members([at])
+        .value("setting", format!("--{name}"))
+        .value("set-to", with_scheme(facts, Some(at), name, value.raw()));
     Some(draft)
 }
 
@@ -248,7 +254,7 @@ fn lacks_scheme(urls: &str) -> bool {
 }
 
 /// Formats the flag with full URLs, using `https` if the member has a matching certificate.
-fn with_scheme(facts: &Facts, at: Option<MemberAt>, name: &str, urls: &str) -> String {
+fn with_scheme(facts: &Facts, at: Option<MemberIndex>, name: &str, urls: &str) -> String {
     let certificate = if name.contains("peer") { "peer-cert-file" } else { "cert-file" };
     let has_tls = facts.flags_of(at).is_some_and(|flags| flags.value.value(certificate).is_some());
     let scheme = if has_tls { "https://" } else { "http://" };
@@ -258,7 +264,7 @@ fn with_scheme(facts: &Facts, at: Option<MemberAt>, name: &str, urls: &str) -> S
 }
 
 /// Adds the corrected flag to a finding about a URL without a scheme.
-fn tell_url(facts: &Facts, draft: &mut Draft) {
+fn add_corrected_url(facts: &Facts, draft: &mut FindingBuilder) {
     let Some((urls, name)) = draft.lines().find_map(refused_url) else { return };
     let set_to = with_scheme(facts, draft.members.first().copied(), name, &urls);
     draft.value("setting", format!("--{name}")).value("set-to", set_to).reword_active("schemeless");
@@ -267,13 +273,13 @@ fn tell_url(facts: &Facts, draft: &mut Draft) {
 /// Parses the value and flag from `invalid value "10.0.0.1:2380" for flag -listen-peer-urls: …`, if the URL has no scheme.
 fn refused_url(line: &str) -> Option<(String, &'static str)> {
     let (value, rest) = line.split_once("invalid value ")?.1.split_once(" for flag -")?;
-    let name = URLS.iter().find(|name| rest.starts_with(**name))?;
+    let name = URL_FLAGS.iter().find(|name| rest.starts_with(**name))?;
     let value = value.trim_matches(['"', '\\']);
     lacks_scheme(value).then(|| (value.to_owned(), *name))
 }
 
 /// Adds the file names to a finding about a private key that does not match its certificate.
-fn name_key_pair(facts: &Facts, draft: &mut Draft) {
+fn name_key_pair(facts: &Facts, draft: &mut FindingBuilder) {
     const MISMATCH: &str = "private key does not match public key";
     if !draft.lines().any(|line| line.contains(MISMATCH)) {
         return;
@@ -282,11 +288,15 @@ fn name_key_pair(facts: &Facts, draft: &mut Draft) {
     let pairs = facts.key_pairs_of(at);
     let Some(first) = pairs.first() else { return };
     let word = |path: &Untrusted| path.escaped().to_string();
-    draft.value("pair-cert", word(&first.cert)).value("pair-key", word(&first.key)).show([told_of(facts, at, &first.quote)]);
+    draft.value("pair-cert", word(&first.cert)).value("pair-key", word(&first.key)).show([member_evidence(
+        facts,
+        at,
+        &first.quote,
+    )]);
     let flags: Vec<String> = pairs.iter().flat_map(|pair| pair.flags).map(|flag| format!("--{flag}")).collect();
-    draft.value("setting", flags.join(&ITEM.to_string())).reword_active("key");
+    draft.value("setting", flags.join(&ITEM_SEPARATOR.to_string())).reword_active("key");
     if let Some(second) = pairs.get(1) {
-        draft.value("second-cert", word(&second.cert)).value("second-key", word(&second.key)).show([told_of(
+        draft.value("second-cert", word(&second.cert)).value("second-key", word(&second.key)).show([member_evidence(
             facts,
             at,
             &second.quote,

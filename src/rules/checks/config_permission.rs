@@ -2,20 +2,20 @@
 
 use super::prelude::*;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PERMISSION.search(facts);
-    denied(facts, &mut drafts);
-    Ruling::of_logs(facts, drafts)
+    add_denied_path(facts, &mut drafts);
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// Adds details: a binary that cannot be executed, or the path that blocks a file etcd must write.
-fn denied(facts: &Facts, drafts: &mut [Draft]) {
+fn add_denied_path(facts: &Facts, drafts: &mut [FindingBuilder]) {
     for draft in drafts.iter_mut().filter(|_| facts.refused_program.is_some()) {
         if draft.lines().any(|line| line.contains("EXEC spawning ")) {
             draft.reword_active("program");
         }
     }
-    for draft in drafts.iter_mut().filter(|draft| draft.is_worded("in-the-way")) {
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("in-the-way")) {
         // `open /var/lib/etcd/member/wal/0.tmp: is a directory`
         let path = |line: &str| {
             let (before, _) = line.rsplit_once(": ")?;

@@ -2,14 +2,14 @@
 
 use super::prelude::*;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PORT_IN_USE.search(facts);
-    who_listens(facts, &mut drafts);
-    Ruling::of_logs(facts, drafts)
+    add_port_owner(facts, &mut drafts);
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// Adds the process that listens on the port, and flags addresses of other hosts.
-fn who_listens(facts: &Facts, drafts: &mut [Draft]) {
+fn add_port_owner(facts: &Facts, drafts: &mut [FindingBuilder]) {
     for draft in drafts.iter_mut() {
         let is_foreign = draft.lines().any(|line| line.contains("cannot assign requested address"));
         draft.values.extend(is_foreign.then(|| ("foreign", String::new())));
@@ -18,9 +18,9 @@ fn who_listens(facts: &Facts, drafts: &mut [Draft]) {
         let taken = format!(":{}: bind: address already in use", listener.port);
         let is_here = |log: &&MemberLog| log.writer.host == shown.host || log.member == screens::member_of(facts, shown);
         let marks = facts.logs.iter().filter(is_here).flat_map(|log| log.log.sightings()).flat_map(|s| [&s.first, &s.last]);
-        let is_its = marks.into_iter().any(|mark| mark.quote.excerpt().raw().contains(&taken));
-        if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts).filter(|_| is_its) {
-            draft.agree([screens::line(facts, shown).note("the process on that port")]);
+        let is_same_port = marks.into_iter().any(|mark| mark.quote.excerpt().raw().contains(&taken));
+        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts).filter(|_| is_same_port) {
+            draft.confirm([screens::line(facts, shown).note("the process on that port")]);
         }
     }
 }

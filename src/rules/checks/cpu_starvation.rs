@@ -12,50 +12,50 @@ use crate::{
         tool_output::CpuShares,
     },
     rules::queries::{
-        late_heartbeats::Late,
+        late_heartbeats::LateHeartbeats,
         wal_syncs::{self, Kind},
     },
     rules::thresholds::SLOW_FSYNC_SECS,
 };
 
 /// Share of throttled periods at which the CPU quota is etcd's main delay. Healthy Go programs are throttled occasionally, because garbage collection uses all CPUs at once: 3% was seen in a healthy cluster.
-const THROTTLED: f64 = 0.25;
+const MIN_THROTTLED_SHARE: f64 = 0.25;
 /// Pairs of throttled share and period count that need no other evidence: half of five seconds at the usual 100 ms period, or nearly all.
 const MOSTLY_THROTTLED: &[(f64, u64)] = &[(0.5, 50), (0.8, 10)];
 /// Minimum number of periods for a meaningful share.
-const FEWEST_PERIODS: u64 = 10;
+const MIN_PERIODS: u64 = 10;
 
 /// Share of steal time that cloud providers and RHEL's tuning guide call contention.
-const STOLEN: f64 = 0.1;
+const MIN_STEAL_SHARE: f64 = 0.1;
 
 /// CPU pressure and run queue length that confirm starvation when the leader stalled. Alone they prove nothing: healthy clusters were recorded at 97% pressure and eleven tasks per CPU.
-const PRESSED: f64 = 50.0;
-const QUEUED: f64 = 4.0;
+const MIN_PRESSURE_PERCENT: f64 = 50.0;
+const MIN_TASKS_PER_CPU: f64 = 4.0;
 
 /// Limits for saturated CPUs, in percent: almost no idle time and little I/O wait.
-const NO_IDLE: f64 = 5.0;
-const LITTLE_WAITING: f64 = 10.0;
+const MAX_IDLE_PERCENT: f64 = 5.0;
+const MAX_IOWAIT_PERCENT: f64 = 10.0;
 
 /// Minimum number of severe stalls; fewer are noise.
-const FEWEST_GRAVE: u64 = 3;
+const MIN_SEVERE_STALLS: u64 = 3;
 
 /// A stall of this many election timeouts means a paused process or machine. One such stall is enough.
-const STOPPED: u32 = 3;
+const PAUSE_ELECTION_TIMEOUTS: u32 = 3;
 
 /// Shortest stall that an unlogged fsync (under one second) cannot explain, allowing for two heartbeat intervals and other work.
-const LONGER_THAN_A_LINE: Duration = Duration::from_millis(1700);
+const MIN_UNEXPLAINED_STALL: Duration = Duration::from_millis(1700);
 
 /// An unusual number of watches on one member. Kubernetes API servers hold one per resource type; 50 to 130 per member were seen.
 const MANY_WATCHES: f64 = 1000.0;
 
 /// Time after a single pause within which a collection has certainly taken its samples. This program samples 15 s apart.
-const CALM: SignedDuration = SignedDuration::from_secs(20);
+const MIN_TIME_SINCE_PAUSE: SignedDuration = SignedDuration::from_secs(20);
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let lates = Late::all(facts);
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let lates = LateHeartbeats::all(facts);
     let mut suspects = Vec::new();
     for at in 0..facts.members.len() {
-        let late = lates.iter().filter(|late| late.log.member == Some(at)).max_by_key(|late| (late.grave, late.moments));
+        let late = lates.iter().filter(|late| late.log.member == Some(at)).max_by_key(|late| (late.severe, late.moments));
         suspects.push(Suspect { facts, member: Some(at), late, machine: facts.machine_of(at) });
     }
     let others = lates.iter().filter(|late| late.log.member.is_none());
@@ -67,11 +67,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     }));
     let (mut drafts, mut open, mut is_known) = (Vec::new(), None, false);
     for suspect in &suspects {
-        match suspect.judge() {
-            Judged::Starved(draft) => drafts.push(*draft),
-            Judged::Open(gap) => open = open.or(Some(gap)),
-            Judged::Fine => is_known |= suspect.member.is_some(),
-            Judged::Unknown => {}
+        match suspect.assess() {
+            Assessment::Starved(draft) => drafts.push(*draft),
+            Assessment::Open(gap) => open = open.or(Some(gap)),
+            Assessment::Fine => is_known |= suspect.member.is_some(),
+            Assessment::Unknown => {}
         }
     }
     if drafts.is_empty() && facts.members.is_empty() {
@@ -80,18 +80,20 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     // These lines show that the process did not run when raft's clock ticked.
     let missed = facts.sightings(msg::RAFT_TICK_MISSED).map(|(_, sighting)| sighting.count).sum::<u64>();
     match open {
-        _ if !drafts.is_empty() => Ruling::Fail(drafts),
-        Some(open) => Ruling::Unknown(Some(open)),
-        None if !is_known && missed > 0 && facts.all_healthy().is_none() => {
-            Ruling::open("ticks", Values::from([("count", missed.to_string())]), vec!["metrics, twice", "cpu pressure and quota"])
-        }
-        None => Ruling::of(None, is_known),
+        _ if !drafts.is_empty() => RuleResult::Fail(drafts),
+        Some(open) => RuleResult::Unknown(Some(open)),
+        None if !is_known && missed > 0 && facts.all_healthy().is_none() => RuleResult::open(
+            "ticks",
+            Values::from([("count", missed.to_string())]),
+            vec!["metrics, twice", "cpu pressure and quota"],
+        ),
+        None => RuleResult::from_findings(None, is_known),
     }
 }
 
-enum Judged {
-    Starved(Box<Draft>),
-    Open(Open),
+enum Assessment {
+    Starved(Box<FindingBuilder>),
+    Open(OpenQuestion),
     Fine,
     Unknown,
 }
@@ -99,66 +101,69 @@ enum Judged {
 /// One member and the evidence that it may be starved.
 struct Suspect<'a> {
     facts: &'a Facts,
-    member: Option<MemberAt>,
-    late: Option<&'a Late<'a>>,
+    member: Option<MemberIndex>,
+    late: Option<&'a LateHeartbeats<'a>>,
     machine: Option<&'a Machine>,
 }
 
 impl Suspect<'_> {
-    fn judge(&self) -> Judged {
+    fn assess(&self) -> Assessment {
         // A process suspended by a signal is down, regardless of its timing and disk metrics.
         if self.member.is_some_and(|at| self.facts.halted(at).is_some()) {
-            return Judged::Unknown;
+            return Assessment::Unknown;
         }
         let syncs = wal_syncs::of_member(self.facts, self.member);
         // The disk was slow at the time of the late heartbeats, although it has recovered.
         if syncs.as_ref().is_some_and(|(measured, _)| wal_syncs::slow_before(self.facts, measured).is_some()) {
-            return Judged::Fine;
+            return Assessment::Fine;
         }
         let kind = syncs.as_ref().map(|(_, syncs)| syncs.kind);
         let is_slow_disk = kind == Some(Kind::Slow) || kind.is_none() && wal_syncs::has_slow_lines(self.facts, self.member);
         let by_host = self.machine.and_then(|machine| by_quota(machine, Some(self)).or_else(|| by_steal(machine, self)));
-        let by_host = by_host.or_else(|| self.by_screen()).or_else(|| self.by_idle(kind)).or_else(|| self.by_trips(kind));
+        let by_host =
+            by_host.or_else(|| self.by_steal_in_tool_output()).or_else(|| self.by_idle(kind)).or_else(|| self.by_trips(kind));
         if let Some(draft) = by_host.or_else(|| self.by_syncs(kind)) {
-            return Judged::Starved(Box::new(self.placed(draft)));
+            return Assessment::Starved(Box::new(self.with_context(draft)));
         }
         let Some(late) = self.late else {
             return match kind {
-                Some(Kind::Fine) => Judged::Fine,
-                Some(Kind::Stalls) => Judged::Open(self.stalls()),
-                Some(Kind::Slow | Kind::Starved) | None => Judged::Unknown,
+                Some(Kind::Fine) => Assessment::Fine,
+                Some(Kind::Stalls) => Assessment::Open(self.stalls()),
+                Some(Kind::Slow | Kind::Starved) | None => Assessment::Unknown,
             };
         };
         // A shorter pause counts if it recurred during the collection.
-        let is_again = late.longest.is_some_and(|(away, _)| away >= self.stop_limit() / 2) && self.is_missed();
+        let is_again = late.longest.is_some_and(|(away, _)| away >= self.stop_limit() / 2) && self.has_local_timeout();
         let is_stop = is_again || late.longest.is_some_and(|(away, _)| away >= self.stop_limit());
-        let is_grave = late.grave >= FEWEST_GRAVE || late.is_dense || (is_stop && late.grave > 0);
+        let is_grave = late.severe >= MIN_SEVERE_STALLS || late.is_dense || (is_stop && late.severe > 0);
         match kind {
-            _ if is_slow_disk => Judged::Unknown,
-            Some(_) if is_grave => Judged::Starved(Box::new(self.placed(self.by_absence(late, is_stop)))),
-            Some(_) => Judged::Fine,
-            None if is_silent_of_disk(late) && (late.grave >= FEWEST_GRAVE || self.facts.all_healthy().is_none()) => {
-                Judged::Starved(Box::new(self.placed(self.by_silence(late))))
+            _ if is_slow_disk => Assessment::Unknown,
+            Some(_) if is_grave => Assessment::Starved(Box::new(self.with_context(self.by_stalls(late, is_stop)))),
+            Some(_) => Assessment::Fine,
+            None if stalls_without_slow_fsync(late)
+                && (late.severe >= MIN_SEVERE_STALLS || self.facts.all_healthy().is_none()) =>
+            {
+                Assessment::Starved(Box::new(self.with_context(self.by_log_alone(late))))
             }
-            None if (late.is_dense || late.grave > 0 && !late.is_over) && self.facts.all_healthy().is_none() => {
-                Judged::Open(self.question(late))
+            None if (late.is_dense || late.severe > 0 && !late.is_over) && self.facts.all_healthy().is_none() => {
+                Assessment::Open(self.question(late))
             }
-            None => Judged::Unknown,
+            None => Assessment::Unknown,
         }
     }
 
     fn stop_limit(&self) -> Duration {
-        self.facts.election_of(self.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED)
+        self.facts.election_of(self.member).max(DEFAULT_ELECTION).saturating_mul(PAUSE_ELECTION_TIMEOUTS)
     }
 
     /// Whether etcd's own data shows a stall: a late heartbeat or stalled fsyncs.
-    fn is_felt(&self) -> bool {
+    fn is_affected(&self) -> bool {
         let stalls = wal_syncs::of_member(self.facts, self.member).is_some_and(|(_, syncs)| syncs.kind != Kind::Fine);
-        self.late.is_some_and(|late| !late.is_over && is_noticed(late)) || stalls
+        self.late.is_some_and(|late| !late.is_over && is_late_by_default_interval(late)) || stalls
     }
 
     /// Whether a request made on the member's own host timed out.
-    fn is_missed(&self) -> bool {
+    fn has_local_timeout(&self) -> bool {
         const LATE: &[&str] = &["exceeded header timeout", "deadline exceeded", "timed out"];
         let is_late =
             |error: &ClientError| error.host == self.member && LATE.iter().any(|words| error.text.raw().contains(words));
@@ -166,87 +171,88 @@ impl Suspect<'_> {
     }
 
     /// Reports a leader that stalled repeatedly, or once for long, while its disk was fast.
-    fn by_absence(&self, late: &Late<'_>, is_stop: bool) -> Draft {
-        let is_single = is_stop && late.grave < FEWEST_GRAVE;
+    fn by_stalls(&self, late: &LateHeartbeats<'_>, is_stop: bool) -> FindingBuilder {
+        let is_single = is_stop && late.severe < MIN_SEVERE_STALLS;
         let variant = if is_single { "stopped" } else { "away" };
         let longest = late.longest.map_or(late.last, |(_, mark)| mark);
-        let mut draft = Draft::new(variant, line_of(self.facts, late.log, longest));
+        let mut draft = FindingBuilder::new(variant, line_of(self.facts, late.log, longest));
         self.show_late(late, &mut draft);
         self.show_syncs(&mut draft);
-        let by_host: Vec<Evidence> = self.machine.map(pressed).unwrap_or_default().into_iter().chain(self.queued()).collect();
-        draft.agreed(!by_host.is_empty()).show(by_host).at_most(Severity::Warning);
-        if is_single && self.is_well_again(late) {
-            draft.over(true);
+        let by_host: Vec<Evidence> =
+            self.machine.map(cpu_pressure_evidence).unwrap_or_default().into_iter().chain(self.long_run_queue()).collect();
+        draft.confirmed_if(!by_host.is_empty()).show(by_host).at_most(Severity::Warning);
+        if is_single && self.has_recovered(late) {
+            draft.recovered_if(true);
         }
         draft
     }
 
     /// Reports steal time shown by `top`, `vmstat` or `iostat`.
-    fn by_screen(&self) -> Option<Draft> {
+    fn by_steal_in_tool_output(&self) -> Option<FindingBuilder> {
         let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
-        let (shown, shares) = seen.last().filter(|(_, shares)| shares.steal >= STOLEN * 100.0 && self.is_felt())?;
-        let mut draft = Draft::new("stolen", Evidence::of(shown.quote.clone()));
+        let (shown, shares) = seen.last().filter(|(_, shares)| shares.steal >= MIN_STEAL_SHARE * 100.0 && self.is_affected())?;
+        let mut draft = FindingBuilder::new("stolen", Evidence::of(shown.quote.clone()));
         draft.value("steal", format!("{:.0}", shares.steal)).number("steal_permille", (shares.steal * 10.0).round() as i64);
         draft.at_most(Severity::Warning);
-        Some(felt(draft, Some(self), true))
+        Some(with_effects(draft, Some(self), true))
     }
 
     /// Reports saturated CPUs in tool output, if the leader had a severe stall and the disk is not slow.
-    fn by_idle(&self, kind: Option<Kind>) -> Option<Draft> {
-        let late = self.late.filter(|late| late.grave > 0 && !late.is_over && kind.is_none_or(|kind| kind == Kind::Stalls))?;
+    fn by_idle(&self, kind: Option<Kind>) -> Option<FindingBuilder> {
+        let late = self.late.filter(|late| late.severe > 0 && !late.is_over && kind.is_none_or(|kind| kind == Kind::Stalls))?;
         let seen = self.facts.cpu_shares().filter(|(shown, shares)| !shares.since_boot && self.is_on(shown.host.as_ref()));
-        let is_used_up = |shares: &CpuShares| shares.idle <= NO_IDLE && shares.iowait <= LITTLE_WAITING;
+        let is_used_up = |shares: &CpuShares| shares.idle <= MAX_IDLE_PERCENT && shares.iowait <= MAX_IOWAIT_PERCENT;
         let (shown, shares) = seen.last().filter(|(_, shares)| is_used_up(shares))?;
         if wal_syncs::has_slow_lines(self.facts, self.member)
             || self.facts.sightings(wal_syncs::SLOW_LINE).any(|(log, _)| log.member.is_none())
         {
             return None;
         }
-        let mut draft = Draft::new("busy", Evidence::of(shown.quote.clone()));
+        let mut draft = FindingBuilder::new("busy", Evidence::of(shown.quote.clone()));
         draft.value("idle", format!("{:.0}", shares.idle)).at_most(Severity::Warning);
         self.show_late(late, &mut draft);
         Some(draft)
     }
 
     /// Reports a member that repeatedly answers probes late while its own probes return at once. The link and the disk are fast, so the process itself stalls.
-    fn by_trips(&self, kind: Option<Kind>) -> Option<Draft> {
+    fn by_trips(&self, kind: Option<Kind>) -> Option<FindingBuilder> {
         let at = self.member.filter(|_| kind == Some(Kind::Fine))?;
         let late = round_trips::probed(self.facts).late.into_iter().filter(|way| way.to == at).map(|way| way.line);
-        let mut draft = Draft::of("stopped", late)?;
+        let mut draft = FindingBuilder::from_lines("stopped", late)?;
         draft.at_most(Severity::Warning);
         if let Some(late) = self.late.filter(|late| !late.is_over) {
             self.show_late(late, &mut draft);
         }
         self.show_syncs(&mut draft);
-        let is_missed = self.is_missed() || self.late.is_some_and(|late| !late.is_over);
+        let is_missed = self.has_local_timeout() || self.late.is_some_and(|late| !late.is_over);
         if let Some(answer) = round_trips::prompt_answer(self.facts, at).filter(|_| !is_missed) {
-            draft.over(true).show([told_of(self.facts, at, &answer.quote)]);
+            draft.recovered_if(true).show([member_evidence(self.facts, at, &answer.quote)]);
         }
         Some(draft)
     }
 
     /// Reports fsyncs that only appear slow: the host waits for CPU and hardly for the disk.
-    fn by_syncs(&self, kind: Option<Kind>) -> Option<Draft> {
+    fn by_syncs(&self, kind: Option<Kind>) -> Option<FindingBuilder> {
         let (measured, syncs) = wal_syncs::of_member(self.facts, self.member).filter(|_| kind == Some(Kind::Starved))?;
         let [cpu, disk] = wal_syncs::waited_for_cpu(self.facts, measured)?;
-        let of = |quote: &Quote, note| told_of(self.facts, self.member, quote).note(note);
+        let of = |quote: &Quote, note| member_evidence(self.facts, self.member, quote).note(note);
         let cpu = cpu.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for CPU"));
         let disk = disk.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for the disk"));
-        let mut draft = Draft::of("unserved", cpu.chain(disk))?;
+        let mut draft = FindingBuilder::from_lines("unserved", cpu.chain(disk))?;
         draft.show(measured.last().and_then(|sample| sample.total_quote(Metric::WalFsync)).map(Evidence::of));
         draft.value("mean", seconds(Duration::from_secs_f64(syncs.histogram.mean()?)));
         if let Some(late) = self.late.filter(|late| !late.is_over) {
             self.show_late(late, &mut draft);
         }
-        draft.agreed(true);
+        draft.confirmed_if(true);
         Some(draft)
     }
 
     /// Returns tool output that shows a run queue far longer than the number of CPUs.
-    fn queued(&self) -> Option<Evidence> {
+    fn long_run_queue(&self) -> Option<Evidence> {
         let cpus = self.facts.cpus().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last().map(|(_, cpus)| *cpus)?;
         let (shown, load) = self.facts.loads().filter(|(shown, _)| self.is_on(shown.host.as_ref())).last()?;
-        (cpus > 0 && load.one >= QUEUED * cpus as f64).then(|| Evidence::of(shown.quote.clone()))
+        (cpus > 0 && load.one >= MIN_TASKS_PER_CPU * cpus as f64).then(|| Evidence::of(shown.quote.clone()))
     }
 
     /// Whether tool output comes from this member's host. Output without a host matches if there is at most one log.
@@ -259,7 +265,7 @@ impl Suspect<'_> {
     }
 
     /// Whether a pause is over. A later healthy response proves that, and so do normal metrics collected well after the last sign.
-    fn is_well_again(&self, late: &Late<'_>) -> bool {
+    fn has_recovered(&self, late: &LateHeartbeats<'_>) -> bool {
         let in_bounds = wal_syncs::of_member(self.facts, self.member)
             .is_some_and(|(_, syncs)| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
         let collected = self.facts.collected.as_ref().map(|(when, _)| *when);
@@ -268,37 +274,37 @@ impl Suspect<'_> {
             (Some(answered), Some(last)) => answered.order_within(&last) == Some(Ordering::Greater),
             _ => true,
         };
-        if self.is_missed() {
+        if self.has_local_timeout() {
             return false;
         }
         let answers = self.member.and_then(|at| self.facts.healthy_answer(at)).is_some_and(is_later);
-        answers || in_bounds && since.is_some_and(|since| since >= CALM)
+        answers || in_bounds && since.is_some_and(|since| since >= MIN_TIME_SINCE_PAUSE)
     }
 
     /// Reports from the log alone: the leader stalled so long that a slow fsync would have been logged, and none was.
-    fn by_silence(&self, late: &Late<'_>) -> Draft {
+    fn by_log_alone(&self, late: &LateHeartbeats<'_>) -> FindingBuilder {
         let longest = late.longest.map_or(late.last, |(_, mark)| mark);
-        let mut draft = Draft::new("silent-disk", line_of(self.facts, late.log, longest));
+        let mut draft = FindingBuilder::new("silent-disk", line_of(self.facts, late.log, longest));
         self.show_late(late, &mut draft);
-        draft.guess(true).at_most(Severity::Warning);
+        draft.uncertain_if(true).at_most(Severity::Warning);
         draft
     }
 
-    fn show_late(&self, late: &Late<'_>, draft: &mut Draft) {
+    fn show_late(&self, late: &LateHeartbeats<'_>, draft: &mut FindingBuilder) {
         draft.show([late.first, late.last].map(|mark| line_of(self.facts, late.log, mark)));
         if let Some((away, mark)) = late.longest {
             draft.show([line_of(self.facts, late.log, mark)]).number("away_us", away.as_micros());
         }
         draft.values.extend(late.late_by.map(|late| ("away", seconds(late))));
-        draft.value("moments", late.moments).value("grave", late.grave).counted(late.lines);
-        draft.seen(moment(late.first), moment(late.last));
+        draft.value("moments", late.moments).value("grave", late.severe).counted(late.lines);
+        draft.time_range(moment(late.first), moment(late.last));
         if late.is_over {
-            draft.over(true);
+            draft.recovered_if(true);
         }
     }
 
     /// Adds the histogram buckets that show that nearly all fsyncs were fast.
-    fn show_syncs(&self, draft: &mut Draft) {
+    fn show_syncs(&self, draft: &mut FindingBuilder) {
         let Some((measured, syncs)) = wal_syncs::of_member(self.facts, self.member) else { return };
         let Some(sample) = measured.last() else { return };
         let buckets = [0.128, 0.256, 1.024].into_iter().filter_map(|le| sample.bucket_quote(Metric::WalFsync, le));
@@ -308,78 +314,79 @@ impl Suspect<'_> {
         }
     }
 
-    fn placed(&self, mut draft: Draft) -> Draft {
+    fn with_context(&self, mut draft: FindingBuilder) -> FindingBuilder {
         // A slow request can identify the client that uses the CPU time.
         draft.show(clients::slow_request(self.facts, self.member)).harms(Harm::Slow);
-        let sample = self.facts.measured.iter().find(|m| m.member == self.member).and_then(Measured::last);
+        let sample = self.facts.measured.iter().find(|m| m.member == self.member).and_then(SampledMetrics::last);
         if let Some((watches, quote)) = sample.and_then(|s| s.gauge(Metric::Watchers)).filter(|(n, _)| *n >= MANY_WATCHES) {
             draft.show([Evidence::of(quote.clone())]).value("watches", watches);
         }
-        if draft.is_worded("stopped") {
+        if draft.has_variant("stopped") {
             draft.value("paused", "");
         } else if self.machine.and_then(Machine::throttling).is_none() && !draft.values.contains_key("steal") {
             draft.value("limit-unknown", "");
         }
-        draft.on(self.member, self.late.and_then(|late| late.log.writer.host.as_ref()));
+        draft.for_host(self.member, self.late.and_then(|late| late.log.writer.host.as_ref()));
         draft
     }
 
     /// Returns the open question for rare stalls of a follower. Only host data distinguishes a stalling disk from CPU starvation.
-    fn stalls(&self) -> Open {
-        Open::new("stalls", Values::new(), vec!["cpu pressure and quota", "disk statistics"]).at(self.facts, self.member)
+    fn stalls(&self) -> OpenQuestion {
+        OpenQuestion::new("stalls", Values::new(), vec!["cpu pressure and quota", "disk statistics"])
+            .for_members(self.facts, self.member)
     }
 
-    fn question(&self, late: &Late<'_>) -> Open {
+    fn question(&self, late: &LateHeartbeats<'_>) -> OpenQuestion {
         let mut values = Values::from([("moments", late.moments.to_string())]);
         values.extend(late.late_by.map(|late| ("away", seconds(late))));
         let missing = vec!["metrics, twice", "cpu pressure and quota", "disk statistics"];
-        Open::new("late", values, missing).on(self.facts, self.member, late.log.writer.host.as_ref())
+        OpenQuestion::new("late", values, missing).for_host(self.facts, self.member, late.log.writer.host.as_ref())
     }
 }
 
 /// Whether a complete log shows a stall that needs an fsync of well over a second, but no such fsync. etcd 3.0 and later log every fsync over one second; an excerpt may omit those lines, and 2.x logs none.
-fn is_silent_of_disk(late: &Late<'_>) -> bool {
+fn stalls_without_slow_fsync(late: &LateHeartbeats<'_>) -> bool {
     let log = &late.log.log;
     let has = |class: Class| log.sightings().any(|s| s.message.class == class);
     let is_whole = has(Class::Start)
         && has(Class::Serving)
         && log.start.version.as_ref().is_some_and(|version| version.raw().starts_with('3'));
     let is_told = log.sightings().any(|s| s.message.id == wal_syncs::SLOW_LINE);
-    is_whole && !is_told && late.longest.is_some_and(|(away, _)| away >= LONGER_THAN_A_LINE)
+    is_whole && !is_told && late.longest.is_some_and(|(away, _)| away >= MIN_UNEXPLAINED_STALL)
 }
 
 /// Reports a cgroup that is throttled by its CPU quota.
-fn by_quota(machine: &Machine, suspect: Option<&Suspect<'_>>) -> Option<Draft> {
-    let throttling = machine.throttling().filter(|t| t.periods >= FEWEST_PERIODS)?;
-    let is_felt = suspect.is_some_and(Suspect::is_felt);
+fn by_quota(machine: &Machine, suspect: Option<&Suspect<'_>>) -> Option<FindingBuilder> {
+    let throttling = machine.throttling().filter(|t| t.periods >= MIN_PERIODS)?;
+    let is_felt = suspect.is_some_and(Suspect::is_affected);
     let is_mostly =
         MOSTLY_THROTTLED.iter().any(|(share, periods)| throttling.share() >= *share && throttling.periods >= *periods);
-    if !(is_mostly || is_felt && throttling.share() >= THROTTLED) {
+    if !(is_mostly || is_felt && throttling.share() >= MIN_THROTTLED_SHARE) {
         return None;
     }
     let variant = if throttling.is_recent { "throttled-recent" } else { "throttled" };
-    let mut draft = Draft::of(variant, throttling.quotes.iter().cloned().map(Evidence::of))?;
+    let mut draft = FindingBuilder::from_lines(variant, throttling.quotes.iter().cloned().map(Evidence::of))?;
     draft.at_most(if is_felt { Severity::Critical } else { Severity::Warning });
     draft.value("throttled", throttling.throttled).number("throttled", throttling.throttled);
     draft.value("periods", throttling.periods).number("periods", throttling.periods);
-    if let Some(stood) = throttling.stood_us {
+    if let Some(stood) = throttling.throttled_us {
         draft.value("stood", seconds(Duration::from_micros(stood))).number("throttled_us", stood);
     }
-    Some(felt(draft, suspect, is_felt))
+    Some(with_effects(draft, suspect, is_felt))
 }
 
 /// Reports steal time by the hypervisor, if etcd was affected.
-fn by_steal(machine: &Machine, suspect: &Suspect<'_>) -> Option<Draft> {
-    let steal = machine.steal().filter(|steal| steal.share >= STOLEN && suspect.is_felt())?;
-    let mut draft = Draft::of("stolen", steal.quotes.iter().cloned().map(Evidence::of))?;
+fn by_steal(machine: &Machine, suspect: &Suspect<'_>) -> Option<FindingBuilder> {
+    let steal = machine.steal().filter(|steal| steal.share >= MIN_STEAL_SHARE && suspect.is_affected())?;
+    let mut draft = FindingBuilder::from_lines("stolen", steal.quotes.iter().cloned().map(Evidence::of))?;
     draft.at_most(Severity::Warning);
     draft.value("steal", format!("{:.0}", steal.share * 100.0)).number("steal_permille", (steal.share * 1000.0).round() as i64);
-    Some(felt(draft, Some(suspect), true))
+    Some(with_effects(draft, Some(suspect), true))
 }
 
 /// Adds the effects on etcd as independent evidence.
-fn felt(mut draft: Draft, suspect: Option<&Suspect<'_>>, is_felt: bool) -> Draft {
-    draft.harms(Harm::Slow).agreed(is_felt);
+fn with_effects(mut draft: FindingBuilder, suspect: Option<&Suspect<'_>>, is_felt: bool) -> FindingBuilder {
+    draft.harms(Harm::Slow).confirmed_if(is_felt);
     if let Some(suspect) = suspect.filter(|_| is_felt) {
         if let Some(late) = suspect.late.filter(|late| !late.is_over) {
             suspect.show_late(late, &mut draft);
@@ -390,14 +397,16 @@ fn felt(mut draft: Draft, suspect: Option<&Suspect<'_>>, is_felt: bool) -> Draft
 }
 
 /// Whether heartbeats were late enough to be logged at the default interval. A shorter interval logs every small delay.
-fn is_noticed(late: &Late<'_>) -> bool {
+fn is_late_by_default_interval(late: &LateHeartbeats<'_>) -> bool {
     late.longest.is_some_and(|(away, _)| away >= DEFAULT_HEARTBEAT * 2)
 }
 
 /// Returns host evidence of CPU shortage: high pressure or a long run queue.
-fn pressed(machine: &Machine) -> Vec<Evidence> {
-    let pressure = machine.pressure(Resource::Cpu, Amount::Some).filter(|p| p.avg60 >= PRESSED || p.avg10 >= PRESSED);
-    let queue = machine.run_queue().filter(|(queue, processors)| queue.minute >= QUEUED * *processors as f64);
+fn cpu_pressure_evidence(machine: &Machine) -> Vec<Evidence> {
+    let pressure = machine
+        .pressure(Resource::Cpu, Amount::Some)
+        .filter(|p| p.avg60 >= MIN_PRESSURE_PERCENT || p.avg10 >= MIN_PRESSURE_PERCENT);
+    let queue = machine.run_queue().filter(|(queue, processors)| queue.minute >= MIN_TASKS_PER_CPU * *processors as f64);
     let quotes = pressure.map(|p| p.quote.clone()).into_iter().chain(queue.map(|(queue, _)| queue.quote.clone()));
     quotes.map(Evidence::of).collect()
 }

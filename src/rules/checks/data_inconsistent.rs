@@ -4,18 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::prelude::*;
 use crate::{
-    facts::{AlarmSeen, HashOf, RevisionAt},
+    facts::{AlarmSeen, KeyspaceHash, RevisionAt},
     parse::etcdctl::AlarmKind,
-    words::ITEM,
+    words::ITEM_SEPARATOR,
 };
 
 /// Whether a member runs 3.5.0 to 3.5.2 (etcd-io/etcd#13766), or no version is known.
-fn is_early(facts: &Facts) -> bool {
+fn may_run_early_3_5(facts: &Facts) -> bool {
     let mut versions = facts.members.iter().filter_map(|member| member.version.as_ref()).peekable();
     versions.peek().is_none() || versions.any(|version| ["3.5.0", "3.5.1", "3.5.2"].contains(&version.raw()))
 }
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let (odd, hashed) = by_hashes(facts);
     let (odd_by_revision, revisions) = by_revisions(facts);
     // Members that agree at an early revision can differ later, so use the larger set.
@@ -30,24 +30,24 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let odd = if odd.is_empty() && entries.is_some() { outnumbered(&revisions) } else { odd };
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
     let logged: Vec<_> = named_lines(facts, Code::DATA_INCONSISTENT).collect();
-    let told = facts.errors.iter().filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
+    let client_errors = facts.errors.iter().filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
     let failures = facts.answered_failures();
     let lacking: Vec<_> = failures.iter().filter(|failure| failure.lacks_data()).collect();
 
-    let dissent = facts.dissent().filter(|_| hashed.is_empty());
+    let dissent = facts.hash_outlier().filter(|_| hashed.is_empty());
     let sure = dissent.as_ref().filter(|dissent| dissent.is_sure);
     let odd = if odd.is_empty() { sure.map(|dissent| dissent.member).into_iter().collect() } else { odd };
 
-    let mut shown: Vec<Evidence> = hashed.iter().map(|h| told_of(facts, h.member, &h.quote)).collect();
-    shown.extend(revisions.iter().map(|r| told_of(facts, r.member, &r.quote)));
-    shown.extend(sure.iter().flat_map(|dissent| &dissent.hashes).map(|h| told_of(facts, h.member, &h.quote)));
-    shown.extend(alarms.iter().map(|alarm| told_of(facts, alarm.member, &alarm.quote)));
-    shown.extend(lacking.iter().map(|failure| told_of(facts, failure.asked, failure.quote)));
-    shown.extend(told.map(|error| Evidence::of(error.quote.clone())));
+    let mut shown: Vec<Evidence> = hashed.iter().map(|h| member_evidence(facts, h.member, &h.quote)).collect();
+    shown.extend(revisions.iter().map(|r| member_evidence(facts, r.member, &r.quote)));
+    shown.extend(sure.iter().flat_map(|dissent| &dissent.hashes).map(|h| member_evidence(facts, h.member, &h.quote)));
+    shown.extend(alarms.iter().map(|alarm| member_evidence(facts, alarm.member, &alarm.quote)));
+    shown.extend(lacking.iter().map(|failure| member_evidence(facts, failure.asked, failure.quote)));
+    shown.extend(client_errors.map(|error| Evidence::of(error.quote.clone())));
     shown.extend(logged.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last)));
     let variant = match (hashed.is_empty(), revisions.is_empty(), entries) {
         _ if none_agree => "revisions",
-        _ if is_left(facts, &alarms) && hashed.is_empty() && revisions.is_empty() && sure.is_none() => "left",
+        _ if are_alarms_stale(facts, &alarms) && hashed.is_empty() && revisions.is_empty() && sure.is_none() => "left",
         (false, ..) => "hashes",
         (true, false, None) => "revisions",
         (true, false, Some(_)) => "outrun",
@@ -55,15 +55,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         (true, true, _) if !lacking.is_empty() && alarms.is_empty() && logged.is_empty() => "lacking",
         (true, true, _) => "told",
     };
-    let Some(mut draft) = Draft::of(variant, shown.into_iter().take(9)) else {
-        if let Some(draft) = outpaced(facts) {
-            return Ruling::Fail(vec![draft]);
+    let Some(mut draft) = FindingBuilder::from_lines(variant, shown.into_iter().take(9)) else {
+        if let Some(draft) = by_failed_compactions(facts) {
+            return RuleResult::Fail(vec![draft]);
         }
         if let Some(open) = dissent.map(|dissent| unsure(facts, dissent.member)).or_else(|| behind(facts)) {
-            return Ruling::Unknown(Some(open));
+            return RuleResult::Unknown(Some(open));
         }
-        let is_compared = |group: &Vec<&HashOf>| group.iter().any(|h| group.iter().any(|other| h.member != other.member));
-        return Ruling::of(None, facts.comparable_hashes().iter().any(is_compared));
+        let is_compared = |group: &Vec<&KeyspaceHash>| group.iter().any(|h| group.iter().any(|other| h.member != other.member));
+        return RuleResult::from_findings(None, facts.comparable_hashes().iter().any(is_compared));
     };
     // A healthy response does not resolve this: each member works, but with different data.
     draft.harms(if variant == "left" { Harm::All } else { Harm::Data });
@@ -72,37 +72,38 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if !alarms.is_empty() {
         draft.value("alarm", "");
     }
-    if is_early(facts) {
+    if may_run_early_3_5(facts) {
         draft.value("early", "");
     }
     draft.values.extend(entries.map(|entries| ("entries", entries.to_string())));
     if let Some(r) = revisions.first() {
         let of = |r: &RevisionAt| format!("{} {}", facts.key(r.member).escaped(), r.revision);
         draft.value("index", r.index);
-        draft.value("revisions", revisions.iter().map(of).collect::<Vec<_>>().join(&ITEM.to_string()));
+        draft.value("revisions", revisions.iter().map(of).collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
     }
     if let Some(h) = hashed.first() {
         draft.value("revision", h.revision).number("revision", h.revision);
     }
     let named = || alarms.iter().filter_map(|alarm| alarm.member).chain(lacking.iter().filter_map(|failure| failure.asked));
-    draft.at(if odd.is_empty() { named().collect() } else { odd });
-    draft.agreed(are_several([
+    draft.for_members(if odd.is_empty() { named().collect() } else { odd });
+    draft.confirmed_if(are_several([
         !hashed.is_empty() || sure.is_some(),
         !revisions.is_empty(),
         !alarms.is_empty(),
         !logged.is_empty(),
     ]));
     if let Some((_, sighting)) = logged.first() {
-        draft.seen(moment(&sighting.first), moment(&sighting.last));
+        draft.time_range(moment(&sighting.first), moment(&sighting.last));
     }
-    Ruling::Fail(vec![draft])
+    RuleResult::Fail(vec![draft])
 }
 
 /// Whether all alarms belong to removed members, and the remaining members have the same data.
-fn is_left(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
+fn are_alarms_stale(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
     let is_gone = |alarm: &&AlarmSeen| alarm.member.and_then(|at| facts.member(at)).is_some_and(|member| !member.expected);
-    let members = |group: &Vec<&HashOf>| group.iter().map(|hash| hash.member).collect::<BTreeSet<_>>().len();
-    let are_equal = |group: &Vec<&HashOf>| group.iter().all(|hash| group.first().is_some_and(|first| first.hash == hash.hash));
+    let members = |group: &Vec<&KeyspaceHash>| group.iter().map(|hash| hash.member).collect::<BTreeSet<_>>().len();
+    let are_equal =
+        |group: &Vec<&KeyspaceHash>| group.iter().all(|hash| group.first().is_some_and(|first| first.hash == hash.hash));
     let all = facts.expected().count();
     // A rejected request shows only that there is an alarm. The alarm list names the member.
     let mut listed = alarms.iter().filter(|alarm| alarm.quote.excerpt().raw().contains("memberID")).peekable();
@@ -113,15 +114,15 @@ fn is_left(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
 }
 
 /// Returns the open question for one differing hash that a concurrent write could explain.
-fn unsure(facts: &Facts, member: MemberAt) -> Open {
-    Open::new("unsure", Values::new(), vec!["etcdctl endpoint hashkv at one revision"]).at(facts, [member])
+fn unsure(facts: &Facts, member: MemberIndex) -> OpenQuestion {
+    OpenQuestion::new("unsure", Values::new(), vec!["etcdctl endpoint hashkv at one revision"]).for_members(facts, [member])
 }
 
 /// Minimum number of compactions that fail on one member only; fewer can be client errors. Each API server that outlives a restore requests one missing revision (`compact`, apiserver/pkg/storage/etcd3/compact.go).
-const SEVERAL: u64 = 3;
+const MIN_FAILED_COMPACTIONS: u64 = 3;
 
 /// Reports a member that repeatedly fails to compact to ever higher revisions that it has not reached. Members apply the same entries in the same order (`applierV3backend.Compaction`, 3.0 to 3.7), so it has less data than the others.
-fn outpaced(facts: &Facts) -> Option<Draft> {
+fn by_failed_compactions(facts: &Facts) -> Option<FindingBuilder> {
     let revision = |mark: &Mark| {
         let (_, behind) = mark.quote.excerpt().raw().split_once("compaction:<revision:")?;
         behind.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()
@@ -129,18 +130,18 @@ fn outpaced(facts: &Facts) -> Option<Draft> {
     let mut seen = facts.sightings(msg::REVISION_NOT_REACHED);
     let (Some((log, sighting)), None) = (seen.next(), seen.next()) else { return None };
     let (first, last) = revision(&sighting.first).zip(revision(&sighting.last))?;
-    if sighting.count < SEVERAL || last <= first || facts.voters() == Some(1) {
+    if sighting.count < MIN_FAILED_COMPACTIONS || last <= first || facts.voters() == Some(1) {
         return None;
     }
-    let mut draft = Draft::new("outpaced", line_of(facts, log, &sighting.first));
-    draft.show([line_of(facts, log, &sighting.last)]).at(log.member).harms(Harm::Data).counted(sighting.count);
-    draft.value("from", first).value("to", last).seen(moment(&sighting.first), moment(&sighting.last));
-    draft.values.extend(is_early(facts).then(|| ("early", String::new())));
+    let mut draft = FindingBuilder::new("outpaced", line_of(facts, log, &sighting.first));
+    draft.show([line_of(facts, log, &sighting.last)]).for_members(log.member).harms(Harm::Data).counted(sighting.count);
+    draft.value("from", first).value("to", last).time_range(moment(&sighting.first), moment(&sighting.last));
+    draft.values.extend(may_run_early_3_5(facts).then(|| ("early", String::new())));
     Some(draft)
 }
 
 /// Returns the open question for a compaction to a future revision. Either a client is wrong, which all members log, or this member lacks data.
-fn behind(facts: &Facts) -> Option<Open> {
+fn behind(facts: &Facts) -> Option<OpenQuestion> {
     let seen: Vec<&MemberLog> = facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
     let log = seen.first()?;
     if seen.len() > 1 && facts.logs.iter().all(|log| log.log.understood == 0 || seen.iter().any(|same| std::ptr::eq(*same, log)))
@@ -148,11 +149,11 @@ fn behind(facts: &Facts) -> Option<Open> {
         return None;
     }
     let missing = vec!["etcdctl endpoint status and hashkv of all members"];
-    Some(Open::new("behind", Values::new(), missing).at(facts, log.member))
+    Some(OpenQuestion::new("behind", Values::new(), missing).for_members(facts, log.member))
 }
 
 /// Returns the members with a minority revision at the same raft index, and every member's revision.
-fn by_revisions(facts: &Facts) -> (Vec<MemberAt>, Vec<RevisionAt>) {
+fn by_revisions(facts: &Facts) -> (Vec<MemberIndex>, Vec<RevisionAt>) {
     let revisions = facts.contradicting_revisions();
     let with = |revision: i64| revisions.iter().filter(|r| r.revision == revision).count();
     let most = revisions.iter().map(|r| with(r.revision)).max().unwrap_or(0);
@@ -162,7 +163,7 @@ fn by_revisions(facts: &Facts) -> (Vec<MemberAt>, Vec<RevisionAt>) {
 }
 
 /// Returns the members whose revision contradicts the most others: the outlier of three, or both of two.
-fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberAt> {
+fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberIndex> {
     let contradicts = |a: &RevisionAt, b: &RevisionAt| a.revision.abs_diff(b.revision) > a.index.abs_diff(b.index) + 10;
     let with = |a: &RevisionAt| revisions.iter().filter(|b| contradicts(a, b)).count();
     let most = revisions.iter().map(with).max().unwrap_or(0);
@@ -170,9 +171,9 @@ fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberAt> {
 }
 
 /// Returns the members with a minority hash, and the compared hashes.
-fn by_hashes(facts: &Facts) -> (Vec<MemberAt>, Vec<&HashOf>) {
+fn by_hashes(facts: &Facts) -> (Vec<MemberIndex>, Vec<&KeyspaceHash>) {
     for hashes in facts.comparable_hashes() {
-        let mut by_hash: BTreeMap<u32, Vec<&HashOf>> = BTreeMap::new();
+        let mut by_hash: BTreeMap<u32, Vec<&KeyspaceHash>> = BTreeMap::new();
         for hash in &hashes {
             let same = by_hash.entry(hash.hash).or_default();
             if !same.iter().any(|h| h.member == hash.member) {

@@ -4,26 +4,27 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::DATA_LOST.search(facts);
     lost_entries(facts, &mut drafts);
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// The cluster size assumed when it is unknown: the largest that etcd's FAQ recommends.
-const MOST_VOTERS: usize = 7;
+const MAX_VOTERS: usize = 7;
 
 /// Adds the last index of the member's raft log, which distinguishes an empty data directory from an old one.
-fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
+fn lost_entries(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     // A copy of the member acknowledged the entries under its ID; the member never held them.
-    let is_copys =
-        |draft: &Draft| facts.copied_data().any(|copy| [copy.of, copy.member].iter().any(|at| draft.members.contains(at)));
+    let is_copys = |draft: &FindingBuilder| {
+        facts.copied_data().any(|copy| [copy.original, copy.member].iter().any(|at| draft.members.contains(at)))
+    };
     drafts.retain(|draft| !is_copys(draft));
     if drafts.is_empty() {
-        return drafts.extend(founded_again(facts));
+        return drafts.extend(bootstrapped_again(facts));
     }
     // A new log starts with one entry per initial member, or none with `existing`. More entries mean that it was in use.
-    let fresh = facts.voters().unwrap_or(MOST_VOTERS) as u64;
+    let fresh = facts.voters().unwrap_or(MAX_VOTERS) as u64;
     for draft in drafts {
         let seen = facts.logs.iter().filter(|log| log.member.is_none_or(|at| draft.members.contains(&at)));
         let reach = seen.flat_map(|log| log.log.sightings()).find_map(|s| Some((s.reach?, s.message.id)));
@@ -39,12 +40,12 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<Draft>) {
             _ if held <= fresh => "wiped",
             _ => "older",
         });
-        setups::tell_earlier_dir(facts, draft);
+        setups::add_earlier_data_dir(facts, draft);
     }
 }
 
 /// Whether etcd truncated the WAL at a damaged record, and then stopped soon after over the missing entries.
-fn is_cut_short(facts: &Facts, draft: &Draft) -> bool {
+fn is_cut_short(facts: &Facts, draft: &FindingBuilder) -> bool {
     const SOON: SignedDuration = SignedDuration::from_mins(1);
     let is_its = |log: &MemberLog| log.member.is_none_or(|at| draft.members.contains(&at));
     let repaired = || facts.sightings(msg::WAL_REPAIRED).filter(|(log, _)| is_its(log)).filter_map(|(_, seen)| seen.last.when);
@@ -56,7 +57,7 @@ fn is_cut_short(facts: &Facts, draft: &Draft) -> bool {
 }
 
 /// Reports members that bootstrapped their cluster a second time with the same IDs. Their data directories were emptied, and no member was left to reject them.
-fn founded_again(facts: &Facts) -> Option<Draft> {
+fn bootstrapped_again(facts: &Facts) -> Option<FindingBuilder> {
     let is_again = |log: &MemberLog, start: &Sighting| {
         let served = log.log.sightings().filter(|s| s.message.class == Class::Serving);
         start.count > 1
@@ -64,14 +65,20 @@ fn founded_again(facts: &Facts) -> Option<Draft> {
             && log.log.ids.len() == 1
             && log.log.clusters.len() <= 1
             && served.into_iter().any(|s| start.first.is_before(&s.first) && s.first.is_before(&start.last))
-            && log.until.zip(start.last.when).and_then(|(end, last)| end.difference(&last)).is_some_and(|age| age <= A_DAY)
+            && log
+                .until
+                .zip(start.last.when)
+                .and_then(|(end, last)| end.difference(&last))
+                .is_some_and(|age| age <= MAX_BOOTSTRAP_AGE)
     };
     let found: Vec<_> = facts.sightings(msg::MEMBER_STARTING_NEW).filter(|(log, start)| is_again(log, start)).collect();
     let (_, first) = found.first()?;
-    let mut draft =
-        Draft::of("founded", found.iter().flat_map(|(log, s)| [&s.first, &s.last].map(|mark| line_of(facts, log, mark))))?;
-    draft.at(found.iter().filter_map(|(log, _)| log.member)).harms(Harm::Data).value("founded", "yes");
-    draft.seen(moment(&first.last), moment(&first.last));
+    let mut draft = FindingBuilder::from_lines(
+        "founded",
+        found.iter().flat_map(|(log, s)| [&s.first, &s.last].map(|mark| line_of(facts, log, mark))),
+    )?;
+    draft.for_members(found.iter().filter_map(|(log, _)| log.member)).harms(Harm::Data).value("founded", "yes");
+    draft.time_range(moment(&first.last), moment(&first.last));
     if let Some(headless) = found.iter().find_map(|(log, start)| had_database(log, start)) {
         draft.reword_active("headless").value("headless", "yes");
         draft.show([line_of(facts, headless.0, headless.1).note("the database was there")]);
@@ -93,4 +100,4 @@ fn had_database<'a>(log: &'a MemberLog, start: &Sighting) -> Option<(&'a MemberL
 }
 
 /// A cluster that was recreated longer ago than this is the one its users expect.
-const A_DAY: SignedDuration = SignedDuration::from_hours(24);
+const MAX_BOOTSTRAP_AGE: SignedDuration = SignedDuration::from_hours(24);

@@ -4,23 +4,24 @@ use super::prelude::*;
 use crate::parse::etcdctl::{AlarmKind, Status};
 
 /// A quota below the maximum request size (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7) is a typo, such as 8 bytes instead of 8 GB.
-const SMALLEST: u64 = 3 << 19;
+const MIN_SANE_QUOTA_BYTES: u64 = 3 << 19;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::NoSpace).collect();
     let refused: Vec<_> = facts.errors.iter().filter(|error| error.text.raw().contains("database space exceeded")).collect();
     // `no space left on device` concerns the file system and does not match here.
     let logged: Vec<_> = named_lines(facts, Code::DB_QUOTA_EXCEEDED).collect();
 
-    let listed = alarms.iter().map(|alarm| told_of(facts, alarm.member, &alarm.quote));
+    let listed = alarms.iter().map(|alarm| member_evidence(facts, alarm.member, &alarm.quote));
     let printed = refused.iter().map(|error| Evidence::of(error.quote.clone()));
     let lines = logged.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last));
     let taken_back = facts.disarmed.clone().map(Evidence::of);
-    let Some(mut draft) = Draft::of("active", listed.chain(printed).chain(lines).take(9).chain(taken_back)) else {
+    let Some(mut draft) = FindingBuilder::from_lines("active", listed.chain(printed).chain(lines).take(9).chain(taken_back))
+    else {
         if is_v2_only(facts) {
-            return Ruling::NotApplicable;
+            return RuleResult::NotApplicable;
         }
-        return Ruling::of(None, facts.no_alarms.is_some() || unnamed(facts).is_some());
+        return RuleResult::from_findings(None, facts.no_alarms.is_some() || status_without_alarms(facts).is_some());
     };
     // The alarm list shows the current state, log lines the past. Of two lists in one file, the later one counts.
     let is_before = |list: &Quote, quote: &Quote| {
@@ -32,8 +33,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     };
     let emptied = facts.no_alarms.clone().filter(all_before);
     let is_only_logged = alarms.is_empty() && refused.is_empty();
-    let over = emptied.or_else(|| disarmed(facts, &logged).or_else(|| unnamed(facts)).filter(|_| is_only_logged));
-    draft.harms(Harm::All).over(over.is_some()).show(over.map(Evidence::of));
+    let over = emptied.or_else(|| disarmed(facts, &logged).or_else(|| status_without_alarms(facts)).filter(|_| is_only_logged));
+    draft.harms(Harm::All).recovered_if(over.is_some()).show(over.map(Evidence::of));
     let is_last = |at: &Quote| {
         let mut lines = alarms.iter().map(|alarm| &alarm.quote).chain(refused.iter().map(|error| &error.quote));
         lines.all(|quote| is_before(at, quote)) && logged.iter().all(|(_, sighting)| is_before(at, &sighting.last.quote))
@@ -42,11 +43,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         // Whether the alarm stays off depends on the freed space, which was not checked afterwards.
         draft.harms(Harm::Untold).value("disarmed", "yes");
     }
-    let told: Vec<MemberAt> = alarms.iter().filter_map(|alarm| alarm.member).collect();
-    let is_told = !told.is_empty() || draft.is_over();
-    culprits(facts, told, &mut draft);
+    let alarmed: Vec<MemberIndex> = alarms.iter().filter_map(|alarm| alarm.member).collect();
+    let is_told = !alarmed.is_empty() || draft.is_over();
+    add_full_members(facts, alarmed, &mut draft);
     if draft.members.is_empty() && !is_told {
-        draft.at(logged.iter().filter_map(|(_, sighting)| facts.alarmed_by(&sighting.last.quote)));
+        draft.for_members(logged.iter().filter_map(|(_, sighting)| facts.alarmed_by(&sighting.last.quote)));
     }
     let has = |name| draft.values.contains_key(name);
     let variant = match (has("size"), has("raised")) {
@@ -61,14 +62,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         (true, false) => "active",
     };
     draft.reword(if draft.is_over() { "recovered" } else { variant });
-    answering::tell(facts, &mut draft);
+    answering::add_responding_members(facts, &mut draft);
     let slow_request = draft.members.iter().find_map(|at| clients::slow_request(facts, Some(*at)));
     draft.values.extend(slow_request.and_then(|line| clients::keys(&[line])).map(|keys| ("keys-of", keys)));
-    draft.agreed(are_several([!alarms.is_empty(), !refused.is_empty(), !logged.is_empty()]));
+    draft.confirmed_if(are_several([!alarms.is_empty(), !refused.is_empty(), !logged.is_empty()]));
     if let Some((_, sighting)) = logged.first() {
-        draft.seen(moment(&sighting.first), moment(&sighting.last));
+        draft.time_range(moment(&sighting.first), moment(&sighting.last));
     }
-    Ruling::Fail(vec![draft])
+    RuleResult::Fail(vec![draft])
 }
 
 /// Returns the line that disarmed the alarm, if no write was rejected after it.
@@ -78,7 +79,7 @@ fn disarmed(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> 
 }
 
 /// Returns a status that proves there is no alarm. From 3.4 on, every status lists all raised alarms (`Status`, etcdserver/api/v3rpc/maintenance.go).
-fn unnamed(facts: &Facts) -> Option<Quote> {
+fn status_without_alarms(facts: &Facts) -> Option<Quote> {
     let names_alarms = |status: &Status| {
         let minor =
             status.version.as_ref().and_then(|version| version.raw().strip_prefix("3.")?.split('.').next()?.parse::<u32>().ok());
@@ -96,21 +97,23 @@ fn is_v2_only(facts: &Facts) -> bool {
 }
 
 /// Adds the members that have the alarm or, without an alarm list, those at their quota. One such member blocks all writes.
-fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
-    let size =
-        |(at, status): &(MemberAt, Known<Status>)| Some((*at, status.value.db_size?.bytes, quotas::of(facts, *at, status)));
-    let sizes: Vec<(MemberAt, u64, Option<u64>)> = facts.statuses.iter().filter_map(size).collect();
+fn add_full_members(facts: &Facts, mut members: Vec<MemberIndex>, draft: &mut FindingBuilder) {
+    let size = |(at, status): &(MemberIndex, Known<Status>)| {
+        Some((*at, status.value.db_size?.bytes, quotas::of_member(facts, *at, status)))
+    };
+    let sizes: Vec<(MemberIndex, u64, Option<u64>)> = facts.statuses.iter().filter_map(size).collect();
     if members.is_empty() {
-        let is_full = |(_, bytes, quota): (MemberAt, u64, Option<u64>)| quotas::reaches(bytes, quota.unwrap_or(quotas::DEFAULT));
+        let is_full =
+            |(_, bytes, quota): (MemberIndex, u64, Option<u64>)| quotas::reaches(bytes, quota.unwrap_or(quotas::DEFAULT));
         let full = facts.statuses.iter().filter(|row| size(row).is_some_and(is_full));
-        draft.show(full.clone().map(|(at, status)| told_of(facts, *at, &status.quote)));
+        draft.show(full.clone().map(|(at, status)| member_evidence(facts, *at, &status.quote)));
         members.extend(full.map(|(at, _)| *at));
     }
     let largest = sizes.iter().filter(|(at, ..)| members.is_empty() || members.contains(at)).max_by_key(|(_, bytes, _)| *bytes);
     if let Some((_, bytes, quota)) = largest {
-        draft.value("size", quotas::in_words(*bytes));
-        draft.values.extend(quota.map(|quota| ("quota", quotas::in_words(quota))));
-        draft.values.extend(quota.filter(|quota| *quota < SMALLEST).map(|_| ("tiny", String::new())));
+        draft.value("size", quotas::format_size(*bytes));
+        draft.values.extend(quota.map(|quota| ("quota", quotas::format_size(quota))));
+        draft.values.extend(quota.filter(|quota| *quota < MIN_SANE_QUOTA_BYTES).map(|_| ("tiny", String::new())));
         draft.values.extend(quota.filter(|quota| bytes.saturating_mul(2) < *quota).map(|_| ("leftover", String::new())));
         // The quota is unknown and the database is far below the default, so the quota is smaller or the alarm is old. Defragmentation fixes neither.
         let is_small = quota.is_none() && quotas::smallest(facts).is_none() && *bytes < quotas::LOW;
@@ -118,11 +121,11 @@ fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
         // Writes stop at the alarm, so an unknown quota is about this size.
         let reached = quota.unwrap_or(*bytes);
         draft.values.extend(quotas::is_raised(reached).then(|| ("raised", "yes".to_owned())));
-        quotas::tell(draft, reached);
+        quotas::mark_if_maximal(draft, reached);
     } else if let Some(quota) = quotas::smallest(facts) {
-        quotas::tell(draft, quota);
+        quotas::mark_if_maximal(draft, quota);
         // Raising the quota does not clear the alarm.
-        draft.values.extend(quotas::is_raised(quota).then(|| ("set", quotas::in_words(quota))));
+        draft.values.extend(quotas::is_raised(quota).then(|| ("set", quotas::format_size(quota))));
     }
     quotas::compare(facts, &members, draft);
     let is_told = ["tiny", "leftover", "theirs"].iter().any(|name| draft.values.contains_key(name));
@@ -130,5 +133,5 @@ fn culprits(facts: &Facts, mut members: Vec<MemberAt>, draft: &mut Draft) {
     if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= quotas::LOW)) && !is_told {
         draft.value("tiny", "").value("low", "");
     }
-    draft.at(members);
+    draft.for_members(members);
 }

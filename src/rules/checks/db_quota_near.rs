@@ -4,53 +4,53 @@ use super::prelude::*;
 use crate::parse::etcdctl::AlarmKind;
 
 /// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7) alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
-const NEAR: f64 = 0.85;
-const CRITICAL: f64 = 0.95;
+const WARNING_SHARE: f64 = 0.85;
+const CRITICAL_SHARE: f64 = 0.95;
 
 /// The share of its quota that a database uses, with the evidence.
-struct Seen {
-    member: Option<MemberAt>,
+struct QuotaUsage {
+    member: Option<MemberIndex>,
     share: f64,
     quota: f64,
     quotes: Vec<Quote>,
 }
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let mut seen: Vec<Seen> = by_metrics(facts).chain(by_status(facts)).collect();
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let mut seen: Vec<QuotaUsage> = by_metrics(facts).chain(by_status(facts)).collect();
     let is_known = !seen.is_empty();
     // Once the alarm is raised, the quota is exceeded rather than near.
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
-    seen.retain(|s| s.share >= NEAR && !is_reached);
-    let most = seen.iter().map(|s| s.share).fold(0.0, f64::max);
-    let shown = seen.iter().flat_map(|s| s.quotes.iter().map(|quote| told_of(facts, s.member, quote)));
-    let mut draft = Draft::of("active", shown.take(9));
+    seen.retain(|s| s.share >= WARNING_SHARE && !is_reached);
+    let max_share = seen.iter().map(|s| s.share).fold(0.0, f64::max);
+    let shown = seen.iter().flat_map(|s| s.quotes.iter().map(|quote| member_evidence(facts, s.member, quote)));
+    let mut draft = FindingBuilder::from_lines("active", shown.take(9));
     if let Some(draft) = &mut draft {
-        draft.at(seen.iter().filter_map(|s| s.member)).harms(Harm::None).value("near", "");
-        draft.at_most(if most >= CRITICAL { Severity::Critical } else { Severity::Warning });
-        draft.value("share", format!("{:.0} %", (most * 100.0).floor()));
-        draft.number("percent_of_quota", (most * 100.0).floor() as i64);
-        quotas::tell(draft, seen.iter().map(|s| s.quota as u64).max().unwrap_or_default());
+        draft.for_members(seen.iter().filter_map(|s| s.member)).harms(Harm::None).value("near", "");
+        draft.at_most(if max_share >= CRITICAL_SHARE { Severity::Critical } else { Severity::Warning });
+        draft.value("share", format!("{:.0} %", (max_share * 100.0).floor()));
+        draft.number("percent_of_quota", (max_share * 100.0).floor() as i64);
+        quotas::mark_if_maximal(draft, seen.iter().map(|s| s.quota as u64).max().unwrap_or_default());
         quotas::compare(facts, &draft.members.clone(), draft);
-        answering::tell(facts, draft);
+        answering::add_responding_members(facts, draft);
     }
-    Ruling::of(draft, is_known)
+    RuleResult::from_findings(draft, is_known)
 }
 
-fn by_metrics(facts: &Facts) -> impl Iterator<Item = Seen> {
+fn by_metrics(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
     facts.measured.iter().filter_map(|measured| {
         let (total, shows_total) = measured.last()?.gauge(Metric::DbTotalSize)?;
         let (quota, shows_quota) = measured.last()?.gauge(Metric::QuotaBackendBytes).filter(|(quota, _)| *quota > 0.0)?;
         let quotes = vec![shows_total.clone(), shows_quota.clone()];
-        Some(Seen { member: measured.member, share: total / quota, quota, quotes })
+        Some(QuotaUsage { member: measured.member, share: total / quota, quota, quotes })
     })
 }
 
 /// Returns the usage from statuses. Up to 3.5 a status has no quota, so the flags supply it.
-fn by_status(facts: &Facts) -> impl Iterator<Item = Seen> {
+fn by_status(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
     facts.statuses.iter().filter_map(|(at, status)| {
         let size = status.value.db_size?.bytes as f64;
         let told = status.value.quota.map(|quota| quota.bytes).filter(|bytes| *bytes > 0);
         let quota = told.or_else(|| quotas::by_flags(facts, *at))? as f64;
-        Some(Seen { member: Some(*at), share: size / quota, quota, quotes: vec![status.quote.clone()] })
+        Some(QuotaUsage { member: Some(*at), share: size / quota, quota, quotes: vec![status.quote.clone()] })
     })
 }

@@ -4,9 +4,9 @@ use super::prelude::*;
 use crate::parse::host::df::FileSystem;
 
 /// The default data directory of packages, kubeadm and OpenShift.
-const USUAL: &str = "/var/lib/etcd";
+const DEFAULT_DATA_DIR: &str = "/var/lib/etcd";
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::DISK_FULL.search(facts);
     for draft in &mut drafts {
         // If the WAL is on its own disk, the usage of the data directory's disk does not apply.
@@ -14,7 +14,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         let apart = apart.filter(|folder| draft.lines().any(|line| line.contains(folder.raw())));
         draft.values.extend(apart.map(|folder| ("mount", folder.escaped().to_string())));
     }
-    let rows = of_etcd(facts);
+    let rows = etcd_file_systems(facts);
     // A file needs both space and an inode, so running out of either fills the file system.
     let lacks = |host, row: &FileSystem, inodes: bool| {
         let is_twin = |twin: &FileSystem| twin.mount == row.mount && twin.inodes == inodes && twin.used >= 100;
@@ -26,10 +26,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
             if !lacks(host, row, true) {
                 freed(facts, host, row, line, &mut drafts);
             }
-        } else if let Some(draft) = screens::draft_on(facts, host, &mut drafts) {
-            draft.agree([line]).value("mount", row.mount.escaped());
+        } else if let Some(draft) = screens::finding_on_host(facts, host, &mut drafts) {
+            draft.confirm([line]).value("mount", row.mount.escaped());
             if draft.is_over() {
-                draft.over(false).reword("active").harms(Harm::None);
+                draft.recovered_if(false).reword("active").harms(Harm::None);
             }
             if row.inodes && !lacks(host, row, false) {
                 draft.reword("no-inodes").value("inodes", "");
@@ -39,58 +39,60 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
         }
     }
     match was_full(facts, &rows).filter(|_| drafts.is_empty()) {
-        Some(open) => Ruling::Unknown(Some(open)),
-        None => Ruling::of(drafts, facts.has_logs() || !rows.is_empty()),
+        Some(open) => RuleResult::Unknown(Some(open)),
+        None => RuleResult::from_findings(drafts, facts.has_logs() || !rows.is_empty()),
     }
 }
 
 /// Returns an open question if a member does not respond, and a file system was full but has space in a later `df`.
-fn was_full(facts: &Facts, rows: &[(Option<&Untrusted>, &FileSystem)]) -> Option<Open> {
-    let is_missing = |at: MemberAt| facts.answers_of(at).next().is_some() && facts.healthy_answer(at).is_none();
+fn was_full(facts: &Facts, rows: &[(Option<&Untrusted>, &FileSystem)]) -> Option<OpenQuestion> {
+    let is_missing = |at: MemberIndex| facts.answers_of(at).next().is_some() && facts.healthy_answer(at).is_none();
     let (host, then) = facts.file_systems.iter().find(|(host, then)| {
         let is_same = |(other, now): &(Option<&Untrusted>, &FileSystem)| {
-            *other == host.as_ref() && now.mount == then.mount && now.inodes == then.inodes && now.used <= HAS_ROOM
+            *other == host.as_ref() && now.mount == then.mount && now.inodes == then.inodes && now.used <= MAX_WRITABLE_PERCENT
         };
         then.used >= 100 && rows.iter().any(is_same)
     })?;
     let values = Values::from([("mount", then.mount.escaped().to_string()), ("place", then.quote.place())]);
     let member = host.as_ref().and_then(|host| facts.member_on(host));
-    let open = Open::new("was-full", values, vec!["etcd log"]).on(facts, member, host.as_ref()).raised_by(&then.quote);
+    let open =
+        OpenQuestion::new("was-full", values, vec!["etcd log"]).for_host(facts, member, host.as_ref()).raised_by(&then.quote);
     facts.expected().any(is_missing).then_some(open)
 }
 
 /// Highest usage at which etcd can write again. Above it, only the space reserved for root may be left.
-const HAS_ROOM: u8 = 95;
+const MAX_WRITABLE_PERCENT: u8 = 95;
 
 /// Updates a finding if a newer `df` shows free space. The fault is then over, unless etcd exited and was not restarted.
-fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence, drafts: &mut [Draft]) {
+fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence, drafts: &mut [FindingBuilder]) {
     let member = host.and_then(|host| facts.member_on(host));
     // Output pasted next to an unattributed log is assumed to come from the same host.
-    let is_known = member.is_some() || host.is_none() && is_named(facts, row);
-    if row.used > HAS_ROOM || row.inodes || !is_known {
+    let is_known = member.is_some() || host.is_none() && is_mentioned_in_logs(facts, row);
+    if row.used > MAX_WRITABLE_PERCENT || row.inodes || !is_known {
         return;
     }
-    let is_its =
-        |draft: &&mut Draft| !draft.is_over() && member.map_or(draft.members.is_empty(), |at| draft.members.contains(&at));
+    let is_its = |draft: &&mut FindingBuilder| {
+        !draft.is_over() && member.map_or(draft.members.is_empty(), |at| draft.members.contains(&at))
+    };
     let Some(draft) = drafts.iter_mut().find(is_its).filter(|draft| !draft.values.contains_key("mount")) else { return };
     let by_it =
         |log: &MemberLog, end: &Mark| log.log.sightings().any(|s| s.last == *end && lines::DISK_FULL.proves(facts, log, s));
-    let has_ended = last_end(facts, member).is_some_and(|(log, end)| by_it(log, end));
-    draft.show([line]).value("used", row.used).over(!has_ended).reword(if has_ended { "freed-ended" } else { "freed" });
+    let has_ended = final_exit(facts, member).is_some_and(|(log, end)| by_it(log, end));
+    draft.show([line]).value("used", row.used).recovered_if(!has_ended).reword(if has_ended { "freed-ended" } else { "freed" });
 }
 
 /// Whether etcd's log mentions a data file under this mount point, other than `/`.
-fn is_named(facts: &Facts, row: &FileSystem) -> bool {
+fn is_mentioned_in_logs(facts: &Facts, row: &FileSystem) -> bool {
     let folder = format!("{}/", row.mount.raw());
     let mut lines = facts.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
     row.mount.raw().len() > 1 && lines.any(|line| line.contains("/member/") && line.contains(&folder))
 }
 
 /// Reports a full file system that etcd has not logged yet. Its next write will fail.
-fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence) -> Draft {
-    let mut draft = Draft::new(if row.inodes { "inodes" } else { "df" }, line);
+fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence) -> FindingBuilder {
+    let mut draft = FindingBuilder::new(if row.inodes { "inodes" } else { "df" }, line);
     let member = host.and_then(|host| facts.member_on(host));
-    draft.on(member, host).harms(Harm::Missing).value("mount", row.mount.escaped());
+    draft.for_host(member, host).harms(Harm::Missing).value("mount", row.mount.escaped());
     if row.inodes {
         draft.value("inodes", "");
     }
@@ -101,7 +103,7 @@ fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
 }
 
 /// Returns the file system that most likely holds etcd's data, per host and per kind of row (space or inodes). It prefers one that etcd's log mentions or that is named after etcd, then the closest parent of the default directory, then the only one listed. Mounted images (snaps, CD-ROMs) are always full.
-fn of_etcd(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
+fn etcd_file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
     // If a file lists a file system twice, the later row counts.
     let is_outdated = |host: Option<&Untrusted>, row: &FileSystem| {
         let place = row.quote.citation();
@@ -114,9 +116,10 @@ fn of_etcd(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
     let rows = || all().filter(|(host, row)| !is_outdated(*host, row));
     let rank = |row: &FileSystem| {
         let mount = row.mount.raw();
-        let is_above = mount == "/" || USUAL.strip_prefix(mount).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        let is_above =
+            mount == "/" || DEFAULT_DATA_DIR.strip_prefix(mount).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
         match () {
-            () if is_named(facts, row) => 1_000 + mount.len(),
+            () if is_mentioned_in_logs(facts, row) => 1_000 + mount.len(),
             () if mount.contains("etcd") => 1_000 - mount.len().min(900),
             () if is_above => mount.len(),
             () => 0,

@@ -14,40 +14,40 @@ const FINE_FSYNC: f64 = 0.128;
 const SLOW_SHARE: f64 = 0.05;
 
 /// Highest acceptable median of WAL fsyncs when half of the commits are slow, in seconds.
-const FINE_HALF: f64 = 0.064;
+const FINE_FSYNC_MEDIAN_SECS: f64 = 0.064;
 
 /// Minimum numbers of commits for a meaningful p99 and a meaningful median.
-const FEWEST: u64 = 100;
-const FEWEST_FOR_MEDIAN: u64 = 30;
+const MIN_COMMITS_FOR_P99: u64 = 100;
+const MIN_COMMITS_FOR_MEDIAN: u64 = 30;
 
 /// Minimum number of commits between two samples if half of them were slow. A slow disk commits rarely.
-const FEWEST_SLOW: u64 = 5;
+const MIN_RECENT_COMMITS: u64 = 5;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let judged: Vec<Option<Draft>> = facts.measured.iter().filter_map(judge).collect();
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let judged: Vec<Option<FindingBuilder>> = facts.measured.iter().filter_map(assess).collect();
     let is_known = !judged.is_empty();
-    Ruling::of(judged.into_iter().flatten(), is_known)
+    RuleResult::from_findings(judged.into_iter().flatten(), is_known)
 }
 
 /// Returns `None` without metrics, `Some(None)` if commits are fine, and otherwise the finding.
-fn judge(measured: &Measured) -> Option<Option<Draft>> {
+fn assess(measured: &SampledMetrics) -> Option<Option<FindingBuilder>> {
     let (commits, window) = newest(measured, Metric::BackendCommit)?;
     let (syncs, _) = newest(measured, Metric::WalFsync)?;
     let (commit, sync) = (commits.quantile_bounds(0.99)?, syncs.quantile_bounds(0.99)?);
     // If both are slow, the cause is the whole disk or CPU starvation, which other rules report.
     let is_share = commits.share_over(0.256).is_some_and(|share| share >= SLOW_SHARE);
-    let by_tail = commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC && is_share && commits.count() >= FEWEST;
+    let by_tail = commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC && is_share && commits.count() >= MIN_COMMITS_FOR_P99;
     // A busy host causes occasional spikes in both, but not in half of all commits.
     let halves = commits.quantile_bounds(0.5).zip(syncs.quantile_bounds(0.5));
-    if !by_tail && !halves.is_some_and(|(commit, sync)| commit.gt >= SLOW_P99 && sync.le <= FINE_HALF) {
+    if !by_tail && !halves.is_some_and(|(commit, sync)| commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC_MEDIAN_SECS) {
         return Some(None);
     }
     let last = measured.last()?;
     let bounds = [0.256, 0.512, 1.024].map(|le| (Metric::BackendCommit, le));
     let bounds = bounds.into_iter().chain([0.032, FINE_FSYNC].map(|le| (Metric::WalFsync, le)));
     let lines = bounds.filter_map(|(metric, le)| last.bucket_quote(metric, le)).map(Evidence::of);
-    let mut draft = Draft::of("measured", lines)?;
-    draft.at(measured.member).harms(Harm::Slow).at_most(Severity::Warning);
+    let mut draft = FindingBuilder::from_lines("measured", lines)?;
+    draft.for_members(measured.member).harms(Harm::Slow).at_most(Severity::Warning);
     draft.value("window", window.as_str()).value("count", commits.count());
     draft.value("p99", format!("{:.0} ms", commit.gt * 1e3)).value("fsync", format!("{:.0} ms", sync.le * 1e3));
     draft.number("commits", commits.count()).number("p99_over_us", (commit.gt * 1e6).round() as i64);
@@ -55,10 +55,11 @@ fn judge(measured: &Measured) -> Option<Option<Draft>> {
 }
 
 /// Returns the histogram between samples if there is one, or else the one since the start.
-fn newest(measured: &Measured, metric: Metric) -> Option<(Histogram, Window)> {
-    let are_slow =
-        |few: &Histogram| few.count() >= FEWEST_SLOW && few.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_P99);
+fn newest(measured: &SampledMetrics, metric: Metric) -> Option<(Histogram, Window)> {
+    let are_slow = |few: &Histogram| {
+        few.count() >= MIN_RECENT_COMMITS && few.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_P99)
+    };
     let recent = measured.histogram(metric, Window::BetweenSamples).or_else(|| measured.difference(metric).filter(are_slow));
-    let whole = || measured.histogram(metric, Window::SinceStart).filter(|h| h.count() >= FEWEST_FOR_MEDIAN);
+    let whole = || measured.histogram(metric, Window::SinceStart).filter(|h| h.count() >= MIN_COMMITS_FOR_MEDIAN);
     recent.map(|h| (h, Window::BetweenSamples)).or_else(|| whole().map(|h| (h, Window::SinceStart)))
 }

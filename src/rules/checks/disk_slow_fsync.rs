@@ -10,9 +10,9 @@ use crate::{
     parse::host::kernel::{Amount, Resource},
     rules::thresholds::{MAX_IGNORED_SLOW_FSYNCS, SLOW_FSYNC_P99_SECS, SLOW_FSYNC_SECS},
     rules::{
-        health::is_gust,
+        health::is_brief_spike,
         queries::{
-            late_heartbeats::Late,
+            late_heartbeats::LateHeartbeats,
             wal_syncs::{self, Kind, SLOW_LINE, Syncs, has_slow_lines},
         },
     },
@@ -22,7 +22,7 @@ use crate::{
 const CRITICAL_P99: f64 = 1.0;
 
 /// p99 of fio's fdatasync above which etcd's guide to hardware calls a disk too slow (3.x: 10 ms).
-const FIO_WISH: Duration = Duration::from_millis(10);
+const FIO_RECOMMENDED_P99: Duration = Duration::from_millis(10);
 
 /// Ten times the recommendation: too slow for any etcd. fio shows one moment and not which disk etcd uses, so it counts only without metrics.
 const FIO_SLOW: Duration = Duration::from_millis(100);
@@ -34,18 +34,18 @@ const REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LON
 const STILL_SLOW: Duration = Duration::from_millis(500);
 
 /// Minimum count and duration of slow requests. Early releases warned from 10 ms on, which is noise.
-const FEWEST_REQUESTS: u64 = 3;
+const MIN_SLOW_REQUESTS: u64 = 3;
 const SLOW_REQUEST: Duration = Duration::from_millis(100);
 
 /// Minimum number of fsyncs for the p99 to describe the disk rather than one spike.
-const MANY_SYNCS: u64 = 1000;
+const MIN_FSYNCS: u64 = 1000;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let (mut drafts, mut slow, mut stalls) = (Vec::new(), Vec::new(), None);
     for measured in &facts.measured {
-        let Some(syncs) = wal_syncs::of(facts, measured) else { continue };
+        let Some(syncs) = wal_syncs::newest(facts, measured) else { continue };
         match syncs.kind {
-            Kind::Fine => drafts.extend(past(facts, measured).or_else(|| beside_delays(facts, measured, &syncs))),
+            Kind::Fine => drafts.extend(past(facts, measured).or_else(|| by_late_heartbeats(facts, measured, &syncs))),
             Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.tail.gt, draft))),
             // A process suspended by a signal resumes in the middle of an fsync and measures the pause.
             Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
@@ -53,15 +53,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
             Kind::Starved => {}
         }
     }
-    drafts.extend(together(facts, slow));
+    drafts.extend(merge_if_all_slow(facts, slow));
     by_log(facts, &mut drafts);
     by_fio(facts, &mut drafts);
     let is_measured = facts.measured.iter().any(|m| m.histogram(Metric::WalFsync, Window::SinceStart).is_some());
     match stalls {
-        _ if !drafts.is_empty() => Ruling::Fail(drafts),
-        Some(open) => Ruling::Unknown(Some(open)),
-        None if is_measured => Ruling::Pass,
-        None => Ruling::Unknown(slow_requests(facts)),
+        _ if !drafts.is_empty() => RuleResult::Fail(drafts),
+        Some(open) => RuleResult::Unknown(Some(open)),
+        None if is_measured => RuleResult::Pass,
+        None => RuleResult::Unknown(slow_requests(facts)),
     }
 }
 
@@ -76,35 +76,36 @@ fn slowest(log: &MemberLog) -> impl Iterator<Item = &Mark> {
 }
 
 /// Returns an open question for slow requests that nothing else explains. The disk is the first thing to check.
-fn slow_requests(facts: &Facts) -> Option<Open> {
+fn slow_requests(facts: &Facts) -> Option<OpenQuestion> {
     let seen = || facts.logs.iter().flat_map(|log| log.log.sightings());
-    let told = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
+    let any_sighting = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
     let is_explained =
-        told(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == msg::AUTH_AUTHORIZED);
+        any_sighting(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == msg::AUTH_AUTHORIZED);
     if is_explained || facts.all_healthy().is_some() {
         return None;
     }
     let slow = || facts.logs.iter().flat_map(requests);
-    let are_gusts = || facts.logs.iter().all(|log| requests(log).all(|s| is_gust(log, s)));
+    let are_brief_spikes = || facts.logs.iter().all(|log| requests(log).all(|s| is_brief_spike(log, s)));
     let count: u64 = slow().map(|s| s.count).sum();
     let large: u64 = slow().map(|s| s.large).sum();
     let longest = slow().filter_map(|s| s.longest.as_ref()).map(|(took, _)| *took).max()?;
-    if count < FEWEST_REQUESTS || large * 4 >= count || longest < SLOW_REQUEST || are_gusts() {
+    if count < MIN_SLOW_REQUESTS || large * 4 >= count || longest < SLOW_REQUEST || are_brief_spikes() {
         return None;
     }
     let values = Values::from([("count", count.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
-    Some(Open::new("requests", values, vec!["metrics, twice", "disk statistics", "cpu pressure"]))
+    Some(OpenQuestion::new("requests", values, vec!["metrics, twice", "disk statistics", "cpu pressure"]))
 }
 
 /// Merges the findings if all members' disks are slow in the same way. Shared storage is then the first thing to check.
-fn together(facts: &Facts, mut slow: Vec<(f64, Draft)>) -> Vec<Draft> {
+fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(f64, FindingBuilder)>) -> Vec<FindingBuilder> {
     let are_all = slow.len() > 1
         && slow.len() >= facts.voters().unwrap_or_default()
         && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
-    let are_alike = ["measured", "measured-recent"].iter().any(|variant| slow.iter().all(|(_, draft)| draft.is_worded(variant)));
+    let are_alike =
+        ["measured", "measured-recent"].iter().any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)));
     // The figures of the fastest member are a lower bound for all.
     slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
-    let mut drafts: Vec<Draft> = slow.into_iter().map(|(_, draft)| draft).collect();
+    let mut drafts: Vec<FindingBuilder> = slow.into_iter().map(|(_, draft)| draft).collect();
     if !are_all || !are_alike {
         drafts.sort_by(|a, b| a.members.cmp(&b.members));
         return drafts;
@@ -118,7 +119,7 @@ fn together(facts: &Facts, mut slow: Vec<(f64, Draft)>) -> Vec<Draft> {
 }
 
 /// Asks for the missing evidence that distinguishes a stalling disk from CPU starvation.
-fn question(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Open {
+fn question(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> OpenQuestion {
     let mut values = figures(syncs);
     let machine = measured.member.and_then(|at| facts.machine_of(at));
     let has_pressure = machine.is_some_and(|machine| machine.pressure(Resource::Io, Amount::Some).is_some());
@@ -128,7 +129,7 @@ fn question(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Open {
         (true, true) => Some("iostat -x 1 10"),
     };
     values.extend(ask.map(|ask| ("ask", ask.to_owned())));
-    Open::new("stalls", values, vec!["disk statistics", "cpu pressure"]).at(facts, measured.member)
+    OpenQuestion::new("stalls", values, vec!["disk statistics", "cpu pressure"]).for_members(facts, measured.member)
 }
 
 /// Returns the fsync count and p99 as page values.
@@ -137,34 +138,37 @@ fn figures(syncs: &Syncs) -> Values {
 }
 
 /// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the latest metrics are normal.
-fn past(facts: &Facts, measured: &Measured) -> Option<Draft> {
+fn past(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder> {
     let before = wal_syncs::slow_before(facts, measured)?;
-    let lates = Late::all(facts);
+    let lates = LateHeartbeats::all(facts);
     let late = lates.iter().find(|late| late.log.member == measured.member && measured.member.is_some() && !late.is_over)?;
     let buckets =
         [SLOW_FSYNC_SECS, 0.512, 1.024].into_iter().filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
-    let mut draft = Draft::of("measured-over", buckets.map(Evidence::of))?;
+    let mut draft = FindingBuilder::from_lines("measured-over", buckets.map(Evidence::of))?;
     draft.values = figures(&before);
-    draft.show([line_of(facts, late.log, late.last)]).at(measured.member).over(true).at_most(Severity::Warning);
-    draft.seen(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.tail.gt));
+    draft.show([line_of(facts, late.log, late.last)]).for_members(measured.member).recovered_if(true).at_most(Severity::Warning);
+    draft.time_range(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.tail.gt));
     Some(draft)
 }
 
 /// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, if heartbeats are currently late and it is ten times etcd's recommendation.
-fn beside_delays(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
-    let is_late = |late: &Late<'_>| !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1);
+fn by_late_heartbeats(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
+    let is_late = |late: &LateHeartbeats<'_>| !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1);
     // With the few fsyncs of a new process, the p99 is a single fsync.
-    let are_few = syncs.histogram.count() < MANY_SYNCS;
-    if are_few || syncs.tail.gt < FIO_SLOW.as_secs_f64() || !Late::all(facts).iter().any(is_late) || facts.all_healthy().is_some()
+    let are_few = syncs.histogram.count() < MIN_FSYNCS;
+    if are_few
+        || syncs.tail.gt < FIO_SLOW.as_secs_f64()
+        || !LateHeartbeats::all(facts).iter().any(is_late)
+        || facts.all_healthy().is_some()
     {
         return None;
     }
     let mut draft = present(facts, measured, syncs)?;
-    draft.guess(true).at_most(Severity::Warning);
+    draft.uncertain_if(true).at_most(Severity::Warning);
     Some(draft)
 }
 
-fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
+fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
     let Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, .. } = syncs;
     let p99 = tail.gt;
     let steady = slow_median.filter(|_| p99 < SLOW_FSYNC_P99_SECS);
@@ -181,32 +185,32 @@ fn present(facts: &Facts, measured: &Measured, syncs: &Syncs) -> Option<Draft> {
     let passed = steady.or(*slow_tenth).map_or(SLOW_FSYNC_SECS, |bounds| bounds.gt);
     let buckets = [passed, 0.512, 1.024, 0.008].into_iter().filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
     let total = measured.last()?.total_quote(Metric::WalFsync).filter(|_| slow_mean.is_some());
-    let mut draft = Draft::of(variant, buckets.chain(total).map(Evidence::of))?;
+    let mut draft = FindingBuilder::from_lines(variant, buckets.chain(total).map(Evidence::of))?;
     draft.values = figures(syncs);
     draft.values.extend(steady.map(|median| ("p50", seconds(median.gt))));
     draft.values.extend(slow_tenth.map(|tenth| ("p90", seconds(tenth.gt))));
     draft.values.extend(peers.map(|peers| ("peers", seconds(peers))));
     draft.values.extend(slow_mean.map(|mean| ("mean", seconds(mean))));
-    draft.at(measured.member).harms(Harm::Slow).agreed(has_slow_lines(facts, measured.member));
+    draft.for_members(measured.member).harms(Harm::Slow).confirmed_if(has_slow_lines(facts, measured.member));
     draft.at_most(if p99 >= CRITICAL_P99 { Severity::Critical } else { Severity::Warning });
     draft.number("fsyncs", histogram.count()).number("p99_over_us", micros(p99));
     Some(draft)
 }
 
 /// Adds logged slow fsyncs to the findings from metrics, or reports them on their own.
-fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
+fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (log, sighting) in facts.sightings(SLOW_LINE) {
         // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
         if kind == Some(Kind::Starved) || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls) {
             continue;
         }
-        if sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_of_a_stop(facts, log, sighting) {
+        if sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_caused_by_pause(facts, log, sighting) {
             continue;
         }
         if let Some(draft) = drafts.iter_mut().find(|d| log.member.is_some_and(|at| d.members.contains(&at))) {
             draft.show([line_of(facts, log, &sighting.last)]).counted(sighting.count);
-            draft.seen(moment(&sighting.first), moment(&sighting.last));
+            draft.time_range(moment(&sighting.first), moment(&sighting.last));
             continue;
         }
         // Normal recent metrics show a recovery. Normal totals do not: a good month hides a bad hour.
@@ -225,7 +229,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
         // A slow disk does not terminate etcd, and does not affect a stopped one. The exit has another cause.
         let has_ended = log.member.is_some_and(|at| {
             let is_refused = || facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some();
-            facts.member(at).is_some_and(|member| member.stands_still.is_some()) || is_refused()
+            facts.member(at).is_some_and(|member| member.not_running.is_some()) || is_refused()
         });
         let (variant, severity) = match (cured, is_old) {
             (true, _) => ("logged-recovered", Severity::Warning),
@@ -236,15 +240,19 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
             (false, false) if is_moment => ("logged-moment", Severity::Info),
             (false, false) => ("logged", Severity::Warning),
         };
-        let mut draft = Draft::new(variant, line_of(facts, log, &sighting.first));
+        let mut draft = FindingBuilder::new(variant, line_of(facts, log, &sighting.first));
         if let Some((took, mark)) = &sighting.longest {
             draft.show([line_of(facts, log, mark)]).value("worst", seconds(took.as_secs_f64()));
             draft.number("longest_us", micros(took.as_secs_f64()));
         }
-        draft.show([line_of(facts, log, &sighting.last)]).at(log.member).over(cured || has_ended).at_most(severity);
+        draft
+            .show([line_of(facts, log, &sighting.last)])
+            .for_members(log.member)
+            .recovered_if(cured || has_ended)
+            .at_most(severity);
         draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
-        draft.counted(sighting.count).seen(moment(&sighting.first), moment(&sighting.last));
-        let told = draft.lines().find_map(of_operator).filter(|_| draft.is_worded("logged"));
+        draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
+        let told = draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
         if let Some(p99) = told {
             draft.reword("operator").value("p99", seconds(p99)).number("p99_over_us", micros(p99));
         }
@@ -254,21 +262,21 @@ fn by_log(facts: &Facts, drafts: &mut Vec<Draft>) {
 
 /// Parses the recent p99 in seconds, which OpenShift's operator logs after a leader change (`fsync_controller.go`):
 /// `etcd disk metrics exceeded known tresholds: fsync duration value: 3.671040`.
-fn of_operator(line: &str) -> Option<f64> {
+fn parse_operator_p99(line: &str) -> Option<f64> {
     let (_, value) = line.split_once("etcd disk metrics exceeded known ")?.1.split_once("fsync duration value: ")?;
     value.split(|c: char| !c.is_ascii_digit() && c != '.').next()?.trim_end_matches('.').parse().ok()
 }
 
 /// A single fsync below `MAX_SPIKE_DURATION` in a log this long is a spike, not evidence of slow writes.
-const HOURS: SignedDuration = SignedDuration::from_hours(6);
-const MOMENT: Duration = Duration::from_secs(2);
+const MIN_LOG_SPAN_FOR_SPIKE: SignedDuration = SignedDuration::from_hours(6);
+const MAX_SPIKE_DURATION: Duration = Duration::from_secs(2);
 
 fn is_single_in_hours(log: &MemberLog, sync: &Sighting) -> bool {
     let when = |mark: &Option<Mark>| mark.as_ref().and_then(|mark| mark.when);
     let spans = when(&log.log.last).zip(when(&log.log.first)).and_then(|(last, first)| last.difference(&first));
     sync.count == 1
-        && sync.longest.as_ref().is_some_and(|(took, _)| *took < MOMENT)
-        && spans.is_some_and(|spans| spans >= HOURS)
+        && sync.longest.as_ref().is_some_and(|(took, _)| *took < MAX_SPIKE_DURATION)
+        && spans.is_some_and(|spans| spans >= MIN_LOG_SPAN_FOR_SPIKE)
         && slowest(log).next().is_none()
 }
 
@@ -276,14 +284,14 @@ fn is_single_in_hours(log: &MemberLog, sync: &Sighting) -> bool {
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// A leader stall of this many election timeouts is a pause rather than a slow write.
-const STOPPED: u32 = 3;
+const PAUSE_ELECTION_TIMEOUTS: u32 = 3;
 
 /// Whether the slow fsync matches one long stall of the leader. A paused process or machine resumes in the middle of an fsync and measures the pause, so that line is no evidence about the disk.
-fn is_of_a_stop(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
-    let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(STOPPED);
+fn is_caused_by_pause(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
+    let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(PAUSE_ELECTION_TIMEOUTS);
     let Some((took, _)) = &sync.longest else { return false };
     let is_same = |away: Duration| away >= limit && away.abs_diff(*took) <= away / 10;
-    Late::all(facts)
+    LateHeartbeats::all(facts)
         .iter()
         .filter(|late| std::ptr::eq(late.log, log))
         .filter_map(|late| late.longest)
@@ -291,17 +299,17 @@ fn is_of_a_stop(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
 }
 
 /// Adds fio results from the same host as independent evidence. Alone they show one moment of a disk that may not hold the data directory.
-fn by_fio(facts: &Facts, drafts: &mut Vec<Draft>) {
-    let is_measured = facts.measured.iter().any(|measured| wal_syncs::of(facts, measured).is_some());
+fn by_fio(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    let is_measured = facts.measured.iter().any(|measured| wal_syncs::newest(facts, measured).is_some());
     let slowest = facts.sync_tails().filter(|(_, tail)| tail.p99 >= FIO_SLOW).max_by_key(|(_, tail)| tail.p99);
     if let Some((shown, tail)) = slowest.filter(|_| drafts.is_empty() && !is_measured && facts.all_healthy().is_none()) {
         let mut draft = screens::draft(facts, "fio", shown, screens::line(facts, shown));
-        draft.guess(true).at_most(Severity::Warning).value("p99", seconds(tail.p99.as_secs_f64()));
+        draft.uncertain_if(true).at_most(Severity::Warning).value("p99", seconds(tail.p99.as_secs_f64()));
         return drafts.push(draft);
     }
-    for (shown, tail) in facts.sync_tails().filter(|(_, tail)| tail.p99 > FIO_WISH) {
-        if let Some(draft) = screens::draft_on(facts, shown.host.as_ref(), drafts) {
-            draft.agree([screens::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
+    for (shown, tail) in facts.sync_tails().filter(|(_, tail)| tail.p99 > FIO_RECOMMENDED_P99) {
+        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) {
+            draft.confirm([screens::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
         }
     }
 }

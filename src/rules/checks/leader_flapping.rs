@@ -3,66 +3,67 @@
 use super::prelude::*;
 
 /// Minimum number of changes between two metrics samples, usually seconds apart. One can be a leader transfer.
-const MANY_BETWEEN_SAMPLES: f64 = 2.0;
+const MIN_CHANGES_BETWEEN_SAMPLES: f64 = 2.0;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let logged = leader_changes::most(facts).filter(|changes| changes.count >= leader_changes::MANY);
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let logged = leader_changes::most_changes(facts).filter(|changes| changes.count >= leader_changes::MIN_CHANGES);
     // Each member's samples cover a different period, so use the member with the most changes.
-    let measured = facts.measured.iter().filter_map(|measured| Some((measured, between(measured)?)));
+    let measured = facts.measured.iter().filter_map(|measured| Some((measured, changes_between_samples(measured)?)));
     let measured = measured.reduce(|most, other| if other.1 > most.1 { other } else { most });
-    let measured = measured.filter(|(measured, changes)| *changes == 0.0 || !finds_it_again(facts, measured));
-    let rising = measured.filter(|(_, changes)| *changes >= MANY_BETWEEN_SAMPLES);
+    let measured = measured.filter(|(measured, changes)| *changes == 0.0 || !rediscovers_same_leader(facts, measured));
+    let rising = measured.filter(|(_, changes)| *changes >= MIN_CHANGES_BETWEEN_SAMPLES);
     let draft = match (&logged, rising) {
         (Some(changes), _) => {
-            let mut draft = Draft::new("logged", line_of(facts, changes.log, changes.first));
+            let mut draft = FindingBuilder::new("logged", line_of(facts, changes.log, changes.first));
             draft.show([line_of(facts, changes.log, changes.last)]).counted(changes.count);
-            draft.seen(moment(changes.first), moment(changes.last)).over(changes.is_over && rising.is_none());
+            draft.time_range(moment(changes.first), moment(changes.last)).recovered_if(changes.is_over && rising.is_none());
             draft.seen_by = Vec::from_iter(changes.log.member);
             Some(draft)
         }
         (None, Some((measured, changes))) => {
             let quotes = measured.samples.iter().filter_map(|sample| sample.gauge(Metric::LeaderChanges));
-            let draft = Draft::of("measured", quotes.map(|(_, quote)| told_of(facts, measured.member, quote)));
+            let draft =
+                FindingBuilder::from_lines("measured", quotes.map(|(_, quote)| member_evidence(facts, measured.member, quote)));
             draft.map(|mut draft| {
                 draft.value("count", changes);
                 draft.seen_by = Vec::from_iter(measured.member);
                 draft
             })
         }
-        (None, None) => leader_changes::run_up(facts).map(|run_up| {
+        (None, None) => leader_changes::term_rise(facts).map(|run_up| {
             let (log, mark) = run_up.last;
-            let mut draft = Draft::new("terms", line_of(facts, run_up.first.0, run_up.first.1));
-            draft.show([line_of(facts, log, mark)]).guess(!run_up.names_lost).over(is_long_over(log, mark));
+            let mut draft = FindingBuilder::new("terms", line_of(facts, run_up.first.0, run_up.first.1));
+            draft.show([line_of(facts, log, mark)]).uncertain_if(!run_up.names_lost).recovered_if(is_long_over(log, mark));
             draft.value("terms", run_up.terms).value("hours", run_up.hours).number("hours", run_up.hours);
-            draft.seen(moment(run_up.first.1), moment(mark));
+            draft.time_range(moment(run_up.first.1), moment(mark));
             draft
         }),
     };
     let draft = draft.map(|mut draft| {
-        draft.harms(Harm::Slow).agreed(logged.is_some() && rising.is_some());
+        draft.harms(Harm::Slow).confirmed_if(logged.is_some() && rising.is_some());
         draft
     });
-    Ruling::of(draft, facts.has_logs() || measured.is_some())
+    RuleResult::from_findings(draft, facts.has_logs() || measured.is_some())
 }
 
 /// Whether a member only reconnects to the same leader, which etcd counts as a change (`etcdserver/raft.go`, 3.0 to 3.7). Either its log shows a single term, or another member was leader throughout the same period.
-fn finds_it_again(facts: &Facts, measured: &Measured) -> bool {
+fn rediscovers_same_leader(facts: &Facts, measured: &SampledMetrics) -> bool {
     let own = facts.sightings(msg::RAFT_LEADER_ELECTED).filter(|(log, _)| log.member.is_some() && log.member == measured.member);
     let mut terms = own.flat_map(|(_, found)| found.pace.recent()).map(|found| found.term).collect::<Vec<_>>();
     let count = terms.len();
     terms.dedup();
-    let led = |other: &Measured| {
+    let led = |other: &SampledMetrics| {
         let leads = |sample: Option<&Exposition>| {
             sample.and_then(|sample| sample.gauge(Metric::IsLeader)).is_some_and(|(leads, _)| leads > 0.0)
         };
-        leads(other.samples.first()) && leads(other.last()) && between(other) == Some(0.0)
+        leads(other.samples.first()) && leads(other.last()) && changes_between_samples(other) == Some(0.0)
     };
     let is_one_term = count > 1 && terms.len() == 1 && terms.first().is_some_and(Option::is_some);
-    is_one_term || facts.measured.iter().any(|other| other.member != measured.member && led(other) && other.is_beside(measured))
+    is_one_term || facts.measured.iter().any(|other| other.member != measured.member && led(other) && other.overlaps(measured))
 }
 
 /// Changes between the first and the last sample of one process.
-fn between(measured: &Measured) -> Option<f64> {
+fn changes_between_samples(measured: &SampledMetrics) -> Option<f64> {
     let (first, last) = (measured.samples.first().filter(|_| measured.samples.len() > 1)?, measured.last()?);
     let value = |metric| Some((first.gauge(metric)?.0, last.gauge(metric)?.0));
     let (start, same) = value(Metric::ProcessStartTime)?;

@@ -3,8 +3,8 @@
 mod host;
 
 use host::{
-    by_container, by_crash, by_its_kill, by_kubelet, by_manager, by_neighbour, by_own_end, by_past_end, by_restarts, by_signal,
-    kill,
+    by_container, by_crash, by_kubelet, by_manager, by_neighbour, by_own_end, by_past_end, by_restarts, by_sigkill, by_signal,
+    find_sigkill,
 };
 use jiff::SignedDuration;
 
@@ -16,9 +16,9 @@ use crate::{
     parse::etcdctl::Status,
 };
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = Vec::new();
-    add_untold(facts, &mut drafts, |facts, at| {
+    add_for_remaining_members(facts, &mut drafts, |facts, at| {
         by_signal(facts, at)
             .or_else(|| by_answers(facts, at))
             .or_else(|| by_own_end(facts, at))
@@ -28,66 +28,69 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     let by_peers = (0..facts.members.len()).filter_map(|at| by_peers(facts, at));
     drafts.extend(by_peers.filter(|draft| !is_asked || is_never_asked(facts, draft)));
     if drafts.is_empty() && !is_asked {
-        add_untold(facts, &mut drafts, by_snapshots);
+        add_for_remaining_members(facts, &mut drafts, by_snapshots);
     }
-    add_untold(facts, &mut drafts, by_its_kill);
-    add_untold(facts, &mut drafts, by_crash);
-    add_untold(facts, &mut drafts, by_list);
-    add_untold(facts, &mut drafts, by_restarts);
+    add_for_remaining_members(facts, &mut drafts, by_sigkill);
+    add_for_remaining_members(facts, &mut drafts, by_crash);
+    add_for_remaining_members(facts, &mut drafts, by_list);
+    add_for_remaining_members(facts, &mut drafts, by_restarts);
     by_kubelet(facts, &mut drafts);
     by_container(facts, &mut drafts);
     by_manager(facts, &mut drafts);
-    let others: [fn(&Facts) -> Option<Draft>; 6] = [by_back_off, by_discovery, by_joiner, by_clients, by_change, by_outdated];
+    let others: [fn(&Facts) -> Option<FindingBuilder>; 6] =
+        [by_back_off, by_discovery, by_joiner, by_clients, by_change, by_outdated];
     if drafts.is_empty() {
         let found = others.iter().find_map(|of| of(facts));
         drafts.extend(found.or_else(|| by_inactivity(facts).filter(|_| !is_asked)));
     }
     by_past_end(facts, &mut drafts);
     join_alike(facts, &mut drafts);
-    for draft in drafts.iter_mut().filter(|draft| draft.is_worded("still")) {
-        endings::tell(facts, draft);
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("still")) {
+        endings::add_exit_kind(facts, draft);
     }
     for draft in &mut drafts {
         draft.harms(Harm::Missing).at_most(Severity::Warning);
     }
-    let is_open = drafts.is_empty() && facts.has_asked_nobody();
+    let is_open = drafts.is_empty() && facts.only_asked_wrong_endpoints();
     match (facts.wrong_ports.first(), facts.wrong_urls.first()) {
-        (Some(wrong), _) if is_open => asked_elsewhere(facts, wrong),
-        (_, Some(wrong)) if is_open => asked_otherwise(facts, wrong),
-        _ => Ruling::of(drafts, facts.all_healthy().is_some()),
+        (Some(wrong), _) if is_open => wrong_port_question(facts, wrong),
+        (_, Some(wrong)) if is_open => wrong_url_question(facts, wrong),
+        _ => RuleResult::from_findings(drafts, facts.all_healthy().is_some()),
     }
 }
 
 /// Returns the open question when only a closed port was queried, and etcd listens on another.
-fn asked_elsewhere(facts: &Facts, wrong: &WrongPort) -> Ruling {
+fn wrong_port_question(facts: &Facts, wrong: &WrongPort) -> RuleResult {
     let url = format!("127.0.0.1:{}", wrong.serves);
     let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
     let values = Values::from([("asked-port", wrong.asked.to_string()), ("port", wrong.serves.to_string()), ("ask", ask)]);
-    let open = Open::new("asked-elsewhere", values, vec!["etcdctl endpoint health at the right port"]);
-    Ruling::Unknown(Some(open.on(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
+    let open = OpenQuestion::new("asked-elsewhere", values, vec!["etcdctl endpoint health at the right port"]);
+    RuleResult::Unknown(Some(open.for_host(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
 }
 
 /// Returns the open question when only an unusable URL was queried, and etcd on that host listens at another.
-fn asked_otherwise(facts: &Facts, wrong: &WrongUrl) -> Ruling {
+fn wrong_url_question(facts: &Facts, wrong: &WrongUrl) -> RuleResult {
     let url = wrong.serves.escaped().to_string();
     let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
     let values = Values::from([("asked-url", wrong.asked.escaped().to_string()), ("url", url), ("ask", ask)]);
-    let open = Open::new("asked-otherwise", values, vec!["etcdctl endpoint health at the right URL"]);
-    Ruling::Unknown(Some(open.on(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
+    let open = OpenQuestion::new("asked-otherwise", values, vec!["etcdctl endpoint health at the right URL"]);
+    RuleResult::Unknown(Some(open.for_host(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
 }
 
 /// Variants whose sentence names all members, and whose steps are the same for each.
-const OF_SEVERAL: &[&str] = &["still", "refused", "silent"];
+const MERGEABLE_VARIANTS: &[&str] = &["still", "refused", "silent"];
 
 /// Merges members that are down in the same way, so that the headline names them all. If quorum is lost, that finding is the headline and already names them.
-fn join_alike(facts: &Facts, drafts: &mut Vec<Draft>) {
-    let all: Vec<MemberAt> = drafts.iter().filter(|draft| !draft.is_over()).flat_map(|draft| draft.members.clone()).collect();
+fn join_alike(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    let all: Vec<MemberIndex> = drafts.iter().filter(|draft| !draft.is_over()).flat_map(|draft| draft.members.clone()).collect();
     if impact_without(facts, &all) == Impact::Outage {
         return;
     }
-    let mut joined: Vec<Draft> = Vec::with_capacity(drafts.len());
+    let mut joined: Vec<FindingBuilder> = Vec::with_capacity(drafts.len());
     for draft in drafts.drain(..) {
-        let is_alike = |known: &&mut Draft| OF_SEVERAL.iter().any(|variant| known.is_worded(variant) && draft.is_worded(variant));
+        let is_alike = |known: &&mut FindingBuilder| {
+            MERGEABLE_VARIANTS.iter().any(|variant| known.has_variant(variant) && draft.has_variant(variant))
+        };
         match joined.iter_mut().find(is_alike).filter(|known| !known.is_over() && !draft.is_over()) {
             Some(known) => known.join(draft),
             None => joined.push(draft),
@@ -97,7 +100,7 @@ fn join_alike(facts: &Facts, drafts: &mut Vec<Draft>) {
 }
 
 /// Whether the unreachable members are voters whose health was never queried. `--cluster` skips members that never started.
-fn is_never_asked(facts: &Facts, draft: &Draft) -> bool {
+fn is_never_asked(facts: &Facts, draft: &FindingBuilder) -> bool {
     let is_voter = |at| facts.member(at).is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value));
     !draft.is_over() && draft.members.iter().all(|at| is_voter(*at) && facts.answers_of(*at).next().is_none())
 }
@@ -108,18 +111,18 @@ fn is_of_loopback(answer: &HealthAnswer) -> bool {
 }
 
 /// Reports a member that gave no healthy response and is not shown running on its host. Without a member list, an endpoint is only a presumed member, and only a refused connection counts.
-fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
+fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let is_guess =
         facts.membership.is_none() && facts.answers_of(at).any(|answer| answer.is_refused() && !is_of_loopback(answer));
     // Its port refuses connections and its host has no etcd process, so it is down whatever the membership.
     let is_stopped = facts.membership.is_none()
-        && facts.member(at).is_some_and(|member| member.stands_still.is_some())
+        && facts.member(at).is_some_and(|member| member.not_running.is_some())
         && facts.answers_of(at).any(HealthAnswer::is_refused);
     let member = facts.member(at).filter(|m| (m.expected || is_guess || is_stopped) && m.runs.is_none())?;
     if facts.healthy_answer(at).is_some() {
         return None;
     }
-    if facts.answers_of(at).any(|answer| answer.is_answer()) || facts.turns_away_alone(at).is_some() {
+    if facts.answers_of(at).any(|answer| answer.is_answer()) || facts.backlog_rejection(at).is_some() {
         return None;
     }
     // etcdctl reports a timeout, and gives the reason only in a separate warning.
@@ -127,14 +130,14 @@ fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let warned = failures.iter().find(|failure| failure.asked == Some(at) && failure.reason == Some(Reason::Refused));
     let refused = facts.answers_of(at).find(|answer| answer.is_refused());
     let answer = refused.or_else(|| facts.answers_of(at).find(|answer| answer.health != Health::Healthy));
-    let still = member.stands_still.as_ref();
-    let variant = match (&still, refused.is_some() || warned.is_some()) {
+    let not_running = member.not_running.as_ref();
+    let variant = match (&not_running, refused.is_some() || warned.is_some()) {
         (Some(_), _) => "still",
         (None, true) => "refused",
         (None, false) => "silent",
     };
     // Another member reports it as leader, so only the client's connection is broken.
-    if still.is_none() && is_followed(facts, at) {
+    if not_running.is_none() && is_followed(facts, at) {
         return None;
     }
     // Peers still receive its messages, so the process is running.
@@ -151,30 +154,30 @@ fn by_answers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if variant == "silent"
         && let Some(mut refused) = by_peers(facts, at).filter(|draft| !draft.is_over())
     {
-        refused.agree(answer.map(|answer| told_of(facts, at, &answer.quote)));
+        refused.confirm(answer.map(|answer| member_evidence(facts, at, &answer.quote)));
         return Some(refused);
     }
-    let shown = still.into_iter().chain(answer.map(|answer| &answer.quote)).chain(warned.map(|failure| failure.quote));
-    let mut draft = Draft::of(variant, shown.map(|quote| told_of(facts, at, quote)))?;
+    let shown = not_running.into_iter().chain(answer.map(|answer| &answer.quote)).chain(warned.map(|failure| failure.quote));
+    let mut draft = FindingBuilder::from_lines(variant, shown.map(|quote| member_evidence(facts, at, quote)))?;
     let port = member.endpoints.first().and_then(|url| address_of(url.raw()).rsplit_once(':'));
     draft.values.extend(port.filter(|(_, port)| port.parse::<u16>().is_ok()).map(|(_, port)| ("port", port.to_owned())));
     // Without a member list, it may not belong to the cluster.
-    let are_both = still.is_some() && refused.is_some();
+    let are_both = not_running.is_some() && refused.is_some();
     let is_listed = !is_stopped || member.expected;
-    draft.at([at]).agreed(are_both && is_listed).guess(!are_both && (is_guess || variant == "silent"));
-    if let Some((log, mark)) = last_end(facts, at) {
-        draft.show([line_of(facts, log, mark).note("the last line of its log")]).seen(None, moment(mark));
-    } else if let Some((log, sighting)) = kill(facts, at) {
+    draft.for_members([at]).confirmed_if(are_both && is_listed).uncertain_if(!are_both && (is_guess || variant == "silent"));
+    if let Some((log, mark)) = final_exit(facts, at) {
+        draft.show([line_of(facts, log, mark).note("the last line of its log")]).time_range(None, moment(mark));
+    } else if let Some((log, sighting)) = find_sigkill(facts, at) {
         let last = &sighting.last;
-        draft.show([line_of(facts, log, last).note("the last state in systemd")]).seen(None, moment(last));
+        draft.show([line_of(facts, log, last).note("the last state in systemd")]).time_range(None, moment(last));
     }
     Some(draft)
 }
 
 /// Whether a member that is healthy names it as its leader.
-fn is_followed(facts: &Facts, at: MemberAt) -> bool {
+fn is_followed(facts: &Facts, at: MemberIndex) -> bool {
     let id = facts.member(at).and_then(|member| member.id);
-    let follows = |(of, status): &(MemberAt, Known<Status>)| {
+    let follows = |(of, status): &(MemberIndex, Known<Status>)| {
         *of != at && id.is_some() && status.value.leader == id && facts.healthy_answer(*of).is_some()
     };
     facts.statuses.iter().any(follows)
@@ -183,15 +186,15 @@ fn is_followed(facts: &Facts, at: MemberAt) -> bool {
 /// Whether too many members timed out for any member to be healthy, although one is. Health needs a quorum, so the client's connections are broken, not the members.
 fn are_too_many_silent(facts: &Facts) -> bool {
     let Some(voters) = facts.voters() else { return false };
-    let is_voter = |at: &MemberAt| facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value));
-    let is_healthy = |at: &MemberAt| facts.healthy_answer(*at).is_some();
-    let is_silent = |at: &MemberAt| !is_healthy(at) && facts.answers_of(*at).next().is_some();
+    let is_voter = |at: &MemberIndex| facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value));
+    let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
+    let is_silent = |at: &MemberIndex| !is_healthy(at) && facts.answers_of(*at).next().is_some();
     let silent = facts.expected().filter(|at| is_voter(at) && is_silent(at)).count();
     facts.expected().any(|at| is_healthy(&at)) && voters.saturating_sub(silent) < quorum(voters)
 }
 
 /// Reports a peer that became inactive without a logged reason. It is down or partitioned.
-fn by_inactivity(facts: &Facts) -> Option<Draft> {
+fn by_inactivity(facts: &Facts) -> Option<FindingBuilder> {
     // An error message is more specific, and other rules handle it.
     let has_error = |link: &LostLink| {
         let id = facts.member(link.to).and_then(|member| member.id);
@@ -211,14 +214,14 @@ fn by_inactivity(facts: &Facts) -> Option<Draft> {
     // A member that loses several peers is probably partitioned itself.
     let [link] = gone.as_slice() else { return None };
     let log = facts.logs.iter().find(|log| log.member == Some(link.from))?;
-    let mut draft = Draft::new("inactive", line_of(facts, log, &link.last));
-    draft.at([link.to]).guess(true).counted(link.count).seen(moment(&link.first), moment(&link.last));
+    let mut draft = FindingBuilder::new("inactive", line_of(facts, log, &link.last));
+    draft.for_members([link.to]).uncertain_if(true).counted(link.count).time_range(moment(&link.first), moment(&link.last));
     draft.seen_by = vec![link.from];
     Some(draft)
 }
 
 /// Reports a member that was added but never started. A learner has no vote, so it is not urgent.
-fn by_list(facts: &Facts, at: MemberAt) -> Option<Draft> {
+fn by_list(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let member = facts.member(at).filter(|m| m.expected && m.runs.is_none())?;
     let is_learner = member.learner.as_ref().is_some_and(|known| known.value);
     let started = member.started.as_ref().filter(|started| !started.value)?;
@@ -228,16 +231,16 @@ fn by_list(facts: &Facts, at: MemberAt) -> Option<Draft> {
         return None;
     }
     let (variant, severity) = if is_learner { ("unstarted-learner", Severity::Info) } else { ("unstarted", Severity::Warning) };
-    let mut draft = Draft::new(variant, Evidence::of(started.quote.clone()));
-    draft.at([at]).at_most(severity);
+    let mut draft = FindingBuilder::new(variant, Evidence::of(started.quote.clone()));
+    draft.for_members([at]).at_most(severity);
     Some(draft)
 }
 
 /// Minimum number of refused connections; fewer can be a brief interruption.
-const MANY_REFUSALS: u64 = 3;
+const MIN_REFUSALS: u64 = 3;
 
 /// Reports a member whose peers log refused connections, and whether it came back.
-fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
+fn by_peers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let id = facts.member(at).filter(|m| m.runs.is_none())?.id?;
     // A removed member is not expected to respond.
     if facts.logs.iter().any(|log| log.log.membership.removal_of(id).is_some()) {
@@ -249,12 +252,12 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
     let goes_on = |last: &Mark| own().any(|log| log.log.last.as_ref().is_none_or(|end| !end.is_before(last)));
     let others = || facts.logs.iter().filter(|log| log.member != Some(at));
     let of_peer = || others().flat_map(|log| log.log.sightings().filter(is_it).map(move |s| (log, s)));
-    let told = others().filter_map(|log| {
+    let refusals = others().filter_map(|log| {
         let refused = log.log.sightings().filter(is_it).filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let sighting = refused.max_by_key(|s| s.refused)?;
         let last = sighting.last_refused();
         // The whole cluster was being stopped.
-        if sighting.refused < MANY_REFUSALS && is_of_end(log, last) {
+        if sighting.refused < MIN_REFUSALS && is_during_shutdown(log, last) {
             return None;
         }
         let back = of_peer().find(|(other, s)| sign_of_link(other, s, last).is_some());
@@ -262,7 +265,7 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
         (back.is_some() || !goes_on(last)).then_some((log, sighting, back))
     });
     // Prefer the latest error and, on a tie, the peer with more errors.
-    let (log, sighting, back) = told.reduce(|a, b| {
+    let (log, sighting, back) = refusals.reduce(|a, b| {
         let (of_a, of_b) = (a.1.last_refused(), b.1.last_refused());
         let is_more = !of_b.is_before(of_a) && b.1.count > a.1.count;
         if of_a.is_before(of_b) || is_more { b } else { a }
@@ -273,21 +276,21 @@ fn by_peers(facts: &Facts, at: MemberAt) -> Option<Draft> {
         (true, false) => "back",
         (true, true) => "nameless-back",
     };
-    let mut draft = Draft::new(variant, line_of(facts, log, sighting.last_refused()));
-    draft.counted(sighting.count).seen(moment(&sighting.first), moment(sighting.last_refused()));
+    let mut draft = FindingBuilder::new(variant, line_of(facts, log, sighting.last_refused()));
+    draft.counted(sighting.count).time_range(moment(&sighting.first), moment(sighting.last_refused()));
     // Vote requests in two terms, with refusals until the end of the log, rule out a brief interruption.
     let is_to_it = |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
     let mut votes = log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
-    let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last)) && peer_complaints::calls_in_vain(log);
+    let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last)) && peer_complaints::ends_in_failed_election(log);
     // A single line from one peer can be a brief outage or a firewall reset.
-    draft.at([at]).guess(sighting.refused < MANY_REFUSALS && !is_missed).over(back.is_some());
+    draft.for_members([at]).uncertain_if(sighting.refused < MIN_REFUSALS && !is_missed).recovered_if(back.is_some());
     draft.show(back.map(|(other, up)| line_of(facts, other, &up.last).note("a later sign of health")));
     draft.seen_by = Vec::from_iter(log.member);
     Some(draft)
 }
 
 /// Reports a member without a log to which snapshots repeatedly fail within a second. Sending to a slow member takes longer to fail.
-fn by_snapshots(facts: &Facts, at: MemberAt) -> Option<Draft> {
+fn by_snapshots(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let id = facts.member(at).filter(|m| m.runs.is_none())?.id?;
     if facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0) {
         return None;
@@ -299,9 +302,9 @@ fn by_snapshots(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if log.log.sightings().filter(is_back).any(|s| last.is_before(&s.last)) {
         return None;
     }
-    let mut draft = Draft::new("refused-snapshots", line_of(facts, log, &sighting.first));
-    draft.show([line_of(facts, log, last)]).at([at]).guess(true);
-    draft.counted(sighting.count).seen(moment(&sighting.first), moment(last));
+    let mut draft = FindingBuilder::new("refused-snapshots", line_of(facts, log, &sighting.first));
+    draft.show([line_of(facts, log, last)]).for_members([at]).uncertain_if(true);
+    draft.counted(sighting.count).time_range(moment(&sighting.first), moment(last));
     draft.seen_by = Vec::from_iter(log.member);
     Some(draft)
 }
@@ -316,7 +319,7 @@ fn is_at_once(sighting: &Sighting) -> bool {
 }
 
 /// Reports a rejected membership change. etcd rejects one while a member is disconnected or was added but never started (`isConnectedFullySince` and `IsReadyToAddVotingMember`, `server.go` of 3.0 to 3.7). That also holds for a few seconds after another change, and then a retry succeeds.
-fn by_change(facts: &Facts) -> Option<Draft> {
+fn by_change(facts: &Facts) -> Option<FindingBuilder> {
     const REFUSED: MessageId = msg::MEMBER_CHANGE_REFUSED;
     const WORDS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members"];
     let is_well = !facts.statuses.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
@@ -336,33 +339,33 @@ fn by_change(facts: &Facts) -> Option<Draft> {
     // A stopping leader logs the same error if no member can take over.
     let is_one = |text: &str| WORDS.iter().any(|words| text.contains(words)) && !text.contains("transfer leadership");
     let told = || facts.errors.iter().rfind(|error| is_one(error.text.raw()));
-    let mut draft = logged.or_else(|| Some(Draft::new("refused-change", Evidence::of(told()?.quote.clone()))))?;
-    draft.guess(true);
+    let mut draft = logged.or_else(|| Some(FindingBuilder::new("refused-change", Evidence::of(told()?.quote.clone()))))?;
+    draft.uncertain_if(true);
     Some(draft)
 }
 
 /// Reports a member that was unhealthy and, later in the same file, healthy.
-fn by_outdated(facts: &Facts) -> Option<Draft> {
+fn by_outdated(facts: &Facts) -> Option<FindingBuilder> {
     // Errors from a wrong certificate or address are the client's fault and are left out.
     const UNWELL: &[&str] = &["got unhealthy result", "no leader", "NO LEADER", "request timed out"];
     let is_unwell =
         |bad: &&HealthAnswer| bad.error.as_ref().is_some_and(|error| UNWELL.iter().any(|words| error.raw().contains(words)));
     let bad = facts.outdated.iter().find(is_unwell)?;
     let good = facts.healthy_answer(bad.member)?;
-    let mut draft = Draft::new("wavered", told_of(facts, bad.member, &bad.quote));
-    draft.show([told_of(facts, bad.member, &good.quote).note("a later sign of health")]);
-    draft.at([bad.member]).over(true).guess(true);
+    let mut draft = FindingBuilder::new("wavered", member_evidence(facts, bad.member, &bad.quote));
+    draft.show([member_evidence(facts, bad.member, &good.quote).note("a later sign of health")]);
+    draft.for_members([bad.member]).recovered_if(true).uncertain_if(true);
     Some(draft)
 }
 
 /// The kubelet's maximum delay before it restarts a crashed container (`MaxContainerBackOff`, `pkg/kubelet/kubelet.go`).
-const LONGEST_BACK_OFF: SignedDuration = SignedDuration::from_mins(5);
+const MAX_BACK_OFF: SignedDuration = SignedDuration::from_mins(5);
 
 /// Reports a container that keeps restarting until the end of the kubelet's log.
-fn by_back_off(facts: &Facts) -> Option<Draft> {
+fn by_back_off(facts: &Facts) -> Option<FindingBuilder> {
     let is_last = |log: &MemberLog, s: &Sighting| {
         let end = log.log.last.as_ref().and_then(|end| end.since(&s.last));
-        end.is_none_or(|gap| gap.abs() <= LONGEST_BACK_OFF)
+        end.is_none_or(|gap| gap.abs() <= MAX_BACK_OFF)
     };
     let (log, sighting) = facts.sightings(msg::KUBELET_BACK_OFF).find(|(log, s)| s.count > 1 && is_last(log, s))?;
     let host = log.writer.host.as_ref();
@@ -371,34 +374,34 @@ fn by_back_off(facts: &Facts) -> Option<Draft> {
         return None;
     }
     let mut draft = by_line(facts, "crashes", log, sighting);
-    draft.on(member, host).value("of-pod", "");
+    draft.for_host(member, host).value("of-pod", "");
     Some(draft)
 }
 
 /// Reports a start that is still retrying a discovery service.
-fn by_discovery(facts: &Facts) -> Option<Draft> {
+fn by_discovery(facts: &Facts) -> Option<FindingBuilder> {
     let (log, sighting) = facts.sightings(msg::START_DISCOVERY_WAITS).next()?;
-    facts.cure_of_start(log, &sighting.last).is_none().then(|| by_line(facts, "discovery", log, sighting))
+    facts.recovery_after(log, &sighting.last).is_none().then(|| by_line(facts, "discovery", log, sighting))
 }
 
 /// Reports a joining member that exited because all peers refused its connections. None of them was listening at that moment.
-fn by_joiner(facts: &Facts) -> Option<Draft> {
+fn by_joiner(facts: &Facts) -> Option<FindingBuilder> {
     let (ended, end) = facts.sightings(msg::START_NO_CLUSTER).next()?;
     let mut asked = facts.sightings(msg::CLUSTER_RESPONSE_FAILED).filter(|(log, _)| std::ptr::eq(*log, ended));
     let (log, sighting) =
         asked.next().filter(|(_, s)| s.reasons.keys().all(|reason| *reason == Reason::Refused) && !s.reasons.is_empty())?;
-    if asked.next().is_some() || facts.cure_of_start(ended, &end.last).is_some() {
+    if asked.next().is_some() || facts.recovery_after(ended, &end.last).is_some() {
         return None;
     }
     let mut draft = by_line(facts, "refused-joiner", log, sighting);
-    draft.guess(true);
+    draft.uncertain_if(true);
     Some(draft)
 }
 
 /// Builds a finding from one sighting, without naming a member.
-fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sighting) -> Draft {
-    let mut draft = Draft::new(variant, line_of(facts, log, &sighting.last));
-    draft.counted(sighting.count).seen(moment(&sighting.first), moment(&sighting.last));
+fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sighting) -> FindingBuilder {
+    let mut draft = FindingBuilder::new(variant, line_of(facts, log, &sighting.last));
+    draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
     draft
 }
 
@@ -406,7 +409,7 @@ fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sig
 const CLIENT_PORTS: &[&str] = &[":2379", ":4001", "port=2379"];
 
 /// Reports refused client connections when there is no evidence from etcd itself. A single refusal, or one after which a member's log continues, is only a matter of start order.
-fn by_clients(facts: &Facts) -> Option<Draft> {
+fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     let failures = facts.failures();
     let is_it = |f: &&Failure<'_>| {
         let has_port = || CLIENT_PORTS.iter().any(|port| f.words.raw().contains(port));
@@ -421,9 +424,9 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
     let of_etcd = |s: &Sighting| {
         matches!(s.message.class, Class::Serving | Class::Start | Class::PeerUp | Class::Fault) || s.message.fatal || is_alive(s)
     };
-    let tells = facts.logs.iter().flat_map(|log| log.log.sightings()).any(of_etcd);
+    let has_etcd_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(of_etcd);
     if count < 2
-        || tells
+        || has_etcd_lines
         || !facts.health.is_empty()
         || !facts.statuses.is_empty()
         || facts.members.iter().any(|m| m.runs.is_some())
@@ -433,8 +436,8 @@ fn by_clients(facts: &Facts) -> Option<Draft> {
     let first = refused.first()?;
     let variant = if first.log.is_some() { "refused-clients" } else { "refused-etcdctl" };
     let others = refused.iter().skip(1).filter(|failure| failure.log.is_none()).take(4);
-    let mut draft = Draft::new(variant, client_failures::shown(facts, first));
-    draft.show(others.map(|failure| client_failures::shown(facts, failure))).guess(true).counted(count);
-    draft.seen(None, first.log.and_then(|(_, mark)| moment(mark)));
+    let mut draft = FindingBuilder::new(variant, client_failures::evidence(facts, first));
+    draft.show(others.map(|failure| client_failures::evidence(facts, failure))).uncertain_if(true).counted(count);
+    draft.time_range(None, first.log.and_then(|(_, mark)| moment(mark)));
     Some(draft)
 }

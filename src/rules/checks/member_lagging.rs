@@ -9,22 +9,22 @@ use crate::parse::etcdctl::Status;
 use crate::rules::thresholds::SNAPSHOT_CATCH_UP_ENTRIES;
 
 /// Maximum index difference in one command's output for a healthy cluster, whose members are queried one after another.
-const CLOSE: u64 = 1000;
+const MAX_NORMAL_INDEX_GAP: u64 = 1000;
 
 /// Minimum number of snapshots to one follower. A restart or repair explains fewer.
 const MANY_SNAPSHOTS: u64 = 3;
 
 /// Raft message types that only a follower sends.
-const ANSWERS: &[&str] = &["MsgAppResp", "MsgHeartbeatResp"];
+const FOLLOWER_RESPONSES: &[&str] = &["MsgAppResp", "MsgHeartbeatResp"];
 
 /// Minimum number of dropped messages; fewer are noise.
-const MANY_DROPPED: u64 = 2;
+const MIN_DROPPED: u64 = 2;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let drafts: Vec<Draft> = (0..facts.members.len()).filter_map(|at| judge(facts, at)).collect();
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let drafts: Vec<FindingBuilder> = (0..facts.members.len()).filter_map(|at| assess(facts, at)).collect();
     let others = facts.logs.iter().filter(|log| log.member.is_none()).filter_map(|log| by_dropped(facts, log));
     let is_compared = statuses_by_text(facts).values().any(|same| same.len() > 1);
-    Ruling::of(drafts.into_iter().chain(others), is_compared)
+    RuleResult::from_findings(drafts.into_iter().chain(others), is_compared)
 }
 
 /// Snapshots that went to a member.
@@ -33,8 +33,8 @@ struct Snapshots<'a> {
     seen: Vec<(&'a MemberLog, &'a Sighting)>,
 }
 
-fn judge(facts: &Facts, at: MemberAt) -> Option<Draft> {
-    if facts.is_stranger(at) || is_gone(facts, at) {
+fn assess(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+    if facts.is_non_member(at) || is_gone(facts, at) {
         return None;
     }
     let snapshots = snapshots(facts, at);
@@ -43,15 +43,15 @@ fn judge(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if let Some((behind, lines)) =
         unapplied(facts, at).or(gap.clone()).filter(|(behind, _)| *behind > SNAPSHOT_CATCH_UP_ENTRIES && !is_leader)
     {
-        let mut draft = Draft::of("behind", lines)?;
-        draft.value("behind", behind).number("entries_behind", behind).agreed(snapshots.count > 0);
+        let mut draft = FindingBuilder::from_lines("behind", lines)?;
+        draft.value("behind", behind).number("entries_behind", behind).confirmed_if(snapshots.count > 0);
         if let Some(quote) = facts.halted(at) {
-            draft.show([told_of(facts, at, quote)]).value("halted", "");
+            draft.show([member_evidence(facts, at, quote)]).value("halted", "");
         }
-        return Some(told(facts, at, draft, &snapshots));
+        return Some(with_snapshots(facts, at, draft, &snapshots));
     }
-    if let Some(quote) = facts.turns_away_alone(at) {
-        return Some(told(facts, at, Draft::new("refusing", told_of(facts, at, quote)), &snapshots));
+    if let Some(quote) = facts.backlog_rejection(at) {
+        return Some(with_snapshots(facts, at, FindingBuilder::new("refusing", member_evidence(facts, at, quote)), &snapshots));
     }
     let own = facts.logs.iter().filter(|log| log.member == Some(at)).find_map(|log| by_dropped(facts, log));
     if own.is_some() {
@@ -61,7 +61,12 @@ fn judge(facts: &Facts, at: MemberAt) -> Option<Draft> {
 }
 
 /// Reports a member that received one snapshot and is still unhealthy, or received several.
-fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Option<(u64, Vec<Evidence>)>) -> Option<Draft> {
+fn by_snapshots(
+    facts: &Facts,
+    at: MemberIndex,
+    snapshots: &Snapshots<'_>,
+    gap: Option<(u64, Vec<Evidence>)>,
+) -> Option<FindingBuilder> {
     let (log, newest) = snapshots.seen.first()?;
     if snapshots.count < MANY_SNAPSHOTS && (is_joining(facts, at) || has_joined(facts, at)) {
         return None;
@@ -70,7 +75,7 @@ fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Opt
     let (good, bad): (Vec<&HealthAnswer>, Vec<&HealthAnswer>) =
         facts.answers_of(at).partition(|answer| answer.health == Health::Healthy);
     let is_healthy = !good.is_empty() && bad.len() <= good.len();
-    let is_close = gap.as_ref().map(|(behind, _)| *behind <= CLOSE);
+    let is_close = gap.as_ref().map(|(behind, _)| *behind <= MAX_NORMAL_INDEX_GAP);
     let is_asked = facts.health.iter().any(|answer| answer.health == Health::Healthy);
     // Each further snapshot means that it fell behind again, so a healthy response in between is no recovery.
     let is_again = snapshots.count >= MANY_SNAPSHOTS && is_collected_soon(facts, &newest.last);
@@ -89,17 +94,17 @@ fn by_snapshots(facts: &Facts, at: MemberAt, snapshots: &Snapshots<'_>, gap: Opt
         (false, true) => "snapshots",
         (false, false) => "snapshot",
     };
-    let mut draft = Draft::new(variant, line_of(facts, log, &newest.last));
+    let mut draft = FindingBuilder::new(variant, line_of(facts, log, &newest.last));
     if let Some((behind, lines)) = gap.filter(|_| !is_over) {
         draft.show(lines).value("behind", behind);
     }
     let cure = facts.healthy_answer(at).filter(|_| is_over);
-    draft.show(cure.map(|answer| Evidence::of(answer.quote.clone()))).over(is_over);
-    Some(told(facts, at, draft, snapshots))
+    draft.show(cure.map(|answer| Evidence::of(answer.quote.clone()))).recovered_if(is_over);
+    Some(with_snapshots(facts, at, draft, snapshots))
 }
 
 /// Whether the member logged a received or applied snapshot after `begin`.
-fn has_taken(facts: &Facts, at: MemberAt, begin: &Mark) -> bool {
+fn has_taken(facts: &Facts, at: MemberIndex, begin: &Mark) -> bool {
     let own = [msg::SNAP_RECEIVED, msg::SNAP_APPLIED]
         .iter()
         .flat_map(|id| facts.sightings(*id))
@@ -107,17 +112,17 @@ fn has_taken(facts: &Facts, at: MemberAt, begin: &Mark) -> bool {
     own.into_iter().any(|(_, taken)| begin.is_before(&taken.last))
 }
 
-fn told(facts: &Facts, at: MemberAt, mut draft: Draft, snapshots: &Snapshots<'_>) -> Draft {
+fn with_snapshots(facts: &Facts, at: MemberIndex, mut draft: FindingBuilder, snapshots: &Snapshots<'_>) -> FindingBuilder {
     let seen = snapshots.seen.iter().take(4).flat_map(|(log, s)| [line_of(facts, log, &s.first), line_of(facts, log, &s.last)]);
-    draft.show(seen).at([at]).harms(Harm::Slow).value("count", snapshots.count);
+    draft.show(seen).for_members([at]).harms(Harm::Slow).value("count", snapshots.count);
     if let Some((_, sighting)) = snapshots.seen.first() {
-        draft.counted(snapshots.count).seen(moment(&sighting.first), moment(&sighting.last));
+        draft.counted(snapshots.count).time_range(moment(&sighting.first), moment(&sighting.last));
     }
     draft
 }
 
 /// Returns the snapshots sent to or received by a member. Both describe the same transfers, so the larger count is used.
-fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
+fn snapshots(facts: &Facts, at: MemberIndex) -> Snapshots<'_> {
     let id = facts.member(at).and_then(|m| m.id);
     let of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
         let seen = facts.sightings(message);
@@ -130,17 +135,17 @@ fn snapshots(facts: &Facts, at: MemberAt) -> Snapshots<'_> {
 }
 
 /// Whether a log shows both a snapshot to the member and dropped messages to it, so it cannot keep up.
-fn is_dropped_to(facts: &Facts, at: MemberAt) -> bool {
+fn is_dropped_to(facts: &Facts, at: MemberIndex) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     facts.logs.iter().filter(|log| log.member != Some(at)).any(|log| {
         let to_it = |message: MessageId| log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id));
         to_it(msg::SNAP_SENDING).next().is_some()
-            && to_it(msg::PEER_SEND_BUFFER_FULL).map(|s| s.count).sum::<u64>() >= MANY_DROPPED
+            && to_it(msg::PEER_SEND_BUFFER_FULL).map(|s| s.count).sum::<u64>() >= MIN_DROPPED
     })
 }
 
 /// Returns how far the member's raft index is behind the highest one in the same file.
-fn gap(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
+fn gap(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     let mut gaps = Vec::new();
     for same in statuses_by_text(facts).values() {
         let index = |status: &Known<Status>| status.value.index;
@@ -157,7 +162,7 @@ fn gap(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
     gaps.into_iter().min_by_key(|(behind, _)| *behind)
 }
 
-fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberAt, Known<Status>)>> {
+fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberIndex, Known<Status>)>> {
     let mut texts: BTreeMap<&str, Vec<_>> = BTreeMap::new();
     for row in &facts.statuses {
         texts.entry(row.1.quote.citation().path()).or_default().push(row);
@@ -166,22 +171,22 @@ fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberAt, Known<Statu
 }
 
 /// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes from 3.4 on.
-fn unapplied_by_status(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
+fn unapplied_by_status(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     let (_, status) = facts.statuses.iter().rfind(|(member, _)| *member == at)?;
     let behind = status.value.index?.checked_sub(status.value.applied?)?;
-    (behind > 0).then(|| (behind, vec![told_of(facts, at, &status.quote)]))
+    (behind > 0).then(|| (behind, vec![member_evidence(facts, at, &status.quote)]))
 }
 
 /// Returns the number of entries that the member has committed but not applied.
-fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
-    let measured = |at: MemberAt| {
+fn unapplied(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
+    let measured = |at: MemberIndex| {
         let sample = facts.measured.iter().find(|m| m.member == Some(at))?.last()?;
         let ((committed, a), (applied, b)) = (sample.gauge(Metric::Committed)?, sample.gauge(Metric::Applied)?);
-        let lines = [b, a].map(|quote| told_of(facts, at, quote));
+        let lines = [b, a].map(|quote| member_evidence(facts, at, quote));
         // Indexes of raft: whole numbers far below 2^53.
         ((committed - applied) > 0.0).then(|| ((committed - applied) as u64, lines.to_vec()))
     };
-    let own = |at: MemberAt| measured(at).or_else(|| unapplied_by_status(facts, at));
+    let own = |at: MemberIndex| measured(at).or_else(|| unapplied_by_status(facts, at));
     // If other members cannot keep up either, the load is the cause.
     let is_common = (0..facts.members.len())
         .filter(|other| *other != at)
@@ -191,50 +196,55 @@ fn unapplied(facts: &Facts, at: MemberAt) -> Option<(u64, Vec<Evidence>)> {
 }
 
 /// Reports a follower whose responses to the leader are dropped although the connection is up.
-fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<Draft> {
-    let is_answer =
-        |s: &&Sighting| s.message.id == msg::PEER_SEND_BUFFER_FULL && s.kinds.iter().any(|kind| ANSWERS.contains(&kind.raw()));
-    let dropped = log.log.sightings().filter(is_answer).max_by_key(|s| s.count).filter(|s| s.count >= MANY_DROPPED)?;
+fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
+    let is_answer = |s: &&Sighting| {
+        s.message.id == msg::PEER_SEND_BUFFER_FULL && s.kinds.iter().any(|kind| FOLLOWER_RESPONSES.contains(&kind.raw()))
+    };
+    let dropped = log.log.sightings().filter(is_answer).max_by_key(|s| s.count).filter(|s| s.count >= MIN_DROPPED)?;
     let is_link_down = log.log.sightings().any(|s| s.message.class == Class::PeerDown && s.peer == dropped.peer);
     if is_link_down || is_long_over(log, &dropped.last) || facts.all_healthy().is_some() {
         return None;
     }
-    let mut draft = Draft::new("dropped", line_of(facts, log, &dropped.first));
-    draft.show([line_of(facts, log, &dropped.last)]).on(log.member, log.writer.host.as_ref()).harms(Harm::Slow).guess(true);
-    draft.counted(dropped.count).seen(moment(&dropped.first), moment(&dropped.last));
+    let mut draft = FindingBuilder::new("dropped", line_of(facts, log, &dropped.first));
+    draft
+        .show([line_of(facts, log, &dropped.last)])
+        .for_host(log.member, log.writer.host.as_ref())
+        .harms(Harm::Slow)
+        .uncertain_if(true);
+    draft.counted(dropped.count).time_range(moment(&dropped.first), moment(&dropped.last));
     Some(draft)
 }
 
 /// Whether the member is down rather than behind, according to its host or its peers' logs.
-fn is_gone(facts: &Facts, at: MemberAt) -> bool {
-    facts.member(at).is_none_or(|member| member.stands_still.is_some()) || peer_complaints::refused(facts, at).is_some()
+fn is_gone(facts: &Facts, at: MemberIndex) -> bool {
+    facts.member(at).is_none_or(|member| member.not_running.is_some()) || peer_complaints::refused(facts, at).is_some()
 }
 
 /// Whether the member is a learner or has just started. One snapshot is then the normal way to catch up.
-fn is_joining(facts: &Facts, at: MemberAt) -> bool {
+fn is_joining(facts: &Facts, at: MemberIndex) -> bool {
     let is_learner = facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|learns| learns.value);
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
     let started = own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Start);
     let received = || own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SNAP_RECEIVING);
     let is_soon = |start: &Sighting, snap: &Sighting| {
-        snap.first.since(&start.last).is_some_and(|between| !between.is_negative() && between <= SOON)
+        snap.first.since(&start.last).is_some_and(|between| !between.is_negative() && between <= MAX_FIRST_SNAPSHOT_DELAY)
     };
     is_learner || started.into_iter().any(|start| received().any(|snap| is_soon(start, snap)))
 }
 
 /// Whether every snapshot sent to the member belongs to its first start: it was added while the senders were serving, and the snapshot followed the first connection. A restarting member also logs all members as added, but before it serves.
-fn has_joined(facts: &Facts, at: MemberAt) -> bool {
+fn has_joined(facts: &Facts, at: MemberIndex) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     let is_first = |log: &MemberLog, sent: &Sighting| {
         let mut serving = log.log.sightings().filter(|s| s.message.class == Class::Serving);
         let mut has_served = |added: &Mark| serving.any(|s| s.first.is_before(added));
         let met = log.log.sightings().find(|s| s.message.id == msg::PEER_ACTIVE && s.peer_id() == Some(id));
         log.log.membership.arrival_of(id).is_some_and(&mut has_served)
-            && met.and_then(|met| sent.last.since(&met.first)).is_some_and(|between| between.abs() <= SOON)
+            && met.and_then(|met| sent.last.since(&met.first)).is_some_and(|between| between.abs() <= MAX_FIRST_SNAPSHOT_DELAY)
     };
     let mut sent = facts.sightings(msg::SNAP_SENDING).filter(|(_, s)| s.peer_id() == Some(id)).peekable();
     sent.peek().is_some() && sent.all(|(log, sent)| is_first(log, sent))
 }
 
 /// Maximum time from a member's start to its first snapshot. Connections come up within a second, and the snapshot follows.
-const SOON: SignedDuration = SignedDuration::from_secs(30);
+const MAX_FIRST_SNAPSHOT_DELAY: SignedDuration = SignedDuration::from_secs(30);

@@ -48,16 +48,16 @@ const OTHER_IDS: Lines = Lines {
     ..LINES
 };
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = refused_starts(facts);
     // Without enough data for a quorum no setting helps and no member can be replaced: `quorum.lost` reports that.
     if let Some((gone, _)) = emptied::without_quorum(facts) {
         drafts.retain(|draft| !gone.iter().any(|emptied| draft.members.contains(&emptied.member)));
         if drafts.is_empty() {
-            return Ruling::Pass;
+            return RuleResult::Pass;
         }
     }
-    for draft in drafts.iter_mut().filter(|draft| draft.members.iter().any(|at| facts.is_stranger(*at))) {
+    for draft in drafts.iter_mut().filter(|draft| draft.members.iter().any(|at| facts.is_non_member(*at))) {
         draft.at_most(Severity::Warning);
     }
     drafts.extend(by_ids(facts).into_iter().chain(by_copy(facts)).chain(by_swap(facts)).chain(by_old_name(facts)));
@@ -78,21 +78,21 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
             }
         }
     }
-    for draft in drafts.iter_mut().filter(|draft| draft.is_worded("ids")) {
-        tell_founding(facts, draft);
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("ids")) {
+        add_cluster_state_fix(facts, draft);
     }
-    setups::add_odd(facts, &mut drafts);
+    setups::add_outliers(facts, &mut drafts);
     if drafts.is_empty() {
-        add_untold(facts, &mut drafts, by_address);
+        add_for_remaining_members(facts, &mut drafts, by_address);
     }
     if drafts.is_empty() {
         drafts.extend(by_leaders(facts));
     }
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// Starts that the cluster refused, each with its reason.
-fn refused_starts(facts: &Facts) -> Vec<Draft> {
+fn refused_starts(facts: &Facts) -> Vec<FindingBuilder> {
     let gone = emptied::members(facts);
     let mut drafts = Vec::new();
     for (id, reason) in REFUSED {
@@ -100,17 +100,19 @@ fn refused_starts(facts: &Facts) -> Vec<Draft> {
             let is_gone = gone.iter().any(|emptied| draft.members.contains(&emptied.member));
             if *id == emptied::BOOTSTRAPPED || *id == emptied::MEMBER_COUNT && is_gone {
                 draft.value("reason", EMPTIED).value("wiped", "");
-                setups::tell_earlier_dir(facts, &mut draft);
+                setups::add_earlier_data_dir(facts, &mut draft);
             } else {
                 draft.value("reason", reason).values.extend(UNEQUAL.contains(id).then(|| ("unequal", String::new())));
             }
-            tell_move(facts, &mut draft);
+            add_address_change(facts, &mut draft);
             drafts.push(draft);
         }
     }
     // Report one reason per start: for differing lists, 3.5 logs both the difference and a peer URL error.
     let mut by_urls = OTHER_URLS.search(facts);
-    by_urls.retain(|draft| !drafts.iter().any(|told: &Draft| told.members == draft.members && told.others == draft.others));
+    by_urls.retain(|draft| {
+        !drafts.iter().any(|told: &FindingBuilder| told.members == draft.members && told.other_hosts == draft.other_hosts)
+    });
     for draft in &mut by_urls {
         draft.value("reason", "its peer address is not the one that the cluster knows").value("unequal", "");
     }
@@ -120,30 +122,30 @@ fn refused_starts(facts: &Facts) -> Vec<Draft> {
 
 /// Returns the distinct pairs of the actual and the expected member ID at an address.
 fn unequal_ids(facts: &Facts) -> Vec<(Untrusted, Untrusted)> {
-    let pairs = facts.sightings(msg::PEER_ID_MISMATCH).flat_map(|(_, seen)| &seen.unequal);
+    let pairs = facts.sightings(msg::PEER_ID_MISMATCH).flat_map(|(_, seen)| &seen.mismatched_ids);
     pairs.cloned().collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 const STATE: &str = "initial-cluster-state";
 
 /// Whether members that should have joined bootstrapped their own cluster with state `new`. The others then list an unstarted member.
-fn is_founding(facts: &Facts, odd: &BTreeSet<MemberAt>) -> bool {
-    let is_new = |at: &MemberAt| facts.flag_of(*at, STATE).is_some_and(|state| *state == *"new");
+fn bootstrapped_instead_of_joining(facts: &Facts, odd: &BTreeSet<MemberIndex>) -> bool {
+    let is_new = |at: &MemberIndex| facts.flag_of(*at, STATE).is_some_and(|state| *state == *"new");
     let is_awaited = facts.members.iter().any(|member| member.started.as_ref().is_some_and(|started| !started.value));
     is_awaited && !odd.is_empty() && odd.iter().all(is_new)
 }
 
 /// Adds the correct `--initial-cluster-state` for members that bootstrapped instead of joining.
-fn tell_founding(facts: &Facts, draft: &mut Draft) {
-    if is_founding(facts, &draft.members.iter().copied().collect()) {
+fn add_cluster_state_fix(facts: &Facts, draft: &mut FindingBuilder) {
+    if bootstrapped_instead_of_joining(facts, &draft.members.iter().copied().collect()) {
         draft.value("setting", format!("--{STATE}=new")).value("theirs", "existing").value("formed", "yes");
     }
 }
 
 /// Adds a host's old and new address, if the lines of a failed start name them.
-fn tell_move(facts: &Facts, draft: &mut Draft) {
-    let hosts: Vec<Untrusted> = draft.members.iter().map(|at| facts.key(*at)).chain(draft.others.clone()).collect();
-    let Some((old, new)) = draft.lines().find_map(|line| move_in(line, &hosts)) else { return };
+fn add_address_change(facts: &Facts, draft: &mut FindingBuilder) {
+    let hosts: Vec<Untrusted> = draft.members.iter().map(|at| facts.key(*at)).chain(draft.other_hosts.clone()).collect();
+    let Some((old, new)) = draft.lines().find_map(|line| parse_address_change(line, &hosts)) else { return };
     let word = |url: &str| Untrusted::from(url).escaped().to_string();
     let old_host = host_of(address_of(&old)).to_owned();
     draft.value("moved-away", "yes").value("old", word(&old_host)).reword_active("moved");
@@ -157,7 +159,7 @@ fn tell_move(facts: &Facts, draft: &mut Draft) {
 }
 
 /// Parses the old and new peer URL from the k3s or RKE2 error that lists the found members and the expected entry (`ETCD.Test`, pkg/etcd/etcd.go). Older releases omit scheme and port. If the line is truncated, the member is found by its name, which starts with the host name.
-fn move_in(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> {
+fn parse_address_change(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> {
     let (_, found) = line.split_once("Found [")?;
     let (found, wanted) = found.split_once("], expect: ").unwrap_or((found, ""));
     let wanted = wanted.split(['"', ' ']).next().filter(|wanted| !wanted.ends_with('…')).and_then(|row| row.split_once('='));
@@ -170,7 +172,7 @@ fn move_in(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> 
 }
 
 /// Reports a member that runs on a copy of another's data, and so votes and acknowledges under that member's ID.
-fn by_copy(facts: &Facts) -> Option<Draft> {
+fn by_copy(facts: &Facts) -> Option<FindingBuilder> {
     // Two members with one address also cause ID mismatches.
     if facts.doubled_member().is_some() {
         return None;
@@ -178,43 +180,44 @@ fn by_copy(facts: &Facts) -> Option<Draft> {
     let copy = facts.copied_data().find(|copy| is_fresh(facts, copy.log, &copy.sighting.last))?;
     let seen = copy.sighting;
     // A member that exited at once because its copy is old acknowledges nothing.
-    let has_stopped = last_end(facts, copy.member).is_some();
+    let has_stopped = final_exit(facts, copy.member).is_some();
     let (variant, harm) = if has_stopped { ("clone", Harm::None) } else { ("copy", Harm::Data) };
-    let mut draft = Draft::new(variant, line_of(facts, copy.log, &seen.last));
-    draft.at([copy.member]).harms(harm).seen(moment(&seen.first), moment(&seen.last));
-    draft.value("other", facts.key(copy.of).escaped()).value("copied", "yes").value("other-way", "");
+    let mut draft = FindingBuilder::new(variant, line_of(facts, copy.log, &seen.last));
+    draft.for_members([copy.member]).harms(harm).time_range(moment(&seen.first), moment(&seen.last));
+    draft.value("other", facts.key(copy.original).escaped()).value("copied", "yes").value("other-way", "");
     Some(draft)
 }
 
 /// Reports members that became separate single-member clusters, because a snapshot was restored on each host on its own. All are healthy, but writes are not replicated.
-fn by_split(facts: &Facts) -> Option<Draft> {
-    let alone: Vec<(MemberAt, &Quote)> = facts
-        .alone()
+fn by_split(facts: &Facts) -> Option<FindingBuilder> {
+    let alone: Vec<(MemberIndex, &Quote)> = facts
+        .sole_members()
         .into_iter()
         .filter_map(|(id, quote)| Some((facts.members.iter().position(|member| member.id == Some(id))?, quote)))
         .collect();
     // Their logs must show that they shared a cluster before.
-    let clusters = |at: MemberAt| facts.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| &log.log.clusters);
+    let clusters =
+        |at: MemberIndex| facts.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| &log.log.clusters);
     let is_parted =
-        |at: MemberAt| alone.iter().any(|(other, _)| *other != at && clusters(at).any(|id| clusters(*other).any(|c| c == id)));
+        |at: MemberIndex| alone.iter().any(|(other, _)| *other != at && clusters(at).any(|id| clusters(*other).any(|c| c == id)));
     let parted: Vec<_> = alone.iter().filter(|(at, _)| clusters(*at).count() > 1 && is_parted(*at)).collect();
     if parted.len() < 2 {
         return None;
     }
-    let mut draft = Draft::of("split", parted.iter().map(|(at, quote)| told_of(facts, *at, quote)))?;
-    draft.at(parted.iter().map(|(at, _)| *at)).harms(Harm::Data).value("split", "yes").value("other-way", "");
+    let mut draft = FindingBuilder::from_lines("split", parted.iter().map(|(at, quote)| member_evidence(facts, *at, quote)))?;
+    draft.for_members(parted.iter().map(|(at, _)| *at)).harms(Harm::Data).value("split", "yes").value("other-way", "");
     Some(draft)
 }
 
 /// How long a member must serve before refusals from its downtime stop, and how close to the end of a log a current fault appears. The prober retries every few seconds.
-const SERVED: SignedDuration = SignedDuration::from_secs(10);
-const PRESENT: SignedDuration = SignedDuration::from_mins(1);
+const MIN_SERVING_TIME: SignedDuration = SignedDuration::from_secs(10);
+const MAX_CURRENT_FAULT_AGE: SignedDuration = SignedDuration::from_mins(1);
 
 /// Reports two leaders of one term in one status output. Raft allows one leader per term, so they belong to two clusters. Repeated hosts are ignored: some platforms run two clusters on the same hosts.
-fn by_leaders(facts: &Facts) -> Option<Draft> {
+fn by_leaders(facts: &Facts) -> Option<FindingBuilder> {
     let lines: BTreeSet<(&str, u64)> = facts.statuses.iter().map(|(_, status)| line_and_path(status)).collect();
     let is_one_answer = |a: (&str, u64), b: (&str, u64)| a.0 == b.0 && (a.1..=b.1).all(|line| lines.contains(&(a.0, line)));
-    let leads = |status: &&(MemberAt, Known<Status>)| status.1.value.is_leader == Some(true);
+    let leads = |status: &&(MemberIndex, Known<Status>)| status.1.value.is_leader == Some(true);
     let leaders: Vec<_> = facts.statuses.iter().filter(leads).collect();
     let pairs = leaders.iter().flat_map(|a| leaders.iter().map(move |b| (a, b)));
     let ((one, first), (other, second)) = pairs.into_iter().find(|((one, a), (other, b))| {
@@ -223,13 +226,13 @@ fn by_leaders(facts: &Facts) -> Option<Draft> {
         is_distinct && a.value.term.is_some() && a.value.term == b.value.term && x <= y && is_one_answer(x, y)
     })?;
     let host = |status: &Known<Status>| host_of(address_of(status.value.endpoint.raw())).to_owned();
-    let hosts: BTreeMap<MemberAt, String> = facts.statuses.iter().map(|(at, status)| (*at, host(status))).collect();
+    let hosts: BTreeMap<MemberIndex, String> = facts.statuses.iter().map(|(at, status)| (*at, host(status))).collect();
     let is_twice = |host: &String| hosts.values().filter(|other| *other == host).count() > 1;
     if hosts.values().any(is_twice) {
         return None;
     }
-    let mut draft = Draft::new("leaders", told_of(facts, *one, &first.quote));
-    draft.show([told_of(facts, *other, &second.quote)]).value("term", first.value.term.unwrap_or_default());
+    let mut draft = FindingBuilder::new("leaders", member_evidence(facts, *one, &first.quote));
+    draft.show([member_evidence(facts, *other, &second.quote)]).value("term", first.value.term.unwrap_or_default());
     draft.value("leaders", list(&[facts.key(*one), facts.key(*other)])).value("other-way", "");
     draft.seen_by = vec![*one, *other];
     Some(draft)
@@ -243,8 +246,8 @@ fn line_and_path(status: &Known<Status>) -> (&str, u64) {
 /// One cluster in an ID mismatch: the members that log its ID as their own, and the peers that others attribute to it.
 #[derive(Default)]
 struct Side {
-    writers: BTreeSet<MemberAt>,
-    peers: BTreeSet<MemberAt>,
+    writers: BTreeSet<MemberIndex>,
+    peers: BTreeSet<MemberIndex>,
     /// Peers that are named by an ID which no known member has.
     unknown_peers: BTreeSet<u64>,
 }
@@ -255,29 +258,29 @@ impl Side {
     }
 
     /// Its members by their own logs, else as others name them.
-    fn members(&self) -> BTreeSet<MemberAt> {
+    fn members(&self) -> BTreeSet<MemberIndex> {
         if self.writers.is_empty() { self.peers.clone() } else { self.writers.clone() }
     }
 }
 
-fn by_ids(facts: &Facts) -> Option<Draft> {
+fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
     let seen: Vec<(&MemberLog, &Sighting)> = facts.sightings(msg::PEER_CLUSTER_ID_MISMATCH).collect();
     let sides = sides(facts, &seen);
     let right = right_side(facts, &sides);
     // If the log's member is unknown, the only peer it names may just as well be the correct one.
     let is_told = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
     let others = sides.iter().filter(|(id, _)| is_told && Some(*id) != right);
-    let odd: BTreeSet<MemberAt> = others.flat_map(|(_, side)| side.members()).collect();
+    let odd: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.members()).collect();
     let (log, newest) = seen.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
     let (first_log, first) =
         seen.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_over = is_over(facts, &odd, log, newest);
     // A recreated member has a second entry with the same host and a new ID, so the cluster still depends on that host.
-    let is_counted = |at: MemberAt| facts.expected().any(|other| other == at || facts.key(other) == facts.key(at));
-    let are_foreign = !odd.is_empty() && odd.iter().all(|at| facts.is_stranger(*at) && !is_counted(*at));
+    let is_counted = |at: MemberIndex| facts.expected().any(|other| other == at || facts.key(other) == facts.key(at));
+    let are_foreign = !odd.is_empty() && odd.iter().all(|at| facts.is_non_member(*at) && !is_counted(*at));
     // A rejected member that is still healthy has its own quorum, and clients write to it.
-    let serves = |at: &MemberAt| facts.healthy_answer(*at).is_some();
-    let is_own = !are_foreign && !odd.is_empty() && odd.iter().all(serves) && !is_founding(facts, &odd);
+    let serves = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
+    let is_own = !are_foreign && !odd.is_empty() && odd.iter().all(serves) && !bootstrapped_instead_of_joining(facts, &odd);
     // The rejected member may be completely unknown.
     let callees: Vec<Untrusted> = right
         .and_then(|id| sides.get(id))
@@ -290,17 +293,17 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
         (false, Some(_)) if is_own => OWN,
         (false, Some(_)) => "ids",
         // A wiped member also bootstraps a cluster, next to an old one. Only the lines of both sides show that both are new.
-        (false, None) if is_first_term(facts) && seen.iter().any(|(log, _)| is_of_both(&seen, log)) => "founding",
+        (false, None) if is_first_term(facts) && seen.iter().any(|(log, _)| has_both_sides(&seen, log)) => "founding",
         (false, None) => "ids-unclear",
     };
     let line = |log: &MemberLog, mark: &Mark| {
-        if is_of_both(&seen, log) { Evidence::of(mark.quote.clone()) } else { line_of(facts, log, mark) }
+        if has_both_sides(&seen, log) { Evidence::of(mark.quote.clone()) } else { line_of(facts, log, mark) }
     };
-    let mut draft = Draft::new(variant, line(first_log, first));
-    draft.show(seen.iter().map(|(log, sighting)| line(log, &sighting.last))).over(is_over);
+    let mut draft = FindingBuilder::new(variant, line(first_log, first));
+    draft.show(seen.iter().map(|(log, sighting)| line(log, &sighting.last))).recovered_if(is_over);
     draft.values.extend((variant == "founding").then(|| ("other-way", String::new())));
     let is_asked = |log: &MemberLog| log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
-    draft.agreed(right.is_some() && seen.iter().any(|(log, _)| is_asked(log)));
+    draft.confirmed_if(right.is_some() && seen.iter().any(|(log, _)| is_asked(log)));
     draft
         .values
         .extend((variant == OWN).then(|| [("serves", String::new()), ("other-way", String::new())]).into_iter().flatten());
@@ -313,14 +316,14 @@ fn by_ids(facts: &Facts) -> Option<Draft> {
         Some(_) if variant == OWN => Harm::Data,
         Some(_) => Harm::Missing,
     });
-    draft.at(odd).counted(seen.iter().map(|(_, s)| s.count).sum()).seen(moment(first), moment(newest));
+    draft.for_members(odd).counted(seen.iter().map(|(_, s)| s.count).sum()).time_range(moment(first), moment(newest));
     draft.values.extend(right.map(|id| ("cluster", id.escaped().to_string())));
     Some(draft)
 }
 
 /// Whether one log contains lines of two members that reject each other's cluster ID.
-fn is_of_both(seen: &[(&MemberLog, &Sighting)], log: &MemberLog) -> bool {
-    let own = || seen.iter().filter(|(of, _)| std::ptr::eq(*of, log)).flat_map(|(_, sighting)| &sighting.unequal);
+fn has_both_sides(seen: &[(&MemberLog, &Sighting)], log: &MemberLog) -> bool {
+    let own = || seen.iter().filter(|(of, _)| std::ptr::eq(*of, log)).flat_map(|(_, sighting)| &sighting.mismatched_ids);
     own().any(|(a, b)| own().any(|(c, d)| a == d && b == c))
 }
 
@@ -336,9 +339,9 @@ fn is_first_term(facts: &Facts) -> bool {
 
 fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted, Side> {
     let mut sides: BTreeMap<Untrusted, Side> = BTreeMap::new();
-    for (log, sighting) in seen.iter().filter(|(log, _)| !is_of_both(seen, log)) {
-        let peer = sighting.peer_id().and_then(|id| facts.member_once(id));
-        for (own, other) in &sighting.unequal {
+    for (log, sighting) in seen.iter().filter(|(log, _)| !has_both_sides(seen, log)) {
+        let peer = sighting.peer_id().and_then(|id| facts.member_by_any_id(id));
+        for (own, other) in &sighting.mismatched_ids {
             sides.entry(own.clone()).or_default().writers.extend(log.member);
             let side = sides.entry(other.clone()).or_default();
             side.peers.extend(peer);
@@ -351,11 +354,11 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
 /// The cluster that is to be kept: the only one with a healthy member, else the one that has more members than any other.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
     // A member that was restored alone is healthy too, but its log shows the cluster it left.
-    let has_left = |at: &MemberAt| {
+    let has_left = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
         own.flat_map(|log| &log.log.clusters).filter(|id| sides.contains_key(*id)).collect::<BTreeSet<_>>().len() > 1
     };
-    let is_healthy = |at: &MemberAt| facts.healthy_answer(*at).is_some() && !has_left(at);
+    let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some() && !has_left(at);
     let mut healthy = sides.iter().filter(|(_, side)| side.writers.iter().any(is_healthy));
     if let (Some((id, _)), None) = (healthy.next(), healthy.next()) {
         return Some(id);
@@ -366,11 +369,11 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
         return Some(id);
     }
     // A member that just received a snapshot is in the leader's cluster.
-    let is_fed = |at: &MemberAt| {
+    let received_snapshot = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        own.flat_map(|log| log.log.sightings()).any(|seen| FED.contains(&seen.message.id))
+        own.flat_map(|log| log.log.sightings()).any(|seen| SNAPSHOT_RECEIVED.contains(&seen.message.id))
     };
-    let mut fed = sides.iter().filter(|(_, side)| side.writers.iter().any(is_fed));
+    let mut fed = sides.iter().filter(|(_, side)| side.writers.iter().any(received_snapshot));
     match (fed.next(), fed.next()) {
         (Some((id, _)), None) => Some(id),
         _ => None,
@@ -378,11 +381,11 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
 }
 
 /// Messages of a member that receives a snapshot from its leader.
-const FED: &[MessageId] = &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
+const SNAPSHOT_RECEIVED: &[MessageId] = &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
 
 /// Whether the mismatch is over: all members are healthy and it is old, or the rejected members have served since.
-fn is_over(facts: &Facts, odd: &BTreeSet<MemberAt>, log: &MemberLog, newest: &Mark) -> bool {
-    let serves = |at: &MemberAt| {
+fn is_over(facts: &Facts, odd: &BTreeSet<MemberIndex>, log: &MemberLog, newest: &Mark) -> bool {
+    let serves = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
         let published = own.flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SERVING_PUBLISHED);
         // Peers retry every few seconds, so a period without rejections shows that they have stopped. With timestamps in whole seconds, the last rejection and the start can coincide.
@@ -391,7 +394,7 @@ fn is_over(facts: &Facts, odd: &BTreeSet<MemberAt>, log: &MemberLog, newest: &Ma
             let goes_on = ends
                 .into_iter()
                 .flatten()
-                .any(|end| newest.when.and_then(|last| end.difference(&last)).is_some_and(|since| since >= SERVED));
+                .any(|end| newest.when.and_then(|last| end.difference(&last)).is_some_and(|since| since >= MIN_SERVING_TIME));
             facts.healthy_answer(*at).is_some() || goes_on && s.last.when.is_some()
         })
     };
@@ -403,8 +406,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_old_and_the_new_address_are_read_of_whole_and_of_cut_lines() {
-        let moved = |line: &str| move_in(line, &["srv-a".into()]);
+    fn parses_address_change_from_complete_and_truncated_lines() {
+        let moved = |line: &str| parse_address_change(line, &["srv-a".into()]);
         let both = |old: &str, new: &str| Some((old.to_owned(), Some(new.to_owned())));
         assert_eq!(
             moved("Found [srv-b-1=https://10.0.0.2:2380 srv-a-2=https://10.0.0.1:2380], expect: srv-a-2=https://10.0.0.9:2380\""),

@@ -8,21 +8,24 @@ pub(in crate::rules) use crate::{
         msg,
     },
     diagnosis::{Code, Evidence, Severity},
-    facts::{Facts, Health, HealthAnswer, Known, LostLink, Measured, MemberAt, MemberLog, Shown, Window},
+    facts::{Facts, Health, HealthAnswer, HostToolOutput, Known, LostLink, MemberIndex, MemberLog, SampledMetrics, Window},
     parse::{
         logbook::{Mark, Sighting},
         metrics::{Exposition, Metric, Sample},
     },
     rules::{
-        finding_builder::{Draft, Harm, Open, Ruling, add_untold, are_several, cure_lines, line_of, list, moment, told_of},
+        finding_builder::{
+            FindingBuilder, Harm, OpenQuestion, RuleResult, add_for_remaining_members, are_several, line_of, list,
+            member_evidence, moment, recovery_evidence,
+        },
         named_lines,
         page::Values,
         queries::{
             leader_changes::STARTS,
-            log_lines::{Course, LINE, LINES, Line, Lines, after},
+            log_lines::{Course, LINE, LINES, Line, Lines, recovery_variant},
             majority::{impact_without, quorum},
             peer_complaints::{Complaint, Party},
-            presence::{is_alive, is_collected_soon, is_fresh, is_long_over, is_of_end, last_end, was_ending},
+            presence::{final_exit, is_alive, is_collected_soon, is_during_shutdown, is_fresh, is_long_over, was_ending},
             *,
         },
         row::lines,

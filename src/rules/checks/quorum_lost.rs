@@ -8,90 +8,96 @@ use super::prelude::*;
 use crate::facts::{Crash, Failure, WithoutLeader};
 
 /// Whether a member's connections were closed, as the kernel does when a process exits. A partition causes timeouts instead.
-fn has_hung_up(lost: &[LostLink], at: MemberAt) -> bool {
+fn has_hung_up(lost: &[LostLink], at: MemberIndex) -> bool {
     const CUT: [Reason; 3] = [Reason::SilentTimeout, Reason::DialTimeout, Reason::NoRoute];
     lost.iter().any(|link| link.to == at && link.up_again.is_none() && !CUT.iter().any(|reason| link.reasons.contains(reason)))
 }
 
 /// Minimum number of logged elections to rule out a normal leader change, which takes one or two timeouts (1 s by default).
-const FEWEST_ELECTIONS: u64 = 5;
+const MIN_ELECTIONS: u64 = 5;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if let Some(draft) = by_lost_data(facts) {
-        return Ruling::Fail(vec![draft]);
+        return RuleResult::Fail(vec![draft]);
     }
     match at_the_end(facts) {
         // Report past outages only if there is no current finding or open question.
-        ruling @ (Ruling::Pass | Ruling::Unknown(None)) => {
-            let mut past: Vec<Draft> = facts.times_without_leader().iter().map(|time| over(facts, time)).collect();
+        ruling @ (RuleResult::Pass | RuleResult::Unknown(None)) => {
+            let mut past: Vec<FindingBuilder> =
+                facts.times_without_leader().iter().map(|time| past_outage(facts, time)).collect();
             if past.is_empty() {
                 past.extend(crashed_together(facts));
             }
-            if past.is_empty() { ruling } else { Ruling::Fail(past) }
+            if past.is_empty() { ruling } else { RuleResult::Fail(past) }
         }
         ruling => ruling,
     }
 }
 
 /// So many members have lost their data that the quorum cannot come back by itself.
-fn by_lost_data(facts: &Facts) -> Option<Draft> {
+fn by_lost_data(facts: &Facts) -> Option<FindingBuilder> {
     let (gone, voters) = emptied::without_quorum(facts)?;
-    let mut draft = Draft::of("emptied", gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)))?;
-    let missing: Vec<MemberAt> = gone.iter().map(|emptied| emptied.member).collect();
+    let mut draft =
+        FindingBuilder::from_lines("emptied", gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)))?;
+    let missing: Vec<MemberIndex> = gone.iter().map(|emptied| emptied.member).collect();
     let leaderless = leaderless(facts);
-    draft.agreed(!leaderless.is_empty()).show(leaderless).harms(Harm::All).value("wiped", "");
+    draft.confirmed_if(!leaderless.is_empty()).show(leaderless).harms(Harm::All).value("wiped", "");
     draft.value("voters", voters).value("missing", missing.len()).number("voters", voters).number("missing", missing.len());
     let left: Vec<Untrusted> = facts.expected().filter(|at| !missing.contains(at)).map(|at| facts.key(at)).collect();
     draft.values.extend((!left.is_empty()).then(|| ("left", list(&left))));
-    draft.seen(leader_lost(facts, &missing).and_then(moment), None).at(missing);
+    draft.time_range(leader_lost(facts, &missing).and_then(moment), None).for_members(missing);
     Some(draft)
 }
 
 /// An outage that is over, with its times.
-fn over(facts: &Facts, time: &WithoutLeader<'_>) -> Draft {
-    let WithoutLeader { log, from, until, elections, of_all, shown } = time;
+fn past_outage(facts: &Facts, time: &WithoutLeader<'_>) -> FindingBuilder {
+    let WithoutLeader { log, from, until, elections, is_cluster_wide: of_all, shown } = time;
     let variant = if *of_all { "over" } else { "over-alone" };
-    let mut draft = Draft::new(variant, line_of(facts, log, from));
+    let mut draft = FindingBuilder::new(variant, line_of(facts, log, from));
     draft.show(shown.iter().take(5).map(|(log, mark)| line_of(facts, log, mark)));
-    draft.show([line_of(facts, log, until).note("a later sign of health")]).over(true);
+    draft.show([line_of(facts, log, until).note("a later sign of health")]).recovered_if(true);
     draft.seen_by = Vec::from_iter(log.member);
     if !of_all {
-        draft.at(log.member).at_most(Severity::Warning);
+        draft.for_members(log.member).at_most(Severity::Warning);
     }
     if let (Some(first), Some(last)) = (&from.as_read, &until.as_read) {
         draft.value("from", first.escaped()).value("until", last.escaped());
     }
-    draft.counted(*elections).seen(moment(from), moment(until));
+    draft.counted(*elections).time_range(moment(from), moment(until));
     draft
 }
 
 /// Members that start within this time of each other were down together.
-const TOGETHER: SignedDuration = SignedDuration::from_secs(2);
+const MAX_START_GAP: SignedDuration = SignedDuration::from_secs(2);
 
 /// Reports a past outage in which too many members for a quorum crashed and restarted together, followed by an election.
-fn crashed_together(facts: &Facts) -> Option<Draft> {
+fn crashed_together(facts: &Facts) -> Option<FindingBuilder> {
     let voters = facts.voters()?;
     let crashes: Vec<Crash<'_>> = facts.crashes().filter(|crash| facts.expected().any(|at| at == crash.member)).collect();
     let last = Mark::latest(crashes.iter().map(|crash| crash.start))?;
-    let is_one = |crash: &&Crash<'_>| last.since(crash.start).is_some_and(|gap| gap.abs() <= TOGETHER);
+    let is_one = |crash: &&Crash<'_>| last.since(crash.start).is_some_and(|gap| gap.abs() <= MAX_START_GAP);
     let gone: Vec<&Crash<'_>> = crashes.iter().filter(is_one).collect();
     let elections = gone.iter().flat_map(|crash| crash.log.log.raft.elections().map(|(_, election)| (crash.log, &election.mark)));
     let (log, until) =
         elections.filter(|(_, mark)| last.is_before(mark)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_lost = voters.saturating_sub(gone.len()) < quorum(voters);
-    let mut draft = Draft::of("over", gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost))?;
-    draft.show([line_of(facts, log, until).note("a later sign of health")]).over(true).seen(moment(last), moment(until));
+    let mut draft =
+        FindingBuilder::from_lines("over", gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost))?;
+    draft
+        .show([line_of(facts, log, until).note("a later sign of health")])
+        .recovered_if(true)
+        .time_range(moment(last), moment(until));
     draft.values.extend(until.as_read.as_ref().map(|until| ("until", until.escaped().to_string())));
     Some(draft)
 }
 
 /// Decides whether quorum is lost at the end of the evidence.
-fn at_the_end(facts: &Facts) -> Ruling {
+fn at_the_end(facts: &Facts) -> RuleResult {
     let Some(voters) = facts.voters() else { return by_log_alone(facts) };
-    let answered: Vec<MemberAt> = facts.expected().filter(|at| facts.answers_of(*at).next().is_some()).collect();
+    let answered: Vec<MemberIndex> = facts.expected().filter(|at| facts.answers_of(*at).next().is_some()).collect();
     if facts.expected().any(|at| facts.healthy_answer(at).is_some()) {
         // A linearizable read, or v2's health, needs a leader that reaches a majority.
-        return Ruling::Pass;
+        return RuleResult::Pass;
     }
     let leaderless = leaderless(facts);
     let lost = facts.lost_links();
@@ -101,49 +107,55 @@ fn at_the_end(facts: &Facts) -> Ruling {
     let unstarted = facts.expected().any(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value)));
     if unstarted {
         unavailable.extend(undecided_requests(facts));
-        unavailable.extend(changes_in_vain(facts));
+        unavailable.extend(timed_out_removals(facts));
     }
     let is_silent = answered.is_empty() && leaderless.is_empty();
     let in_vain: Vec<Evidence> =
-        if unstarted { elections_in_vain(facts, FEWEST_ELECTIONS).map(|vain| vain.line).collect() } else { Vec::new() };
+        if unstarted { failed_elections(facts, MIN_ELECTIONS).map(|vain| vain.line).collect() } else { Vec::new() };
     if is_silent && (unavailable.is_empty() && in_vain.is_empty() || !unstarted) {
         return by_log_alone(facts);
     }
-    if too_many && !unstarted && is_one_view(facts, &missing, &lost) {
-        let vain = elections_in_vain(facts, FEWEST_ELECTIONS).next();
-        return Ruling::Unknown(vain.map(|vain| finds_no_leader(facts, &vain)).or_else(|| leaderless_alone(facts, &leaderless)));
+    if too_many && !unstarted && is_seen_from_one_host(facts, &missing, &lost) {
+        let vain = failed_elections(facts, MIN_ELECTIONS).next();
+        return RuleResult::Unknown(
+            vain.map(|vain| finds_no_leader(facts, &vain)).or_else(|| leaderless_alone(facts, &leaderless)),
+        );
     }
     // Timeouts alone can be the client's fault: a missing certificate or a broken link makes etcdctl time out.
     let is_shown = !leaderless.is_empty()
         || !unavailable.is_empty()
         || !in_vain.is_empty()
-        || missing.iter().any(|at| seen_gone(facts, *at));
+        || missing.iter().any(|at| is_confirmed_down(facts, *at));
     if too_many && !is_shown {
         // A member returns its status with or without a quorum.
         let answered = facts.expected().filter(|at| facts.statuses.iter().any(|(of, _)| of == at)).count();
         let variant = if answered > 0 { "few" } else { "silent" };
         let values = Values::from([("answered", answered.to_string()), ("voters", voters.to_string())]);
-        return Ruling::open(variant, values, vec!["etcdctl endpoint status from a member's host"]);
+        return RuleResult::open(variant, values, vec!["etcdctl endpoint status from a member's host"]);
     }
     // A leaderless member that reaches no peer is isolated or the last survivor. Only another member can show which.
     let speakers: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
-    let is_told = |at: &MemberAt| seen_gone(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(&lost, *at);
+    let is_told =
+        |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(&lost, *at);
     if too_many && speakers.len() == 1 && unavailable.is_empty() && in_vain.is_empty() && !missing.iter().any(is_told) {
-        return Ruling::Unknown(leaderless_alone(facts, &leaderless));
+        return RuleResult::Unknown(leaderless_alone(facts, &leaderless));
     }
-    let of_missing = missing.iter().filter_map(|at| negative(facts, *at).or_else(|| refuses_peers(facts, *at)));
+    let of_missing = missing.iter().filter_map(|at| evidence_of_absence(facts, *at).or_else(|| refuses_peers(facts, *at)));
     let open = leaderless_alone(facts, &leaderless);
     let shown = leaderless.into_iter().chain(in_vain).chain(of_missing).chain(unavailable);
-    let Some(mut draft) = Draft::of("active", shown.filter(|_| too_many).take(11)) else { return Ruling::Unknown(open) };
+    let Some(mut draft) = FindingBuilder::from_lines("active", shown.filter(|_| too_many).take(11)) else {
+        return RuleResult::Unknown(open);
+    };
     // If several members' names resolve to the querying host, the responses describe only that host.
-    let led_back = missing.iter().filter(|at| facts.answers_of(**at).any(|answer| answer.led_back_to().is_some())).count();
+    let led_back =
+        missing.iter().filter(|at| facts.answers_of(**at).any(|answer| answer.refused_loopback_port().is_some())).count();
     // Members that share a host have ports of their own there.
     let ports: BTreeSet<&str> =
-        missing.iter().flat_map(|at| facts.answers_of(*at)).filter_map(HealthAnswer::led_back_to).collect();
+        missing.iter().flat_map(|at| facts.answers_of(*at)).filter_map(HealthAnswer::refused_loopback_port).collect();
     let is_misled = led_back > 1 && led_back == missing.len() && ports.len() == 1;
     // Evidence from the missing members' hosts is conclusive; one member's view could be its own isolation.
-    let is_sure = !is_misled && !missing.is_empty() && missing.iter().all(|at| seen_gone(facts, *at));
-    draft.harms(if is_misled { Harm::Untold } else { Harm::All }).agreed(is_sure).guess(is_misled);
+    let is_sure = !is_misled && !missing.is_empty() && missing.iter().all(|at| is_confirmed_down(facts, *at));
+    draft.harms(if is_misled { Harm::Untold } else { Harm::All }).confirmed_if(is_sure).uncertain_if(is_misled);
     if facts.expected().all(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value))) {
         // The list came from a running member that it does not include.
         draft.reword("added");
@@ -154,40 +166,40 @@ fn at_the_end(facts: &Facts) -> Ruling {
         draft.value("voters", voters).value("missing", missing.len()).value("quorum", quorum(voters));
         draft.number("voters", voters).number("missing", missing.len());
     }
-    draft.seen(leader_lost(facts, &missing).and_then(moment), None);
+    draft.time_range(leader_lost(facts, &missing).and_then(moment), None);
     if let Some(furthest) = facts.furthest(&facts.expected().collect::<Vec<_>>()) {
         draft.value("best", facts.key(furthest.member).escaped());
-        draft.show([told_of(facts, furthest.member, &furthest.quote).note("its last log entry")]);
+        draft.show([member_evidence(facts, furthest.member, &furthest.quote).note("its last log entry")]);
     }
-    draft.at(missing);
-    soonest::first(facts, &mut draft);
-    Ruling::Fail(vec![draft])
+    draft.for_members(missing);
+    soonest::order_by_recovery_time(facts, &mut draft);
+    RuleResult::Fail(vec![draft])
 }
 
 /// Returns the members that are missing from the quorum. If a member has no leader, that includes those that refuse or closed peer connections. If any is certainly down, the leaderless member is not isolated, so every peer it has lost counts too.
-fn missing(facts: &Facts, leaderless: &[Evidence], lost: &[LostLink]) -> Vec<MemberAt> {
-    let is_over = |at: MemberAt| {
+fn missing(facts: &Facts, leaderless: &[Evidence], lost: &[LostLink]) -> Vec<MemberIndex> {
+    let is_over = |at: MemberIndex| {
         !leaderless.is_empty() && (refuses_peers(facts, at).is_some() || has_hung_up(lost, at) && !runs(facts, at))
     };
-    let gone: Vec<MemberAt> = facts.expected().filter(|at| is_missing(facts, *at) || is_over(*at)).collect();
-    let speaks = |at: MemberAt| leaderless.iter().any(|evidence| evidence.member.as_ref() == Some(&facts.key(at)));
-    let is_surely_gone = |at: &MemberAt| seen_gone(facts, *at) || refuses_peers(facts, *at).is_some();
+    let gone: Vec<MemberIndex> = facts.expected().filter(|at| is_missing(facts, *at) || is_over(*at)).collect();
+    let speaks = |at: MemberIndex| leaderless.iter().any(|evidence| evidence.member.as_ref() == Some(&facts.key(at)));
+    let is_surely_gone = |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some();
     if !gone.iter().any(is_surely_gone) {
         return gone;
     }
-    let is_unheard = |at: MemberAt| lost.iter().any(|link| link.to == at && link.up_again.is_none() && speaks(link.from));
+    let is_unheard = |at: MemberIndex| lost.iter().any(|link| link.to == at && link.up_again.is_none() && speaks(link.from));
     facts.expected().filter(|at| gone.contains(at) || !speaks(*at) && is_unheard(*at)).collect()
 }
 
 /// Drops members that report themselves unhealthy, if the rest explain the lost quorum. Such members are running and waiting for the others.
-fn without_waiting(facts: &Facts, missing: Vec<MemberAt>, voters: usize) -> Vec<MemberAt> {
+fn without_waiting(facts: &Facts, missing: Vec<MemberIndex>, voters: usize) -> Vec<MemberIndex> {
     let says_so = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|e| e.raw().contains("got unhealthy result"));
-    let gone: Vec<MemberAt> = missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
+    let gone: Vec<MemberIndex> = missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
     if voters.saturating_sub(gone.len()) < quorum(voters) { gone } else { missing }
 }
 
 /// Returns the line where the remaining members lost their leader for good.
-fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberAt]) -> Option<&'f Mark> {
+fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberIndex]) -> Option<&'f Mark> {
     let is_found = |s: &Sighting| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER);
     let is_open = |log: &MemberLog, lost: &Mark| !log.log.sightings().filter(|s| is_found(s)).any(|s| lost.is_before(&s.last));
     let left = facts.sightings(msg::RAFT_LEADER_LOST).filter(|(log, _)| log.member.is_some_and(|at| !gone.contains(&at)));
@@ -195,52 +207,53 @@ fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberAt]) -> Option<&'f Mark> {
 }
 
 /// Whether the member's host shows it running and not suspended.
-fn runs(facts: &Facts, at: MemberAt) -> bool {
+fn runs(facts: &Facts, at: MemberIndex) -> bool {
     facts.member(at).is_some_and(|member| member.runs.is_some() && facts.halted(at).is_none())
 }
 
 /// Whether all evidence comes from one member's host, and the others did not respond. Either they are down or this host is isolated; only another host can show which.
-fn is_one_view(facts: &Facts, missing: &[MemberAt], lost: &[LostLink]) -> bool {
-    let askers: BTreeSet<Option<MemberAt>> =
+fn is_seen_from_one_host(facts: &Facts, missing: &[MemberIndex], lost: &[LostLink]) -> bool {
+    let askers: BTreeSet<Option<MemberIndex>> =
         facts.health.iter().map(|answer| answer.asked_by).chain(facts.errors.iter().map(|error| error.host)).collect();
     let Some(Some(asker)) = askers.first().filter(|_| askers.len() == 1) else { return false };
-    let is_told = |at: &MemberAt| seen_gone(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(lost, *at);
+    let is_told =
+        |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(lost, *at);
     let has_other_logs = facts.logs.iter().any(|log| log.log.understood > 0 && log.member != Some(*asker));
     let is_another = missing.iter().any(|at| at != asker);
     !has_other_logs && is_another && !missing.iter().any(is_told)
 }
 
 /// Returns an open question if a member has no leader and the state of the others is unknown.
-fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<Open> {
+fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuestion> {
     let keys: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
     // If a majority has no leader, the state of the others no longer matters.
     let is_majority = facts.voters().is_some_and(|voters| keys.len() >= quorum(voters));
     let has_one =
-        |m: &Measured| m.last().and_then(|sample| sample.gauge(Metric::HasLeader)).is_some_and(|(value, _)| value > 0.0);
+        |m: &SampledMetrics| m.last().and_then(|sample| sample.gauge(Metric::HasLeader)).is_some_and(|(value, _)| value > 0.0);
     let said = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
         || facts.measured.iter().any(has_one)
         || leaderless.is_empty()
         || is_majority;
     let members = (0..facts.members.len()).filter(|at| keys.contains(&facts.key(*at)));
-    let open = || Open::new("leaderless", Values::new(), vec!["etcdctl endpoint status of all members"]);
-    (!said).then(|| open().at(facts, members))
+    let open = || OpenQuestion::new("leaderless", Values::new(), vec!["etcdctl endpoint status of all members"]);
+    (!said).then(|| open().for_members(facts, members))
 }
 
 /// Returns the evidence of members that report having no leader.
 fn leaderless(facts: &Facts) -> Vec<Evidence> {
     let status = facts.statuses.iter().filter(|(_, status)| status.value.has_leader == Some(false));
-    let status = status.map(|(at, status)| told_of(facts, *at, &status.quote));
+    let status = status.map(|(at, status)| member_evidence(facts, *at, &status.quote));
     let health = facts.health.iter().filter(|answer| answer.has_no_leader());
-    let health = health.map(|answer| told_of(facts, answer.member, &answer.quote));
+    let health = health.map(|answer| member_evidence(facts, answer.member, &answer.quote));
     let measured = facts.measured.iter().filter_map(|m| {
         let (value, quote) = m.last()?.gauge(Metric::HasLeader)?;
-        (value == 0.0).then(|| told_of(facts, m.member, quote))
+        (value == 0.0).then(|| member_evidence(facts, m.member, quote))
     });
     status.chain(health).chain(measured).collect()
 }
 
 /// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in the TLS setup.
-fn speaks_tls(facts: &Facts, at: MemberAt) -> bool {
+fn speaks_tls(facts: &Facts, at: MemberIndex) -> bool {
     const OF_TLS: &[Reason] = &[
         Reason::CertEcho,
         Reason::CertEchoOutsideTime,
@@ -256,33 +269,32 @@ fn speaks_tls(facts: &Facts, at: MemberAt) -> bool {
 }
 
 /// Whether the member is unhealthy or stopped, with no sign that it is running.
-fn is_missing(facts: &Facts, at: MemberAt) -> bool {
+fn is_missing(facts: &Facts, at: MemberIndex) -> bool {
     let asked = facts.answers_of(at).any(|answer| answer.health != Health::Healthy);
     let runs = runs(facts, at) || facts.answers_of(at).any(|answer| answer.is_answer()) || speaks_tls(facts, at);
     let still = facts
         .member(at)
-        .is_some_and(|m| m.stands_still.is_some() || facts.halted(at).is_some() || m.started.as_ref().is_some_and(|s| !s.value));
+        .is_some_and(|m| m.not_running.is_some() || facts.halted(at).is_some() || m.started.as_ref().is_some_and(|s| !s.value));
     !runs && (asked || still)
 }
 
 /// Returns a peer's refused connection to the member, if the member responded to no client either.
-fn refuses_peers(facts: &Facts, at: MemberAt) -> Option<Evidence> {
+fn refuses_peers(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
     peer_complaints::refused(facts, at).filter(|_| !facts.answers_of(at).any(|answer| answer.is_answer()))
 }
 
 /// Whether the member is certainly down: its host shows that, it refuses connections, or its log ends with an exit.
-fn seen_gone(facts: &Facts, at: MemberAt) -> bool {
+fn is_confirmed_down(facts: &Facts, at: MemberIndex) -> bool {
     facts.member(at).is_some_and(|m| {
-        m.stands_still.is_some() || facts.halted(at).is_some() || m.runs.is_none() && last_end(facts, at).is_some()
+        m.not_running.is_some() || facts.halted(at).is_some() || m.runs.is_none() && final_exit(facts, at).is_some()
     }) || facts.answers_of(at).any(|answer| answer.is_refused())
 }
 
-fn negative(facts: &Facts, at: MemberAt) -> Option<Evidence> {
+fn evidence_of_absence(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
     let answer = facts.answers_of(at).find(|answer| answer.is_refused()).or_else(|| facts.answers_of(at).next());
-    let still = facts
-        .member(at)
-        .and_then(|m| m.halted.clone().or(m.stands_still.clone()).or(m.started.as_ref().map(|s| s.quote.clone())));
-    answer.map(|a| a.quote.clone()).or(still).map(|quote| told_of(facts, at, &quote))
+    let still =
+        facts.member(at).and_then(|m| m.halted.clone().or(m.not_running.clone()).or(m.started.as_ref().map(|s| s.quote.clone())));
+    answer.map(|a| a.quote.clone()).or(still).map(|quote| member_evidence(facts, at, &quote))
 }
 
 /// Returns the client errors that report the whole cluster as unavailable, without a more specific reason.
@@ -290,20 +302,20 @@ fn unavailable(facts: &Facts) -> Vec<Evidence> {
     let says = |failure: &&Failure<'_>| {
         failure.words.raw().contains("cluster is unavailable or misconfigured") && failure.reason.is_none()
     };
-    facts.answered_failures().iter().filter(says).map(|failure| client_failures::shown(facts, failure)).collect()
+    facts.answered_failures().iter().filter(says).map(|failure| client_failures::evidence(facts, failure)).collect()
 }
 
 /// Reports requests that time out after a `member add`. The new member counts as a voter at once, and a cluster of two needs both. The addition succeeded, so the client's address and certificate are correct.
-fn by_addition(facts: &Facts) -> Option<Draft> {
+fn by_addition(facts: &Facts) -> Option<FindingBuilder> {
     const LATE: &[&str] = &["context deadline exceeded", "etcdserver: request timed out"];
     if !facts.statuses.is_empty() || !facts.health.is_empty() {
         return None;
     }
     let is_behind =
         |a: &Quote, b: &Quote| a.citation().path() == b.citation().path() && a.citation().line() < b.citation().line();
-    let added = facts.echoes.iter().find(|echo| echo.command.raw().contains("member add ") && echo.output_lines > 0)?;
+    let added = facts.typed_commands.iter().find(|echo| echo.command.raw().contains("member add ") && echo.output_lines > 0)?;
     let next = facts
-        .echoes
+        .typed_commands
         .iter()
         .map(|echo| &echo.quote)
         .filter(|quote| is_behind(&added.quote, quote))
@@ -315,21 +327,21 @@ fn by_addition(facts: &Facts) -> Option<Draft> {
     if !is_behind(next, &first.quote) || errors().count() != late.count() {
         return None;
     }
-    let mut draft = Draft::new("added", Evidence::of(first.quote.clone()));
-    draft.show([Evidence::of(added.quote.clone())]).harms(Harm::All).guess(true);
+    let mut draft = FindingBuilder::new("added", Evidence::of(first.quote.clone()));
+    draft.show([Evidence::of(added.quote.clone())]).harms(Harm::All).uncertain_if(true);
     Some(draft)
 }
 
 /// Reports a leader that loses its quorum right after adding a member, which counts at once but is not running yet.
-fn alone_since_added(facts: &Facts) -> Option<Draft> {
+fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
     const SOON: SignedDuration = SignedDuration::from_secs(30);
     facts.sightings(msg::RAFT_QUORUM_INACTIVE).find_map(|(log, left)| {
         let of = |ids: &'static [MessageId]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
         let is_back = of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).any(|s| left.last.is_before(&s.last));
         let is_soon = |added: &Mark| left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON);
         let added = of(&[msg::MEMBER_ADDED]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
-        let mut draft = Draft::new("added", line_of(facts, log, &left.last));
-        draft.show([line_of(facts, log, added)]).harms(Harm::All).seen(moment(&left.first), moment(&left.last));
+        let mut draft = FindingBuilder::new("added", line_of(facts, log, &left.last));
+        draft.show([line_of(facts, log, added)]).harms(Harm::All).time_range(moment(&left.first), moment(&left.last));
         draft.seen_by = Vec::from_iter(log.member);
         Some(draft)
     })
@@ -338,45 +350,45 @@ fn alone_since_added(facts: &Facts) -> Option<Draft> {
 /// Returns the requests that timed out on the server rather than on the client.
 fn undecided_requests(facts: &Facts) -> Vec<Evidence> {
     let says = |failure: &&Failure<'_>| failure.words.raw().contains("etcdserver: request timed out");
-    facts.answered_failures().iter().filter(says).map(|failure| client_failures::shown(facts, failure)).collect()
+    facts.answered_failures().iter().filter(says).map(|failure| client_failures::evidence(facts, failure)).collect()
 }
 
 /// Returns the member removals that timed out. The client got the member list, so its address and certificate are correct.
-fn changes_in_vain(facts: &Facts) -> impl Iterator<Item = Evidence> {
+fn timed_out_removals(facts: &Facts) -> impl Iterator<Item = Evidence> {
     let says = |text: &str| text.contains("trying to remove member") && text.contains("context deadline exceeded");
     facts.errors.iter().filter(move |error| says(error.text.raw())).map(|error| Evidence::of(error.quote.clone()))
 }
 
 /// Reports clients that repeatedly received `etcdserver: no leader`. A normal election causes that once or twice.
-fn told_no_leader(facts: &Facts) -> Option<Draft> {
+fn by_no_leader_errors(facts: &Facts) -> Option<FindingBuilder> {
     let told = facts.answered_failures();
     let told: Vec<&Failure<'_>> = told.iter().filter(|failure| failure.words.raw().contains("etcdserver: no leader")).collect();
     let count = told.iter().map(|failure| failure.count).sum::<u64>();
-    let shown = told.into_iter().take(5).map(|failure| client_failures::shown(facts, failure));
-    let mut draft = Draft::of("clients", shown.filter(|_| count >= FEWEST_TOLD))?;
+    let shown = told.into_iter().take(5).map(|failure| client_failures::evidence(facts, failure));
+    let mut draft = FindingBuilder::from_lines("clients", shown.filter(|_| count >= MIN_NO_LEADER_ERRORS))?;
     draft.harms(Harm::All).counted(count);
     Some(draft)
 }
 
 /// Minimum number of `no leader` errors to rule out an election, since clients pause before they retry.
-const FEWEST_TOLD: u64 = 2;
+const MIN_NO_LEADER_ERRORS: u64 = 2;
 
 /// The elections in a log that ends without a leader.
-struct Vain<'a> {
+struct FailedElections<'a> {
     log: &'a MemberLog,
     count: u64,
     line: Evidence,
 }
 
 /// Returns the logs that end without a leader after at least `fewest` elections.
-fn elections_in_vain(facts: &Facts, fewest: u64) -> impl Iterator<Item = Vain<'_>> {
+fn failed_elections(facts: &Facts, fewest: u64) -> impl Iterator<Item = FailedElections<'_>> {
     facts.logs.iter().filter_map(move |log| {
         let started = || log.log.sightings().filter(|s| s.message.id == msg::RAFT_ELECTION_STARTED);
         let elected = log.log.sightings().filter(|s| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER));
         let count = started().map(|s| s.count).sum::<u64>();
         let last = started().next().map(|s| &s.last).filter(|_| count >= fewest)?;
         let is_over = elected.into_iter().any(|s| last.is_before(&s.last));
-        (!is_over).then(|| Vain { log, count, line: line_of(facts, log, last) })
+        (!is_over).then(|| FailedElections { log, count, line: line_of(facts, log, last) })
     })
 }
 
@@ -387,13 +399,13 @@ fn is_unlisted(facts: &Facts) -> bool {
 }
 
 /// Decides from logs and client errors alone. One member's log does not show whether the others have a leader.
-fn by_log_alone(facts: &Facts) -> Ruling {
-    if let Some(draft) = told_no_leader(facts).or_else(|| by_addition(facts)).or_else(|| alone_since_added(facts)) {
-        return Ruling::Fail(vec![draft]);
+fn by_log_alone(facts: &Facts) -> RuleResult {
+    if let Some(draft) = by_no_leader_errors(facts).or_else(|| by_addition(facts)).or_else(|| alone_since_added(facts)) {
+        return RuleResult::Fail(vec![draft]);
     }
     if is_unlisted(facts) {
         let ask = "etcdctl --endpoints=<ENDPOINT> endpoint status -w json; etcdctl --endpoints=<ENDPOINT> endpoint health";
-        return Ruling::open(
+        return RuleResult::open(
             "unlisted",
             Values::from([("ask", ask.to_owned())]),
             vec!["etcdctl endpoint status from a member's host"],
@@ -401,51 +413,51 @@ fn by_log_alone(facts: &Facts) -> Ruling {
     }
     let unavailable = unavailable(facts);
     // If clients cannot reach the cluster either, this is not just one isolated member.
-    let fewest = if unavailable.is_empty() { FEWEST_ELECTIONS } else { 2 };
-    let Some(vain) = elections_in_vain(facts, fewest).next() else {
-        let long = elections_in_vain(facts, 1).filter(|vain| vain.log.log.elections.terms_unled() >= FEWEST_ELECTIONS);
+    let fewest = if unavailable.is_empty() { MIN_ELECTIONS } else { 2 };
+    let Some(vain) = failed_elections(facts, fewest).next() else {
+        let long = failed_elections(facts, 1).filter(|vain| vain.log.log.elections.terms_without_leader() >= MIN_ELECTIONS);
         // An excerpt may end after the first vote request, which leaves the number of voters unknown.
-        let is_whole = |vain: &Vain<'_>| vain.log.log.membership.voters().count() > 1;
+        let is_whole = |vain: &FailedElections<'_>| vain.log.log.membership.voters().count() > 1;
         return match long.filter(is_whole).find_map(|vain| refused_by_most(facts, &vain)) {
-            Some(draft) => Ruling::Fail(vec![draft]),
-            None => Ruling::Unknown(leaderless_alone(facts, &leaderless(facts))),
+            Some(draft) => RuleResult::Fail(vec![draft]),
+            None => RuleResult::Unknown(leaderless_alone(facts, &leaderless(facts))),
         };
     };
     let open = finds_no_leader(facts, &vain);
     if let Some(found) = unavailable.first() {
-        let mut draft = Draft::new("alone-unavailable", vain.line);
+        let mut draft = FindingBuilder::new("alone-unavailable", vain.line);
         draft.values = open.values;
         draft.show([found.clone()]).harms(Harm::All).counted(vain.count);
         draft.seen_by = Vec::from_iter(vain.log.member);
-        return Ruling::Fail(vec![draft]);
+        return RuleResult::Fail(vec![draft]);
     }
     match refused_by_most(facts, &vain) {
-        Some(draft) => Ruling::Fail(vec![draft]),
-        None => Ruling::Unknown(Some(open)),
+        Some(draft) => RuleResult::Fail(vec![draft]),
+        None => RuleResult::Unknown(Some(open)),
     }
 }
 
 /// Reports a member whose voters refuse so many connections that no quorum is left. A refusal comes from the peer's host, so the network works and etcd is down.
-fn refused_by_most(facts: &Facts, vain: &Vain<'_>) -> Option<Draft> {
-    let asked: Vec<Option<MemberAt>> = vain.log.log.membership.voters().map(|(id, _)| facts.member_of_id(id.raw())).collect();
-    let gone: Vec<(MemberAt, Evidence)> =
+fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingBuilder> {
+    let asked: Vec<Option<MemberIndex>> = vain.log.log.membership.voters().map(|(id, _)| facts.member_of_id(id.raw())).collect();
+    let gone: Vec<(MemberIndex, Evidence)> =
         asked.iter().flatten().filter_map(|at| Some((*at, refuses_peers(facts, *at)?))).collect();
     let voters = asked.len() + 1;
-    let mut draft = Draft::new("active", vain.line.clone());
+    let mut draft = FindingBuilder::new("active", vain.line.clone());
     draft.show(gone.iter().map(|(_, line)| line.clone())).harms(Harm::All).counted(vain.count);
     draft.value("voters", voters).value("missing", gone.len()).value("quorum", quorum(voters));
     draft.number("voters", voters).number("missing", gone.len());
     let is_lost = voters - gone.len() < quorum(voters);
-    draft.at(gone.into_iter().map(|(at, _)| at));
+    draft.for_members(gone.into_iter().map(|(at, _)| at));
     is_lost.then_some(draft)
 }
 
 /// Returns the open question for a log with failed elections, when the state of the other members is unknown.
-fn finds_no_leader(facts: &Facts, vain: &Vain<'_>) -> Open {
+fn finds_no_leader(facts: &Facts, vain: &FailedElections<'_>) -> OpenQuestion {
     let mut values = Values::from([("count", vain.count.to_string())]);
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());
     values.extend(open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))));
     let failed = vain.log.log.sightings().filter(|s| s.message.id == msg::SERVER_ERROR_RESPONSE).map(|s| s.count).sum::<u64>();
     values.extend((failed > 0).then(|| ("failed", failed.to_string())));
-    Open::new("alone", values, vec!["etcdctl endpoint status of all members"]).at(facts, vain.log.member)
+    OpenQuestion::new("alone", values, vec!["etcdctl endpoint status of all members"]).for_members(facts, vain.log.member)
 }

@@ -2,18 +2,18 @@
 
 use super::prelude::*;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
-    let told = by_lines(facts).or_else(|| client_failures::draft(facts, &[Reason::CertNotYetValid]));
-    certificates::judge(facts, certificates::Side::Before, told)
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let from_errors = by_lines(facts).or_else(|| client_failures::draft(facts, &[Reason::CertNotYetValid]));
+    certificates::check_validity(facts, certificates::Side::Before, from_errors)
 }
 
 /// Builds a finding from the logs of the members that verify the certificate.
-fn by_lines(facts: &Facts) -> Option<Draft> {
+fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]);
-    let of_clients = client_certificates::take(facts, &mut complaints);
+    let of_clients = client_certificates::extract_client_rejections(facts, &mut complaints);
     // All peers reject a new certificate, and a member whose clock is behind rejects all peers.
-    let named = peer_complaints::odd_ones(&complaints);
-    let cures = peer_complaints::cures(facts, &complaints, &named);
+    let named = peer_complaints::outliers(&complaints);
+    let cures = peer_complaints::recoveries(facts, &complaints, &named);
     let of_members = complaints.first().map(|first| peer_complaints::draft(facts, first, &complaints, &named, cures));
     client_certificates::choose(of_members, client_certificates::draft(facts, &of_clients))
 }

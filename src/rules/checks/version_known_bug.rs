@@ -6,64 +6,64 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::{
-    catalog::{Defect, Event, Harm as Effect, Need, Release, State as Shows, release, written},
+    catalog::{Defect, Event, Harm as Effect, Need, Release, State as Shows, format_release, release},
     diagnosis::DefectRow,
     facts::DefectLine,
     rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
 };
 
 /// Maximum number of defects in a note. One upgrade fixes them all, so a longer list does not help.
-const MOST_NOTED: usize = 5;
+const MAX_NOTED_DEFECTS: usize = 5;
 /// Maximum number of lines in a finding.
-const MOST_LINES: usize = 8;
+const MAX_LINES: usize = 8;
 
 /// How long after a start every release refuses to add members: it must connect to all peers and stay connected for 5 s (`HealthInterval`, `server.go`).
 const SETTLING: SignedDuration = SignedDuration::from_secs(15);
 
 /// A release, the member that runs it, and the evidence.
-type Running = (Release, Option<MemberAt>, Evidence);
+type Running = (Release, Option<MemberIndex>, Evidence);
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let running = running(facts);
     let shown = shown(facts, &running);
     let drafts = if shown.is_empty() { notes(facts, &running) } else { shown };
-    Ruling::of(drafts, !running.is_empty())
+    RuleResult::from_findings(drafts, !running.is_empty())
 }
 
 /// A defect with the lines that show it.
-struct Shown<'f> {
+struct DefectMatch<'f> {
     defect: &'f Defect,
     lines: Vec<Evidence>,
     /// Whether all preconditions of the defect were seen.
     is_complete: bool,
     release: Option<Release>,
     /// Whether the release is known to have the defect or to hit an older release's leftovers, or the crash message is unique to the defect.
-    is_placed: bool,
-    members: Vec<MemberAt>,
+    is_release_confirmed: bool,
+    members: Vec<MemberIndex>,
 }
 
 /// Returns findings for the defects seen on affected releases. If several match one line, the most likely one is kept.
-fn shown(facts: &Facts, running: &[Running]) -> Vec<Draft> {
+fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     let by_line = facts.defects.lines.iter().filter_map(|line| by_line(facts, running, line));
     let by_state = facts.defects.all.iter().filter_map(|defect| by_state(facts, running, defect));
-    let mut all: Vec<Shown<'_>> = by_line.chain(by_state).collect();
+    let mut all: Vec<DefectMatch<'_>> = by_line.chain(by_state).collect();
     all.sort_by_key(|shown| (!shown.is_complete, shown.defect.harms));
-    let mut told: Vec<Quote> = Vec::new();
+    let mut first_lines: Vec<Quote> = Vec::new();
     all.retain(|shown| {
         let Some(first) = shown.lines.first().map(|line| line.quote.clone()) else { return false };
-        let is_new = !told.contains(&first);
-        told.push(first);
+        let is_new = !first_lines.contains(&first);
+        first_lines.push(first);
         is_new
     });
     all.into_iter().filter_map(|shown| draft(facts, shown)).collect()
 }
 
 /// A release with its member.
-type Of = (Release, Option<MemberAt>);
+type MemberRelease = (Release, Option<MemberIndex>);
 
 /// Returns the release that has the defect, or `None` if none has it. Leftovers of an old release can stop the next minor release; if the old release is unknown, returns `Some(None)`.
-fn affected(running: &[Running], defect: &Defect, near: &[Of]) -> Option<Option<Of>> {
-    let has_it = |(release, _): &Of| defect.is_in(*release);
+fn affected(running: &[Running], defect: &Defect, near: &[MemberRelease]) -> Option<Option<MemberRelease>> {
+    let has_it = |(release, _): &MemberRelease| defect.affects(*release);
     if defect.harms != Effect::Upgrade {
         return near.iter().copied().find(has_it).map(Some);
     }
@@ -71,13 +71,13 @@ fn affected(running: &[Running], defect: &Defect, near: &[Of]) -> Option<Option<
         return None;
     }
     let all = || near.iter().copied().chain(running.iter().map(|(release, at, _)| (*release, *at)));
-    let is_known = all().any(|(release, _)| defect.is_of_series(release));
+    let is_known = all().any(|(release, _)| defect.affects_series(release));
     let found = all().find(has_it);
     (found.is_some() || !is_known).then_some(found)
 }
 
 /// Returns the release that wrote a line, if the member has restarted since. A log keeps only the first and last start.
-fn release_before(facts: &Facts, quote: &Quote) -> Option<Of> {
+fn release_before(facts: &Facts, quote: &Quote) -> Option<MemberRelease> {
     let is_it = |mark: &&Mark| mark.quote.citation() == quote.citation();
     let find = |log: &MemberLog| log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned();
     let (log, fault) = facts.logs.iter().find_map(|log| Some((log, find(log)?)))?;
@@ -110,13 +110,13 @@ fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     facts.is_all_healthy() || is_young || (!is_restarted && is_added())
 }
 
-fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> Option<Shown<'f>> {
+fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> Option<DefectMatch<'f>> {
     let defect = facts.defects.all.get(line.defect)?;
     let quote = line.quotes.first()?;
     if is_settled(facts, quote) {
         return None;
     }
-    let mut near: Vec<Of> = release_before(facts, quote).into_iter().collect();
+    let mut near: Vec<MemberRelease> = release_before(facts, quote).into_iter().collect();
     if near.is_empty() {
         near = facts.releases_at(quote);
     }
@@ -127,34 +127,34 @@ fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> O
         near = facts.defects.releases.iter().map(|release| (*release, None)).collect();
     }
     // A unique crash is recognized by its message alone.
-    let is_unlike_others = line.is_unlike_others && matches!(defect.harms, Effect::Start | Effect::Crash);
+    let is_unlike_others = line.is_unique_panic && matches!(defect.harms, Effect::Start | Effect::Crash);
     let affected = if near.is_empty() && is_unlike_others { None } else { affected(running, defect, &near)? };
     // A user's description also fits other causes, unless a known release has the defect or hits an older release's leftovers.
-    if line.is_told && affected.is_none() && (defect.harms != Effect::Upgrade || near.is_empty()) {
+    if line.is_from_prose && affected.is_none() && (defect.harms != Effect::Upgrade || near.is_empty()) {
         return None;
     }
     let is_met =
         |need: &Need| if matches!(need, Need::Event(_)) { needed_line(facts, need).is_some() } else { is_used(facts, need) };
     let is_complete = defect.needs.iter().all(is_met);
-    if !line.is_its_own && !is_complete {
+    if !line.is_unique && !is_complete {
         return None;
     }
     let writer = facts.writer_of(quote).or(affected.and_then(|(_, at)| at).filter(|_| running.len() == 1));
     let key = writer.map(|at| facts.key(at));
     let quoted = line.quotes.iter().map(|quote| Evidence::of(quote.clone()).member(key.clone()));
-    Some(Shown {
+    Some(DefectMatch {
         defect,
         lines: quoted.chain(defect.needs.iter().filter_map(|need| needed_line(facts, need))).collect(),
         is_complete,
         release: affected.map(|(release, _)| release),
-        is_placed: !near.is_empty() || is_unlike_others,
+        is_release_confirmed: !near.is_empty() || is_unlike_others,
         members: writer.into_iter().collect(),
     })
 }
 
-fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Option<Shown<'f>> {
+fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Option<DefectMatch<'f>> {
     let mut lines = vec![line_of_state(facts, defect.state?)?];
-    let near: Vec<Of> = running.iter().map(|(release, at, _)| (*release, *at)).collect();
+    let near: Vec<MemberRelease> = running.iter().map(|(release, at, _)| (*release, *at)).collect();
     if near.is_empty() {
         return None;
     }
@@ -166,21 +166,28 @@ fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Optio
             _ => return None,
         }
     }
-    let concerned = || running.iter().filter(|(release, ..)| defect.is_in(*release));
+    let concerned = || running.iter().filter(|(release, ..)| defect.affects(*release));
     lines.extend(concerned().map(|(.., line)| line.clone()));
     let mut members = concerned().filter_map(|(_, at, _)| *at).collect::<BTreeSet<_>>();
-    if let Some(learners) = of_the_left(defect) {
+    if let Some(learners) = leaves_learners(defect) {
         members = facts.left_by_force(learners).into_iter().map(|(at, _)| at).collect();
     }
     // The affected members must be identified first, so do not suggest upgrading all of them yet.
     if defect.state == Some(Shows::Demoted) {
         members.clear();
     }
-    Some(Shown { defect, lines, is_complete: true, release, is_placed: true, members: members.into_iter().collect() })
+    Some(DefectMatch {
+        defect,
+        lines,
+        is_complete: true,
+        release,
+        is_release_confirmed: true,
+        members: members.into_iter().collect(),
+    })
 }
 
 /// Returns `Some(true)` if the defect leaves learners behind, and `Some(false)` if it leaves voters behind.
-fn of_the_left(defect: &Defect) -> Option<bool> {
+fn leaves_learners(defect: &Defect) -> Option<bool> {
     match defect.state? {
         Shows::VotersLeft => Some(false),
         Shows::LearnersLeft => Some(true),
@@ -188,10 +195,10 @@ fn of_the_left(defect: &Defect) -> Option<bool> {
     }
 }
 
-fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
-    let Shown { defect, lines, release, is_placed, members, .. } = shown;
+fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
+    let DefectMatch { defect, lines, release, is_release_confirmed: is_placed, members, .. } = shown;
     let first = lines.first()?.quote.clone();
-    let mut draft = Draft::of("shown", lines.into_iter().take(MOST_LINES + 1))?;
+    let mut draft = FindingBuilder::from_lines("shown", lines.into_iter().take(MAX_LINES + 1))?;
     draft.at_most(if defect.harms <= Effect::Upgrade { Severity::Critical } else { Severity::Warning });
     draft.harms(match defect.harms {
         Effect::DataLoss | Effect::Inconsistency => Harm::Data,
@@ -200,20 +207,20 @@ fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
     });
     let is_end = matches!(defect.harms, Effect::Start | Effect::Crash);
     // Leftover members stay until they are removed.
-    draft.over(is_end && of_the_left(defect).is_none() && is_over(facts, &first, &members));
+    draft.recovered_if(is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members));
     // A newer release's own error shows that it hit the defect. Without any known release this is a guess.
     draft
-        .guess(release.is_none() && !is_placed)
-        .at(members)
+        .uncertain_if(release.is_none() && !is_placed)
+        .for_members(members)
         .value("harm", &defect.harm)
-        .value("cure", without_harm(&defect.cure, &facts.defects.all));
+        .value("cure", with_safe_releases(&defect.cure, &facts.defects.all));
     // The exact 0.4 release cannot be determined.
-    draft.values.extend(release.filter(|[major, ..]| *major > 0).map(|release| ("version", written(release))));
+    draft.values.extend(release.filter(|[major, ..]| *major > 0).map(|release| ("version", format_release(release))));
     if matches!(defect.harms, Effect::DataLoss | Effect::Inconsistency) {
         draft.value("compare", "");
     }
     // A leftover voter cannot be removed, because that needs its vote.
-    if of_the_left(defect) == Some(true) {
+    if leaves_learners(defect) == Some(true) {
         draft.value("left", "");
     }
     draft.defects = vec![row(defect)];
@@ -221,35 +228,35 @@ fn draft(facts: &Facts, shown: Shown<'_>) -> Option<Draft> {
 }
 
 /// Rewrites the advice so that it names no release in which a crash alone makes members inconsistent. Such a release is replaced by the next safe one.
-fn without_harm(cure: &str, all: &[Defect]) -> String {
+fn with_safe_releases(cure: &str, all: &[Defect]) -> String {
     let is_harmful = |defect: &&Defect| defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)];
     let better = |named: Release| {
-        let worse = all.iter().filter(is_harmful).filter(|defect| defect.is_in(named));
+        let worse = all.iter().filter(is_harmful).filter(|defect| defect.affects(named));
         worse.filter_map(|defect| defect.fixed_in(named)).max()
     };
     let word = |word: &str| {
         let plain = word.trim_end_matches([',', '.']);
-        let mut named = release(plain).filter(|named| written(*named) == plain)?;
+        let mut named = release(plain).filter(|named| format_release(*named) == plain)?;
         while let Some(next) = better(named) {
             named = next;
         }
-        Some(format!("{}{}", written(named), word.get(plain.len()..)?))
+        Some(format!("{}{}", format_release(named), word.get(plain.len()..)?))
     };
     cure.split(' ').map(|part| word(part).unwrap_or_else(|| part.to_owned())).collect::<Vec<_>>().join(" ")
 }
 
 #[test]
-fn no_cure_sends_to_a_release_that_harms_the_data_by_itself() {
+fn advice_never_names_a_release_that_corrupts_data() {
     let all = &crate::catalog::defects::built_in();
-    assert_eq!(without_harm("Upgrade to 3.5.1 or later.", all), "Upgrade to 3.5.14 or later.");
+    assert_eq!(with_safe_releases("Upgrade to 3.5.1 or later.", all), "Upgrade to 3.5.14 or later.");
     assert_eq!(
-        without_harm("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),
+        with_safe_releases("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),
         "Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix."
     );
 }
 
 /// Whether a member that had stopped at a line serves again.
-fn is_over(facts: &Facts, line: &Quote, members: &[MemberAt]) -> bool {
+fn is_over(facts: &Facts, line: &Quote, members: &[MemberIndex]) -> bool {
     // A process that ends at every start serves for a moment between two ends.
     let marks = |seen: &Sighting| {
         let is_it = [&seen.first, &seen.last].iter().any(|mark| mark.quote.citation() == line.citation());
@@ -257,7 +264,7 @@ fn is_over(facts: &Facts, line: &Quote, members: &[MemberAt]) -> bool {
     };
     let seen = facts.logs.iter().find_map(|log| log.log.sightings().find_map(marks).map(|mark| (log, mark)));
     match seen {
-        Some((log, mark)) => facts.cure_of_start(log, &mark).is_some(),
+        Some((log, mark)) => facts.recovery_after(log, &mark).is_some(),
         None => members.first().is_some_and(|at| facts.healthy_answer(*at).is_some()) || facts.is_all_healthy(),
     }
 }
@@ -266,13 +273,13 @@ fn row(defect: &Defect) -> DefectRow {
     DefectRow {
         id: defect.id.to_string(),
         says: defect.harm.to_string(),
-        fixed: defect.fixed().iter().copied().map(written).collect(),
+        fixed: defect.fixed().iter().copied().map(format_release).collect(),
         source: defect.source.to_string(),
     }
 }
 
 /// Returns notes on the running releases: one on the worst defects and one on security advisories.
-fn notes(facts: &Facts, running: &[Running]) -> Vec<Draft> {
+fn notes(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     let (advisories, defects): (Vec<&Defect>, Vec<&Defect>) =
         noted(facts, running).into_iter().partition(|defect| defect.harms == Effect::Security);
     [("note", defects), ("advisories", advisories)]
@@ -284,35 +291,35 @@ fn notes(facts: &Facts, running: &[Running]) -> Vec<Draft> {
 /// Defects of the releases that run, where the cluster uses what they need; the worst first.
 fn noted<'f>(facts: &'f Facts, running: &[Running]) -> Vec<&'f Defect> {
     let concerns = |defect: &&Defect| {
-        running.iter().any(|(release, ..)| defect.is_in(*release)) && defect.needs.iter().all(|need| is_used(facts, need))
+        running.iter().any(|(release, ..)| defect.affects(*release)) && defect.needs.iter().all(|need| is_used(facts, need))
     };
     let mut all: Vec<&Defect> = facts.defects.all.iter().filter(concerns).collect();
     all.sort_by_key(|defect| defect.harms);
     all
 }
 
-fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<Draft> {
+fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<FindingBuilder> {
     let worst = all.first()?;
     let affected: Vec<&Running> =
-        running.iter().filter(|(release, ..)| all.iter().any(|defect| defect.is_in(*release))).collect();
+        running.iter().filter(|(release, ..)| all.iter().any(|defect| defect.affects(*release))).collect();
     let lines = affected.iter().map(|(.., line)| line.clone());
     let variant = if variant == "note" && all.len() > 1 { "notes" } else { variant };
-    let mut draft = Draft::of(variant, lines.take(MOST_LINES + 1))?;
-    draft.harms(Harm::None).at_most(Severity::Info).at(affected.iter().filter_map(|(_, at, _)| *at));
+    let mut draft = FindingBuilder::from_lines(variant, lines.take(MAX_LINES + 1))?;
+    draft.harms(Harm::None).at_most(Severity::Info).for_members(affected.iter().filter_map(|(_, at, _)| *at));
     let (oldest, ..) = affected.iter().min_by_key(|(release, ..)| *release)?;
     // One upgrade covers all defects that are fixed in this series.
-    let fixed = all.iter().filter(|defect| defect.is_in(*oldest)).filter_map(|defect| defect.fixed_in(*oldest)).max();
-    draft.values.extend(fixed.map(|fixed| ("fixed", written(fixed))));
+    let fixed = all.iter().filter(|defect| defect.affects(*oldest)).filter_map(|defect| defect.fixed_in(*oldest)).max();
+    draft.values.extend(fixed.map(|fixed| ("fixed", format_release(fixed))));
     let ids: Vec<Untrusted> = all.iter().filter_map(|defect| Some(defect.source.split(',').next()?.trim().into())).collect();
-    draft.value("version", written(*oldest)).value("n", all.len()).value("harm", &worst.harm).value("ids", list(&ids));
-    draft.defects = all.iter().take(MOST_NOTED).map(|defect| row(defect)).collect();
+    draft.value("version", format_release(*oldest)).value("n", all.len()).value("harm", &worst.harm).value("ids", list(&ids));
+    draft.defects = all.iter().take(MAX_NOTED_DEFECTS).map(|defect| row(defect)).collect();
     Some(draft)
 }
 
 /// Returns the releases that members report in their status, latest start or metrics, with the evidence.
 fn running(facts: &Facts) -> Vec<Running> {
-    let mut seen: BTreeMap<(Option<MemberAt>, Release), Evidence> = BTreeMap::new();
-    let mut note = |version: &Untrusted, at: Option<MemberAt>, shown: Evidence| {
+    let mut seen: BTreeMap<(Option<MemberIndex>, Release), Evidence> = BTreeMap::new();
+    let mut note = |version: &Untrusted, at: Option<MemberIndex>, shown: Evidence| {
         let Some(release) = release(version.raw()) else { return };
         seen.entry((at, release)).or_insert(shown.member(at.map(|at| facts.key(at))));
     };

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::prelude::*;
-use crate::words::ITEM;
+use crate::words::ITEM_SEPARATOR;
 
 /// The page variant for leftover v2 API data.
 const V2_DATA: &str = "v2-data";
@@ -11,17 +11,17 @@ const V2_DATA: &str = "v2-data";
 /// Messages of members that reject a peer, or are rejected, because of a version.
 const BY_PEERS: Lines = Lines { messages: &[msg::PEER_VERSION_INCOMPATIBLE], course: Course::StopsLater, ..LINES };
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::VERSION_SKEW.search(facts);
-    drafts.iter_mut().filter(|draft| draft.is_worded(V2_DATA)).for_each(|draft| {
+    drafts.iter_mut().filter(|draft| draft.has_variant(V2_DATA)).for_each(|draft| {
         draft.value(V2_DATA, "");
     });
-    for draft in drafts.iter_mut().filter(|draft| draft.is_worded("active")) {
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("active")) {
         let versions = draft.lines().find_map(versions).map(|versions| versions.map(str::to_owned));
-        versions.into_iter().for_each(|[own, agreed]| tell_versions(facts, draft, &own, &agreed));
+        versions.into_iter().for_each(|[own, agreed]| add_versions(facts, draft, &own, &agreed));
     }
     if drafts.is_empty() {
-        add_untold(facts, &mut drafts, by_last_start);
+        add_for_remaining_members(facts, &mut drafts, by_last_start);
     }
     if drafts.is_empty() {
         // Both sides of a rejected link log these lines, and they do not show which version is wrong.
@@ -31,7 +31,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
     if drafts.is_empty() {
         drafts.extend(by_client(facts).or_else(|| mixed(facts)));
     }
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// Parses the member's and the cluster's version from `current version: 3.3.25 is lower than determined cluster version: 3.4`, or from the fields of 3.4 and later.
@@ -47,7 +47,7 @@ fn versions(line: &str) -> Option<[&str; 2]> {
 }
 
 /// Names both versions, and the one to install: that of the other members where they have one in common.
-fn tell_versions(facts: &Facts, draft: &mut Draft, own: &str, agreed: &str) {
+fn add_versions(facts: &Facts, draft: &mut FindingBuilder, own: &str, agreed: &str) {
     let others = facts.expected().filter(|at| !draft.members.contains(at));
     let theirs: BTreeSet<&Untrusted> = others.filter_map(|at| facts.member(at)?.version.as_ref()).collect();
     let theirs = theirs.first().filter(|_| theirs.len() == 1).map(|only| only.escaped().to_string());
@@ -56,18 +56,18 @@ fn tell_versions(facts: &Facts, draft: &mut Draft, own: &str, agreed: &str) {
 }
 
 /// A client that speaks the API of etcd 2: off since 3.4 unless `--enable-v2` is given, and gone in 3.6.
-fn by_client(facts: &Facts) -> Option<Draft> {
+fn by_client(facts: &Facts) -> Option<FindingBuilder> {
     let (log, sighting) = facts.sightings(msg::CLIENT_API_ABSENT).next()?;
-    let mut draft = Draft::new("api", line_of(facts, log, &sighting.last));
+    let mut draft = FindingBuilder::new("api", line_of(facts, log, &sighting.last));
     draft.harms(Harm::None).counted(sighting.count);
     Some(draft)
 }
 
 /// Reports a stopped member that was just started with a version older than the cluster version. etcd exits in that case (`mustDetectDowngrade`, `cluster.go` of 2.1 to 3.7), but the error may be missing if it does not go to the journal.
-fn by_last_start(facts: &Facts, at: MemberAt) -> Option<Draft> {
+fn by_last_start(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let agreed = facts.cluster_version.as_ref()?;
     let member = facts.member(at).filter(|member| member.expected && member.runs.is_none())?;
-    let still = member.stands_still.as_ref().filter(|_| facts.healthy_answer(at).is_none())?;
+    let still = member.not_running.as_ref().filter(|_| facts.healthy_answer(at).is_none())?;
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
     let starts = own.flat_map(|log| log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(move |s| (log, &s.last)));
     let (log, start) = starts.reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
@@ -75,10 +75,10 @@ fn by_last_start(facts: &Facts, at: MemberAt) -> Option<Draft> {
     if release(version)? >= release(&agreed.value)? {
         return None;
     }
-    let mut draft = Draft::new("active", line_of(facts, log, start));
-    draft.show([Evidence::of(agreed.quote.clone()).note("the version of the cluster"), told_of(facts, at, still)]);
-    draft.at([at]).harms(Harm::Missing).seen(moment(start), moment(start));
-    tell_versions(facts, &mut draft, &version.escaped().to_string(), &agreed.value.escaped().to_string());
+    let mut draft = FindingBuilder::new("active", line_of(facts, log, start));
+    draft.show([Evidence::of(agreed.quote.clone()).note("the version of the cluster"), member_evidence(facts, at, still)]);
+    draft.for_members([at]).harms(Harm::Missing).time_range(moment(start), moment(start));
+    add_versions(facts, &mut draft, &version.escaped().to_string(), &agreed.value.escaped().to_string());
     Some(draft)
 }
 
@@ -95,30 +95,30 @@ fn minor(version: &Untrusted) -> &str {
 
 /// Members that answered with different versions: a note where only patch levels differ. Different minor versions are the middle of an
 /// upgrade, which should not last: features and checks of the newer one stay off.
-fn mixed(facts: &Facts) -> Option<Draft> {
-    let answered: BTreeMap<MemberAt, (&Untrusted, &Quote)> = facts
+fn mixed(facts: &Facts) -> Option<FindingBuilder> {
+    let answered: BTreeMap<MemberIndex, (&Untrusted, &Quote)> = facts
         .statuses
         .iter()
         .filter(|(at, _)| facts.member(*at).is_some_and(|member| member.expected))
         .filter_map(|(at, status)| Some((*at, (status.value.version.as_ref()?, &status.quote))))
         .collect();
     let all = answered.len();
-    let mut by_version: BTreeMap<&Untrusted, (Vec<MemberAt>, &Quote)> = BTreeMap::new();
+    let mut by_version: BTreeMap<&Untrusted, (Vec<MemberIndex>, &Quote)> = BTreeMap::new();
     for (at, (version, quote)) in answered {
         by_version.entry(version).or_insert((Vec::new(), quote)).0.push(at);
     }
     // All responses can come from one host's command, so attribute each to the member that gave it.
-    let shown = by_version.values().map(|(members, quote)| told_of(facts, members.first().copied(), quote));
-    let mut note = Draft::of("mixed", shown.filter(|_| by_version.len() > 1))?;
+    let shown = by_version.values().map(|(members, quote)| member_evidence(facts, members.first().copied(), quote));
+    let mut note = FindingBuilder::from_lines("mixed", shown.filter(|_| by_version.len() > 1))?;
     let minors: BTreeSet<&str> = by_version.keys().map(|version| minor(version)).collect();
     note.harms(Harm::None).at_most(if minors.len() > 1 { Severity::Warning } else { Severity::Info });
     let told = by_version.iter().map(|(version, (members, _))| {
         let members: Vec<String> = members.iter().map(|at| facts.key(*at).escaped().to_string()).collect();
         format!("{} ({})", version.escaped(), members.join(", "))
     });
-    note.value("versions", told.collect::<Vec<_>>().join(&ITEM.to_string()));
+    note.value("versions", told.collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
     // Name the minority: the upgrade has just begun with these members, or has not reached them.
     let few = by_version.values().map(|(members, _)| members).filter(|members| members.len() * 2 < all);
-    note.at(few.flatten().copied());
+    note.for_members(few.flatten().copied());
     Some(note)
 }

@@ -2,30 +2,30 @@
 
 use super::prelude::*;
 
-pub(in crate::rules) fn decide(facts: &Facts) -> Ruling {
+pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::WAL_MISSING.search(facts);
     missing_wals(facts, &mut drafts);
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// Refines the findings, and reports stopped members whose directory listing lacks the first WAL file although no log line shows it.
-fn missing_wals(facts: &Facts, drafts: &mut Vec<Draft>) {
+fn missing_wals(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     if facts.sightings(msg::WAL_FILE_NOT_FOUND).next().is_none() {
         for draft in drafts.iter_mut() {
             draft.value("words", "wal: crc mismatch");
         }
     }
-    for draft in drafts.iter_mut().filter(|draft| draft.is_worded("active")) {
-        let has_hole = |at: &MemberAt| facts.member(*at)?.host.as_ref().and_then(|host| facts.lacks_wal(host));
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("active")) {
+        let has_hole = |at: &MemberIndex| facts.member(*at)?.host.as_ref().and_then(|host| facts.lacks_wal(host));
         if draft.members.iter().any(|at| has_hole(at).is_some()) {
             draft.reword("hole").value("hole", "yes");
         }
     }
-    add_untold(facts, drafts, |facts, at| {
+    add_for_remaining_members(facts, drafts, |facts, at| {
         let member = facts.member(at).filter(|_| facts.healthy_answer(at).is_none())?;
         let first = facts.lacks_first_wal(member.host.as_ref()?)?;
-        let mut draft = Draft::new("listed", told_of(facts, at, first).note("the file before it is missing"));
-        draft.show([told_of(facts, at, member.stands_still.as_ref()?)]).at([at]).harms(Harm::Missing);
+        let mut draft = FindingBuilder::new("listed", member_evidence(facts, at, first).note("the file before it is missing"));
+        draft.show([member_evidence(facts, at, member.not_running.as_ref()?)]).for_members([at]).harms(Harm::Missing);
         Some(draft)
     });
 }

@@ -1,9 +1,9 @@
 //! The conditions of steps: `[if name]` and `[if no name]` on pages and in procedures.
 
-use super::Filling;
+use super::StepContext;
 use crate::{facts::Health, parse::etcdctl::AlarmKind, rules::queries::quotas};
 
-impl Filling<'_> {
+impl StepContext<'_> {
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
         match name {
@@ -17,9 +17,9 @@ impl Filling<'_> {
             // A snapshot needs a member that runs.
             "unanswered" => {
                 let is_well = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
-                let mut services = self.facts.services().map(|(_, service)| service.runs).peekable();
-                let stand_still = services.peek().is_some() && services.all(|runs| !runs);
-                !is_well && (stand_still || (0..self.facts.members.len()).any(|at| self.is_down(at)))
+                let mut services = self.facts.services().map(|(_, service)| service.running).peekable();
+                let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
+                !is_well && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
             }
             "removed" => {
                 let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));

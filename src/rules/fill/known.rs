@@ -1,31 +1,31 @@
 //! Looks up values for steps in the evidence: paths, addresses, the leader, and the members that respond.
 
-use super::Filling;
+use super::StepContext;
 use crate::{
     catalog::msg,
-    facts::{Health, Measured, Member, MemberAt, Window, address_of, host_of, is_local},
+    facts::{Health, Member, MemberIndex, SampledMetrics, Window, address_of, host_of, is_local},
     parse::metrics::Metric,
     platform::Kind,
     rules::queries::{clients::in_cluster, majority::quorum},
     text::{Untrusted, is_masked},
 };
 
-impl Filling<'_> {
+impl StepContext<'_> {
     /// Returns a named value for the first member to act on or, failing that, the value that all members share.
     pub(super) fn evidence(&self, name: &str) -> Option<Untrusted> {
         let facts = self.facts;
         let flag = |flag: &'static str| self.common(&|at| facts.flag_of(at, flag).cloned());
         let logged = |flag: &'static str| self.common(&|at| facts.peer_file_of(at, flag));
-        let [ca, cert, key] = facts.asked.files();
-        let endpoint = |at: MemberAt| self.endpoint(at).map(Untrusted::from);
+        let [ca, cert, key] = facts.connection.files();
+        let endpoint = |at: MemberIndex| self.endpoint(at).map(Untrusted::from);
         match name {
             // A container has folders of its own.
             "data-dir" if matches!(self.platform().kind, Kind::Container(_)) => None,
             "data-dir" | "inner-data-dir" => {
                 // A directory named after one member does not apply to another.
-                let fits = |at: MemberAt, path: &Untrusted| {
+                let fits = |at: MemberIndex, path: &Untrusted| {
                     self.members.first().is_none_or(|own| *own == at)
-                        || facts.member(at).is_none_or(|member| !is_called_after(path, member))
+                        || facts.member(at).is_none_or(|member| !is_named_after(path, member))
                 };
                 self.common(&|at| facts.data_dir_of(at).filter(|path| fits(at, path))).filter(|path| path.raw().starts_with('/'))
             }
@@ -46,19 +46,19 @@ impl Filling<'_> {
             "log-file" => {
                 let is_file = |output: &&str| output.starts_with('/') && !output.starts_with("/dev/");
                 let told = |at| facts.flag_of(at, "log-outputs")?.raw().split(',').find(is_file).map(Untrusted::from);
-                let read_from = |at: MemberAt| {
+                let read_from = |at: MemberIndex| {
                     let own = facts.logs.iter().filter(|log| log.member == Some(at)).filter_map(|log| log.log.last.as_ref());
                     let mut paths = own.map(|mark| mark.quote.citation().path());
                     let files = || facts.collections.iter().flat_map(|collection| &collection.log_files);
                     paths.find_map(|path| files().find(|(file, _)| path.ends_with(file.as_str()))).map(|(_, read)| read.clone())
                 };
                 // A file named after one member does not apply to another.
-                let is_shared = |at: &MemberAt, file: &Untrusted| {
+                let is_shared = |at: &MemberIndex, file: &Untrusted| {
                     self.members.first().is_none_or(|own| own == at)
-                        || facts.member(*at).is_none_or(|member| !is_called_after(file, member))
+                        || facts.member(*at).is_none_or(|member| !is_named_after(file, member))
                 };
                 let shared =
-                    |of: &dyn Fn(MemberAt) -> Option<Untrusted>| self.common(&|at| of(at).filter(|file| is_shared(&at, file)));
+                    |of: &dyn Fn(MemberIndex) -> Option<Untrusted>| self.common(&|at| of(at).filter(|file| is_shared(&at, file)));
                 shared(&told).or_else(|| shared(&read_from))
             }
             "mount" | "device" => {
@@ -88,7 +88,7 @@ impl Filling<'_> {
             "endpoint" => endpoint(self.subject()?),
             "leader-endpoint" => endpoint(self.leader()?),
             // `snapshot save` accepts only one endpoint.
-            "healthy-endpoint" => self.asked()?.into_iter().next().map(Untrusted::from),
+            "healthy-endpoint" => self.endpoints_to_query()?.into_iter().next().map(Untrusted::from),
             "ip" => self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into()),
             "peer-ip" => self.peer_url().map(|url| host_of(address_of(url.raw())).into()),
             "healthy-ip" => self.endpoint(self.healthy().next()?).map(|url| host_of(address_of(&url)).into()),
@@ -105,7 +105,7 @@ impl Filling<'_> {
             "tls-url" => self.http_url().filter(|url| url.raw().starts_with("https://")),
             "plain-url" => match self.http_url() {
                 Some(url) => Some(url).filter(|url| url.raw().starts_with("http://")),
-                None => Some("http://127.0.0.1:2379".into()).filter(|_| facts.asked.files() == [None; 3]),
+                None => Some("http://127.0.0.1:2379".into()).filter(|_| facts.connection.files() == [None; 3]),
             },
             _ => None,
         }
@@ -131,7 +131,7 @@ impl Filling<'_> {
 
     /// The port at which clients are served.
     pub(super) fn client_port(&self) -> String {
-        let port = |at: MemberAt| {
+        let port = |at: MemberIndex| {
             let urls = &self.facts.member(at)?.endpoints;
             let ports = urls.iter().filter_map(|url| address_of(url.raw()).rsplit_once(':').map(|(_, port)| port));
             ports.into_iter().find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
@@ -141,13 +141,13 @@ impl Filling<'_> {
     }
 
     /// Returns the first member to act on, or else the only known member. A member known only from its peers' logs is never the target of a step.
-    pub(super) fn subject(&self) -> Option<MemberAt> {
-        let only = || (self.facts.members.len() == 1 && self.is_told_of(0)).then_some(0);
+    pub(super) fn subject(&self) -> Option<MemberIndex> {
+        let only = || (self.facts.members.len() == 1 && self.has_direct_evidence(0)).then_some(0);
         self.members.first().copied().or_else(only)
     }
 
     /// Whether there is evidence of a member beyond mentions by its peers.
-    fn is_told_of(&self, at: MemberAt) -> bool {
+    fn has_direct_evidence(&self, at: MemberIndex) -> bool {
         let facts = self.facts;
         facts.member(at).is_some_and(|member| member.expected || member.host.is_some())
             || facts.logs.iter().any(|log| log.member == Some(at))
@@ -161,12 +161,12 @@ impl Filling<'_> {
     }
 
     /// The name by which people find a member.
-    pub(in crate::rules) fn host(&self, at: MemberAt) -> Untrusted {
+    pub(in crate::rules) fn host(&self, at: MemberIndex) -> Untrusted {
         self.facts.member(at).and_then(|member| member.host.clone()).unwrap_or_else(|| self.facts.key(at))
     }
 
     /// Returns the value of the first member to act on, or else the value on which all members that have one agree.
-    pub(super) fn common(&self, of: &dyn Fn(MemberAt) -> Option<Untrusted>) -> Option<Untrusted> {
+    pub(super) fn common(&self, of: &dyn Fn(MemberIndex) -> Option<Untrusted>) -> Option<Untrusted> {
         if let Some(own) = self.members.first().and_then(|at| of(*at)) {
             return Some(own);
         }
@@ -177,11 +177,11 @@ impl Filling<'_> {
     }
 
     /// A member's address for clients: without a scheme where it is plain HTTP, as etcdctl 3 takes it.
-    pub(in crate::rules) fn endpoint(&self, at: MemberAt) -> Option<String> {
+    pub(in crate::rules) fn endpoint(&self, at: MemberIndex) -> Option<String> {
         let member = self.facts.member(at)?;
-        let url = named(&member.endpoints).next().map(str::to_owned).or_else(|| self.likely_endpoint(member))?;
+        let url = non_local_urls(&member.endpoints).next().map(str::to_owned).or_else(|| self.likely_endpoint(member))?;
         let url = url.trim_end_matches('/');
-        let has_tls = url.starts_with("https://") || self.facts.asked.files() != [None; 3];
+        let has_tls = url.starts_with("https://") || self.facts.connection.files() != [None; 3];
         let address = Some(address_of(url)).filter(|address| !is_masked(address))?;
         let is_plain = |c: char| c.is_ascii_alphanumeric() || ".:-_[]".contains(c);
         (!address.is_empty() && address.chars().all(is_plain)).then(|| match (has_tls, self.facts.is_api_2()) {
@@ -194,21 +194,21 @@ impl Filling<'_> {
 
     /// Guesses a member's client address from its peer address, assuming that members are configured alike. A stopped member knows only its peers' peer addresses.
     pub(super) fn likely_endpoint(&self, member: &Member) -> Option<String> {
-        let known: Vec<&str> = self.facts.members.iter().flat_map(|member| named(&member.endpoints)).collect();
+        let known: Vec<&str> = self.facts.members.iter().flat_map(|member| non_local_urls(&member.endpoints)).collect();
         let port = |url: &str| address_of(url).rsplit_once(':').map(|(_, port)| port.to_owned());
         let usual = port(known.first()?)?;
-        let (host, _) = address_of(named(&member.peers).next()?).rsplit_once(':')?;
+        let (host, _) = address_of(non_local_urls(&member.peers).next()?).rsplit_once(':')?;
         let scheme = if known.iter().any(|url| url.starts_with("https://")) { "https://" } else { "" };
         known.iter().all(|url| port(url).as_ref() == Some(&usual)).then(|| format!("{scheme}{host}:{usual}"))
     }
 
     /// Returns the endpoints to query during a repair: a healthy one, or else all that are not known to be down.
-    pub(super) fn asked(&self) -> Option<Vec<String>> {
+    pub(super) fn endpoints_to_query(&self) -> Option<Vec<String>> {
         if let Some(well) = self.healthy().find_map(|at| self.endpoint(at)) {
             return Some(vec![well]);
         }
         let is_listed = self.facts.expected().next().is_some();
-        let is_other = |at: &MemberAt| {
+        let is_other = |at: &MemberIndex| {
             let is_member = self.facts.member(*at).is_some_and(|member| member.expected || !is_listed);
             is_member && !self.members.contains(at) && !self.is_down(*at)
         };
@@ -219,14 +219,14 @@ impl Filling<'_> {
     }
 
     /// Whether the member's host shows it stopped, or it was unreachable.
-    pub(super) fn is_down(&self, at: MemberAt) -> bool {
-        let stands_still = self.facts.member(at).is_some_and(|member| member.stands_still.is_some());
-        stands_still || self.facts.answers_of(at).any(|answer| answer.health == Health::Unreachable)
+    pub(super) fn is_down(&self, at: MemberIndex) -> bool {
+        let is_stopped = self.facts.member(at).is_some_and(|member| member.not_running.is_some());
+        is_stopped || self.facts.answers_of(at).any(|answer| answer.health == Health::Unreachable)
     }
 
     /// Returns the endpoints of all members except `but`, the leader's last. Returns `None` if one is unknown.
-    pub(super) fn all_endpoints(&self, but: &[MemberAt]) -> Option<Vec<String>> {
-        let mut members: Vec<MemberAt> = self.facts.expected().filter(|at| !but.contains(at)).collect();
+    pub(super) fn all_endpoints(&self, but: &[MemberIndex]) -> Option<Vec<String>> {
+        let mut members: Vec<MemberIndex> = self.facts.expected().filter(|at| !but.contains(at)).collect();
         members.sort_by_key(|at| self.leads(*at));
         let all: Option<Vec<String>> = members.into_iter().map(|at| self.endpoint(at)).collect();
         all.filter(|all| !all.is_empty() && all.len() <= 5)
@@ -238,8 +238,8 @@ impl Filling<'_> {
             return None;
         }
         let is_known = self.facts.expected().any(|at| self.members.contains(&at));
-        let is_unwell = |at: &MemberAt| !is_known && self.facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
-        let but: Vec<MemberAt> = self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
+        let is_unwell = |at: &MemberIndex| !is_known && self.facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
+        let but: Vec<MemberIndex> = self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
         self.all_endpoints(&but)
     }
 
@@ -259,7 +259,7 @@ impl Filling<'_> {
             self.facts.expected().filter_map(|at| self.facts.member(at)).flat_map(|member| &member.peers).any(has_tls);
         // A log that names a peer by its address alone gives no scheme. Beside clients with TLS, plain HTTP would be a guess.
         let is_stated = listed.is_some() || !self.facts.flags.is_empty() || !self.facts.setups.is_empty();
-        if !speak_tls && !is_stated && self.facts.asked.files() != [None; 3] {
+        if !speak_tls && !is_stated && self.facts.connection.files() != [None; 3] {
             return None;
         }
         Some(match url.raw().strip_prefix("http://").filter(|_| speak_tls) {
@@ -290,37 +290,37 @@ impl Filling<'_> {
         of_host.map(|(_, row)| row).max_by_key(|row| row.mount.raw().len())
     }
 
-    pub(super) fn leads(&self, at: MemberAt) -> bool {
+    pub(super) fn leads(&self, at: MemberIndex) -> bool {
         self.facts.member(at).and_then(|member| member.leader.as_ref()).is_some_and(|leader| leader.value)
     }
 
     /// Returns the other members that responded as healthy.
-    pub(super) fn healthy(&self) -> impl Iterator<Item = MemberAt> {
+    pub(super) fn healthy(&self) -> impl Iterator<Item = MemberIndex> {
         self.facts.expected().filter(|at| !self.members.contains(at) && self.facts.healthy_answer(*at).is_some())
     }
 
     /// Returns the member to act on, if there is only one and it is the leader.
-    pub(super) fn leader(&self) -> Option<MemberAt> {
+    pub(super) fn leader(&self) -> Option<MemberIndex> {
         let [at] = self.members else { return None };
         Some(*at).filter(|at| self.leads(*at))
     }
 
     /// Returns a candidate for leadership: a healthy voter whose disk is faster or was not measured.
-    pub(super) fn new_leader(&self) -> Option<MemberAt> {
+    pub(super) fn new_leader(&self) -> Option<MemberIndex> {
         let leader = self.leader()?;
-        let is_voter = |at: &MemberAt| {
+        let is_voter = |at: &MemberIndex| {
             let member = self.facts.member(*at);
             member.is_some_and(|member| member.id.is_some() && !member.learner.as_ref().is_some_and(|learner| learner.value))
         };
         let own = self.fsync(leader);
-        let is_faster = |at: &MemberAt| own.zip(self.fsync(*at)).is_none_or(|(own, other)| other < own / 2.0 || own < 0.01);
-        let slowness = |at: MemberAt| self.fsync(at).map_or(u64::MAX, |mean| (mean * 1e6) as u64);
+        let is_faster = |at: &MemberIndex| own.zip(self.fsync(*at)).is_none_or(|(own, other)| other < own / 2.0 || own < 0.01);
+        let slowness = |at: MemberIndex| self.fsync(at).map_or(u64::MAX, |mean| (mean * 1e6) as u64);
         self.healthy().filter(is_voter).filter(is_faster).min_by_key(|at| slowness(*at))
     }
 
     /// The mean time of a WAL fsync, in seconds: now, else since the start.
-    pub(super) fn fsync(&self, at: MemberAt) -> Option<f64> {
-        let measured: &Measured = self.facts.measured.iter().find(|measured| measured.member == Some(at))?;
+    pub(super) fn fsync(&self, at: MemberIndex) -> Option<f64> {
+        let measured: &SampledMetrics = self.facts.measured.iter().find(|measured| measured.member == Some(at))?;
         let histogram = |window| measured.histogram(Metric::WalFsync, window);
         let histogram = histogram(Window::BetweenSamples).or_else(|| histogram(Window::SinceStart))?;
         Some(histogram.sum()? / histogram.count() as f64).filter(|mean| mean.is_finite())
@@ -343,7 +343,7 @@ impl Filling<'_> {
 
     /// Whether the database holds hardly any free space, so that a defragmentation frees nothing.
     pub(super) fn is_full(&self) -> bool {
-        let of = |at: MemberAt| {
+        let of = |at: MemberIndex| {
             let status = self.facts.statuses.iter().find(|(of, _)| *of == at).map(|(_, status)| &status.value);
             let told = status.and_then(|status| Some((status.db_size?.bytes as f64, status.in_use?.bytes as f64)));
             let measured = self.facts.measured.iter().find(|measured| measured.member == Some(at));
@@ -358,13 +358,13 @@ impl Filling<'_> {
 }
 
 /// Whether a path has the name of a member or of its host in it: `/var/log/m1.log`.
-fn is_called_after(path: &Untrusted, member: &Member) -> bool {
+fn is_named_after(path: &Untrusted, member: &Member) -> bool {
     let names = [&member.name, &member.host].into_iter().flatten().filter(|name| !name.raw().contains("etcd"));
     let parts = || path.raw().split(['/', '.']);
     names.into_iter().any(|name| parts().any(|part| part == name.raw() || part.ends_with(&format!("-{}", name.raw()))))
 }
 
 /// Returns the URLs that identify a host, leaving out local addresses.
-fn named(urls: &[Untrusted]) -> impl Iterator<Item = &str> {
+fn non_local_urls(urls: &[Untrusted]) -> impl Iterator<Item = &str> {
     urls.iter().map(Untrusted::raw).filter(|url| !is_local(address_of(url)))
 }

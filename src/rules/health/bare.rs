@@ -11,8 +11,8 @@ use crate::{
 const ASK: &str = "etcdctl --cacert={ca} --cert={cert} --key={key} endpoint health --cluster";
 
 /// Returns the request to repeat the health check with certificates, if it was run without them.
-pub(super) fn asked(facts: &Facts, words: &Words) -> Option<Gap> {
-    let shown = facts.asked_bare.clone()?;
+pub(super) fn missing_certificates_gap(facts: &Facts, words: &Words) -> Option<Gap> {
+    let shown = facts.asked_without_certs.clone()?;
     let why = fill(words.trouble.asked_bare, &Values::from([("place", shown.place())]));
     let missing = vec![words.kinds.health];
     Some(Gap {

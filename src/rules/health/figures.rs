@@ -1,11 +1,11 @@
 //! Problems shown by metrics that exceed the thresholds of the etcd mixin.
 
-use super::unexplained::{Trouble, say};
+use super::unexplained::{Trouble, trouble_at};
 use crate::{
-    facts::{Facts, Measured, Window},
+    facts::{Facts, SampledMetrics, Window},
     parse::metrics::{Metric, Sample, histogram::Histogram},
     rules::queries::{
-        leader_changes::{MANY, are_logged},
+        leader_changes::{MIN_CHANGES, are_logged},
         round_trips::is_of_past_stop,
     },
     rules::thresholds::{
@@ -27,7 +27,7 @@ pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-fn slow_commit(measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
+fn slow_commit(measured: &SampledMetrics, values: &Values, words: &Words) -> Option<Trouble> {
     let recent = measured.histogram(Metric::BackendCommit, Window::BetweenSamples);
     let whole = || measured.histogram(Metric::BackendCommit, Window::SinceStart).filter(|h| h.count() >= 100);
     let is_more_than_moments = |h: &Histogram| {
@@ -39,7 +39,7 @@ fn slow_commit(measured: &Measured, values: &Values, words: &Words) -> Option<Tr
     (tail.gt >= SLOW_COMMIT_P99_SECS).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
 }
 
-fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &Words) -> Option<Trouble> {
+fn slow_round_trip(facts: &Facts, measured: &SampledMetrics, values: &Values, words: &Words) -> Option<Trouble> {
     let sample = measured.last()?;
     sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MOST_PEERS).find_map(|peer| {
         // One probe every 30 s gives few samples, so use the median rather than the p99.
@@ -53,7 +53,7 @@ fn slow_round_trip(facts: &Facts, measured: &Measured, values: &Values, words: &
 }
 
 /// Reports a leader whose metrics show many late heartbeats.
-pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn late_heartbeats(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().find_map(|measured| {
         let all = &|_: &Sample| true;
         let total = measured.since_start(Metric::HeartbeatSendFailures, all)?;
@@ -68,25 +68,25 @@ pub(super) fn late(facts: &Facts, words: &Words) -> Option<Trouble> {
             None => total >= MANY_LATE_HEARTBEATS_SINCE_START,
         };
         let quote = measured.last()?.labelled(Metric::HeartbeatSendFailures).last()?.quote();
-        is_late.then(|| say(facts, words.trouble.late, quote, measured.member, [("count", format!("{total:.0}"))]))
+        is_late.then(|| trouble_at(facts, words.trouble.late, quote, measured.member, [("count", format!("{total:.0}"))]))
     })
 }
 
 /// Reports a young process with enough leader changes, after the first election, to trigger the mixin's alert. If its log is present, `leader.flapping` decides instead.
-pub(super) fn elected(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn frequent_elections(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().filter(|measured| !are_logged(facts, measured.member)).find_map(|measured| {
         let last = measured.last()?;
         let (changes, quote) = last.gauge(Metric::LeaderChanges)?;
         let age = last.gauge(Metric::LastGarbageCollection)?.0 - last.gauge(Metric::ProcessStartTime)?.0;
-        let is_many = changes > MANY as f64 && (0.0..=LEADER_CHANGES_WINDOW_SECS).contains(&age);
+        let is_many = changes > MIN_CHANGES as f64 && (0.0..=LEADER_CHANGES_WINDOW_SECS).contains(&age);
         let minutes = format!("{:.0}", (age / 60.0).ceil().max(1.0));
         let values = [("count", format!("{changes:.0}")), ("minutes", minutes)];
-        is_many.then(|| say(facts, words.trouble.elected, quote, measured.member, values))
+        is_many.then(|| trouble_at(facts, words.trouble.elected, quote, measured.member, values))
     })
 }
 
 /// Reports a peer that metrics show as unreachable: no stream is open, or sends keep failing. Ignores removed members, whose series remain until the process exits, and peers that are healthy now.
-pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn unreachable_peer(facts: &Facts, words: &Words) -> Option<Trouble> {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         let (active, unsent) = (sample.labelled(Metric::ActivePeers), sample.labelled(Metric::PeerSentFailures));
@@ -110,7 +110,7 @@ pub(super) fn unlinked(facts: &Facts, words: &Words) -> Option<Trouble> {
                 continue;
             }
             let name = at.map_or_else(|| peer.escaped().to_string(), |at| facts.key(at).escaped().to_string());
-            return Some(say(facts, words.trouble.unlinked, row.quote(), measured.member, [("peer", name)]));
+            return Some(trouble_at(facts, words.trouble.unlinked, row.quote(), measured.member, [("peer", name)]));
         }
     }
     None

@@ -1,6 +1,6 @@
 //! Reports the last line before etcd exited when no rule recognizes it. The reader can usually act on it.
 
-use super::unexplained::{Trouble, say};
+use super::unexplained::{Trouble, trouble_at};
 use crate::{
     bundle::Quote,
     catalog::msg,
@@ -15,7 +15,7 @@ use crate::{
 const MOST_WORDS: usize = 200;
 
 /// Returns the last line of a log that ends with an unexplained exit. It usually gives the reason.
-pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn unexplained_exit(facts: &Facts, words: &Words) -> Option<Trouble> {
     const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
     let is_last = |log: &MemberLog, last: &Mark| {
         let failed = facts.sightings(msg::SYSTEMD_FAILED).filter(|(unit, _)| unit.writer.host == log.writer.host);
@@ -25,19 +25,19 @@ pub(super) fn last_words(facts: &Facts, words: &Words) -> Option<Trouble> {
     };
     let is_etcd = |log: &MemberLog| log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"));
     // If the member serves again, the exit is over. It is usually in the log of the previous run.
-    let is_open = |log: &MemberLog, last: &Mark| is_etcd(log) && is_last(log, last) && facts.cure_of_start(log, last).is_none();
+    let is_open = |log: &MemberLog, last: &Mark| is_etcd(log) && is_last(log, last) && facts.recovery_after(log, last).is_none();
     let of = |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_open(log, last)).cloned();
     let (log, last) = facts.logs.iter().find_map(|log| Some((log, of(log)?)))?;
-    Some(say(facts, words.trouble.ended, &last.quote, log.member, [("line", repeated(last.quote.excerpt().raw()))]))
+    Some(trouble_at(facts, words.trouble.ended, &last.quote, log.member, [("line", truncated(last.quote.excerpt().raw()))]))
 }
 
-fn repeated(line: &str) -> String {
+fn truncated(line: &str) -> String {
     escape(&line.chars().take(MOST_WORDS).collect::<String>()).to_string()
 }
 
 /// Returns the text of an unrecognized line; for a zap record, only its message.
-pub(super) fn words_of(quote: &Quote) -> String {
+pub(super) fn message_text(quote: &Quote) -> String {
     let line = quote.excerpt().raw();
     let message = line.split_once("\"msg\":\"").and_then(|(_, rest)| Some(rest.split_once('"')?.0));
-    repeated(message.unwrap_or(line))
+    truncated(message.unwrap_or(line))
 }

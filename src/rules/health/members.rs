@@ -1,6 +1,6 @@
 //! Problems with membership and running state: contradictory member lists, and logs that end with a stop.
 
-use super::unexplained::{Trouble, answered_since, say};
+use super::unexplained::{Trouble, answered_since, trouble_at};
 use crate::{
     catalog::messages::Class,
     facts::{Facts, MemberLog},
@@ -9,9 +9,9 @@ use crate::{
 };
 
 /// Reports member lists that contradict each other, or a list with a duplicate member.
-pub(super) fn listed(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn inconsistent_lists(facts: &Facts, words: &Words) -> Option<Trouble> {
     if let Some((shared, quote)) = facts.doubled_member() {
-        return Some(say(facts, words.trouble.doubled, quote, None, [("shared", shared.escaped().to_string())]));
+        return Some(trouble_at(facts, words.trouble.doubled, quote, None, [("shared", shared.escaped().to_string())]));
     }
     let (a, b) = facts.contradicting_lists()?;
     let why = fill(words.trouble.lists, &Values::from([("a", a.quote.place()), ("b", b.quote.place())]));
@@ -22,15 +22,15 @@ pub(super) fn listed(facts: &Facts, words: &Words) -> Option<Trouble> {
 pub(super) fn stopped(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark) = facts.logs.iter().filter(|log| !log.is_prose).find_map(|log| Some((log, stop(facts, log)?)))?;
     Some(match &mark.as_read {
-        Some(when) => say(facts, words.trouble.stopped, &mark.quote, log.member, [("when", when.escaped().to_string())]),
-        None => say(facts, words.trouble.stopped, &mark.quote, log.member, []),
+        Some(when) => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, [("when", when.escaped().to_string())]),
+        None => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, []),
     })
 }
 
 /// Returns the stop with which a member's logs end. All logs of one host belong to one member.
 fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
     let stop = Mark::latest(log.log.sightings().filter(|s| s.message.class == Class::Stop).map(|s| &s.last))?;
-    if answered_since(facts, log, stop.when) || log.member.is_some_and(|at| is_seen(facts, at)) {
+    if answered_since(facts, log, stop.when) || log.member.is_some_and(|at| is_running(facts, at)) {
         return None;
     }
     let is_own = |other: &&MemberLog| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member;
@@ -41,6 +41,6 @@ fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
 }
 
 /// Whether the member was running when the evidence was collected.
-fn is_seen(facts: &Facts, at: usize) -> bool {
+fn is_running(facts: &Facts, at: usize) -> bool {
     facts.healthy_answer(at).is_some() || facts.member(at).is_some_and(|member| member.runs.is_some())
 }

@@ -18,30 +18,30 @@ use super::{
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
-    facts::{Facts, Happening, HealthAnswer, Measured, Member, MemberAt, MemberLog, Window},
+    facts::{Facts, HealthAnswer, LogEvent, Member, MemberIndex, MemberLog, SampledMetrics, Window},
     parse::{
         logbook::{Mark, Sighting},
         metrics::{Exposition, Metric, histogram::Histogram},
-        tool_output::{Container, Run},
+        tool_output::{Container, RunState},
     },
     rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, RECOMMENDED_FSYNC_SECS},
     words::{Values, Words, fill},
 };
 
 use unexplained::Trouble;
-pub(super) use unexplained::is_gust;
-pub use unexplained::{are_gusts, complaints};
+pub(super) use unexplained::is_brief_spike;
+pub use unexplained::{are_all_brief_spikes, complaints};
 
 /// Assesses the cluster's health apart from findings. Any question in `open`, which the rules left undecided, prevents a healthy verdict.
 pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     let (all, proof) = (facts.all_healthy(), proof(facts));
     let expected = facts.expected().count();
-    let bare = bare::asked(facts, words);
-    let trouble = unexplained::of(facts, words).filter(|_| bare.is_none());
+    let bare = bare::missing_certificates_gap(facts, words);
+    let trouble = unexplained::first_trouble(facts, words).filter(|_| bare.is_none());
     let is_troubled = trouble.is_some() || !open.is_empty();
     let is_contradicted = unexplained::is_beyond_logs(facts, words)
         || is_answered_in_part(facts)
-        || is_torn(facts)
+        || is_health_output_truncated(facts)
         || !facts.unread_metrics.is_empty();
     let is_told = trouble.is_some();
     let mut well = Wellbeing { is_troubled, is_contradicted, is_told, grounds: grounds(facts, words), ..Wellbeing::default() };
@@ -50,7 +50,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
         && !is_troubled
         && facts.expected().all(|at| {
             facts.answers_of(at).next().is_some()
-                || facts.member(at).is_some_and(|m| m.runs.is_some() || m.stands_still.is_some() || is_learner(m))
+                || facts.member(at).is_some_and(|m| m.runs.is_some() || m.not_running.is_some() || is_learner(m))
         });
     let is_alone = facts.health.is_empty() && !is_troubled && serves_alone(facts);
     well.all_known |= is_alone;
@@ -59,18 +59,18 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     well.is_answered = facts.is_served() || is_alone;
     well.is_slowed = proof == Proof::Slow;
     well.is_short = !silent.is_empty() && impact_without(facts, &silent) == Impact::Degraded;
-    well.healthy = if facts.understood == 0 || is_troubled || is_torn(facts) || bare.is_some() {
+    well.healthy = if facts.understood == 0 || is_troubled || is_health_output_truncated(facts) || bare.is_some() {
         None
     } else if is_alone {
         Some(Confidence::Medium)
     } else if all.is_some() {
         // Two healthy endpoints can be two of five members, which is not a quorum.
-        let is_few = facts.membership_by_asking && expected < 3;
+        let is_few = facts.is_membership_inferred && expected < 3;
         Some(if is_few {
             Confidence::Low
         } else if proof == Proof::Whole {
             Confidence::High
-        } else if facts.has_logs() || !silences(facts, words).is_empty() {
+        } else if facts.has_logs() || !empty_searches(facts, words).is_empty() {
             Confidence::Medium
         } else {
             // A slow cluster, or one that loses its leader every minute, still passes health checks. Only a log shows that.
@@ -81,7 +81,7 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
         let is_plain = facts.understood * 2 >= facts.lines
             && facts.errors.is_empty()
             && has_evidence(facts)
-            && !only_begins(facts)
+            && !ends_during_startup(facts)
             && !is_answered_in_part(facts)
             && !is_measured_in_part(facts)
             && !are_syncs_late(facts);
@@ -103,7 +103,7 @@ fn serves_alone(facts: &Facts) -> bool {
         let end = log.log.last.as_ref().and_then(|last| last.since(&seen.last));
         seen.last.since(&seen.first).is_some_and(|long| long >= LONG) && end.is_some_and(|end| end <= LATE)
     };
-    let is_listed = facts.membership.is_some() && !facts.membership_by_asking;
+    let is_listed = facts.membership.is_some() && !facts.is_membership_inferred;
     is_listed && facts.voters() == Some(1) && facts.sightings(msg::DB_COMPACTION_FINISHED).any(goes_on)
 }
 
@@ -113,7 +113,7 @@ fn is_learner(member: &Member) -> bool {
 }
 
 /// Whether health output is cut off in the middle of a line, so that the state of later members is unknown.
-fn is_torn(facts: &Facts) -> bool {
+fn is_health_output_truncated(facts: &Facts) -> bool {
     let url = |answer: &HealthAnswer| {
         answer.quote.excerpt().raw().split_once(" got healthy result from ").map(|(_, url)| !url.contains("://"))
     };
@@ -139,12 +139,13 @@ fn is_answered_in_part(facts: &Facts) -> bool {
 
 /// Whether metrics were truncated or are in an unreadable format.
 fn is_measured_in_part(facts: &Facts) -> bool {
-    let is_cut = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|h| h.is_cut());
+    let is_cut =
+        |measured: &SampledMetrics| measured.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|h| h.is_truncated());
     !facts.unread_metrics.is_empty() || facts.measured.iter().any(is_cut)
 }
 
 fn are_syncs_late(facts: &Facts) -> bool {
-    let median = |measured: &Measured| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
+    let median = |measured: &SampledMetrics| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
     // With few buckets, only the upper bound of the median is known.
     facts.measured.iter().filter_map(median).any(|median| {
         median.gt >= MAX_HEALTHY_FSYNC_MEDIAN_SECS || median.le.is_finite() && median.le > MAX_HEALTHY_FSYNC_MEDIAN_SECS
@@ -152,10 +153,10 @@ fn are_syncs_late(facts: &Facts) -> bool {
 }
 
 /// Messages that etcd logs before it reads its data.
-const BEGINS: &[MessageId] = &[msg::IDENTITY_NAME, msg::IDENTITY_DATA_DIR, msg::START_INITIALIZED];
+const EARLY_START_MESSAGES: &[MessageId] = &[msg::IDENTITY_NAME, msg::IDENTITY_DATA_DIR, msg::START_INITIALIZED];
 
 /// Whether a member's log ends during startup, so that the outcome is unknown. A single line, such as a version, does not count.
-fn only_begins(facts: &Facts) -> bool {
+fn ends_during_startup(facts: &Facts) -> bool {
     let latest = |log: &MemberLog, is_it: &dyn Fn(&Sighting) -> bool| {
         Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last)).cloned()
     };
@@ -163,7 +164,8 @@ fn only_begins(facts: &Facts) -> bool {
         matches!(s.message.class, Class::Serving | Class::PeerUp | Class::Stop) || s.message.id.as_str().starts_with("raft-")
     };
     facts.logs.iter().filter(|log| log.log.lines > 1).any(|log| {
-        let Some(begins) = latest(log, &|s| s.message.class == Class::Start || BEGINS.contains(&s.message.id)) else {
+        let Some(begins) = latest(log, &|s| s.message.class == Class::Start || EARLY_START_MESSAGES.contains(&s.message.id))
+        else {
             return false;
         };
         // A log that was rotated goes on in the next file.
@@ -176,14 +178,14 @@ fn only_begins(facts: &Facts) -> bool {
 /// Whether any evidence is specific to etcd. Many programs write Go logs, zap JSON and `process_…` metrics.
 fn has_evidence(facts: &Facts) -> bool {
     let is_known = facts.logs.iter().any(|log| log.log.first.is_some() && log.log.sightings().next().is_some());
-    let is_measured = facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::is_of_etcd));
+    let is_measured = facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::has_etcd_metrics));
     is_known || is_measured || !facts.health.is_empty() || !facts.statuses.is_empty() || has_recovered_container(facts)
 }
 
 /// Whether etcd's container exited and has been ready since, without a failing probe. Readiness alone proves nothing.
 fn has_recovered_container(facts: &Facts) -> bool {
     let is_well =
-        |container: &Container| container.run == Run::Running && container.ready == Some(true) && container.probe.is_none();
+        |container: &Container| container.run == RunState::Running && container.ready == Some(true) && container.probe.is_none();
     facts.containers().any(|(_, container)| container.ended.is_some())
         && facts.containers().all(|(_, container)| is_well(container))
 }
@@ -201,7 +203,7 @@ enum Proof {
 
 fn proof(facts: &Facts) -> Proof {
     let is_fast = |syncs: &Histogram| syncs.quantile_bounds(0.99).is_some_and(|tail| tail.le <= 0.5);
-    let in_bounds = |at: MemberAt| {
+    let in_bounds = |at: MemberIndex| {
         let own = facts.measured.iter().find(|m| m.member == Some(at))?;
         let recent = own.difference(Metric::WalFsync)?;
         // With few writes between the samples, the fsyncs since the start count too.
@@ -247,7 +249,7 @@ fn grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
         });
     }
     out.extend(harmless(facts, words));
-    out.extend(silences(facts, words));
+    out.extend(empty_searches(facts, words));
     out
 }
 
@@ -294,7 +296,7 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
             let mut values = Values::from([
                 ("n", n.to_string()),
                 ("of", of.to_string()),
-                ("share", words.elsewhere(&format!("{} %", Within { le: RECOMMENDED_FSYNC_SECS, n, of }.percent()))),
+                ("share", words.translate(&format!("{} %", Within { le: RECOMMENDED_FSYNC_SECS, n, of }.percent()))),
                 ("p99", format!("≤ {} ms", p99.le * 1e3)),
             ]);
             values.extend(member.as_ref().map(|key| ("member", key.escaped().to_string())));
@@ -306,9 +308,9 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
 }
 
 /// Lists journal searches that printed nothing. Each supports health only for its filter, host and time.
-fn silences(facts: &Facts, words: &Words) -> Vec<Ground> {
+fn empty_searches(facts: &Facts, words: &Words) -> Vec<Ground> {
     let looks = |command: &str| command.contains("journalctl") && command.contains("grep") && !command.contains("grep -v");
-    let silent = facts.echoes.iter().filter(|echo| echo.output_lines == 0 && looks(echo.command.raw()));
+    let silent = facts.typed_commands.iter().filter(|echo| echo.output_lines == 0 && looks(echo.command.raw()));
     silent
         .map(|echo| {
             let mut values = Values::from([("command", echo.command.escaped().to_string())]);
@@ -333,7 +335,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
         // If all members are already shown healthy, do not ask for that again.
         let (missing, ask) = match facts.all_healthy() {
             Some(_) => (vec![words.kinds.log, words.kinds.metrics_twice], question(facts, None, ASK_MEASURED, words)),
-            None => match ask_silent(facts, words) {
+            None => match ask_unhealthy_member_log(facts, words) {
                 Some(ask) => (vec![words.kinds.log], ask),
                 None => (health(), ask_health(facts, words)),
             },
@@ -344,7 +346,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
         Some(Confidence::High) => None,
         Some(_) if facts.is_all_healthy() => {
             let mut missing = Vec::new();
-            let has_log = |at: &MemberAt| facts.logs.iter().any(|log| log.member == Some(*at) && log.log.lines > 1);
+            let has_log = |at: &MemberIndex| facts.logs.iter().any(|log| log.member == Some(*at) && log.log.lines > 1);
             let without_log = facts.expected().find(|at| !has_log(at));
             if without_log.is_some() {
                 missing.push(words.kinds.log);
@@ -395,7 +397,7 @@ fn ask_health(facts: &Facts, words: &Words) -> String {
 const ASK_MEASURED: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
 
 /// Asks for the log of an unhealthy member if all members were already queried, since another query would add nothing.
-fn ask_silent(facts: &Facts, words: &Words) -> Option<String> {
+fn ask_unhealthy_member_log(facts: &Facts, words: &Words) -> Option<String> {
     let is_asked = |at| facts.answers_of(at).next().is_some();
     let silent = facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
     let ask = || question(facts, Some(silent), "{last-logs}; ps -C etcd -o pid,stat,lstart,args", words);
@@ -403,9 +405,9 @@ fn ask_silent(facts: &Facts, words: &Words) -> Option<String> {
 }
 
 /// Asks for the log around the last fault, or else for the end of the missing log.
-fn ask_log(facts: &Facts, without_log: Option<MemberAt>, words: &Words) -> String {
-    let fault = |h: &Happening| h.message.class == Class::Fault;
-    let when = facts.happenings().iter().rev().find(|h| fault(h)).and_then(|h| h.mark.as_read.clone());
+fn ask_log(facts: &Facts, without_log: Option<MemberIndex>, words: &Words) -> String {
+    let fault = |h: &LogEvent| h.message.class == Class::Fault;
+    let when = facts.timeline_events().iter().rev().find(|h| fault(h)).and_then(|h| h.mark.as_read.clone());
     match when {
         Some(when) => format!("{} | grep -nE -B50 -A50 '^{}'", question(facts, None, "{full-logs}", words), when.escaped()),
         None => question(facts, without_log, "{last-logs}", words),

@@ -7,7 +7,7 @@ use std::{
 
 use super::{
     figures,
-    last_words::{last_words, words_of},
+    last_words::{message_text, unexplained_exit},
     members,
 };
 
@@ -19,12 +19,12 @@ use crate::{
         msg,
     },
     diagnosis::Evidence,
-    facts::{Facts, Health, HealthAnswer, Known, MemberAt, MemberLog, sign_of_link},
+    facts::{Facts, Health, HealthAnswer, Known, MemberIndex, MemberLog, sign_of_link},
     parse::{
         etcdctl::{AlarmKind, Status},
         log::When,
-        logbook::{Mark, Sighting, pace::Beat},
-        tool_output::{Run, Usage},
+        logbook::{Mark, Sighting, pace::Occurrence},
+        tool_output::{RunState, Usage},
     },
     rules::thresholds::{
         APPLY_BACKLOG_ENTRIES, BOOT_DURATION, BUSY_ETCD_CPU_PERCENT, IGNORED_SLOW_REQUEST_US, MANY_LEADER_LOSSES,
@@ -39,8 +39,8 @@ use crate::{
             client_failures,
             leader_changes::{self, STARTS},
             log_lines::is_of_etcdctl,
-            peer_complaints::{REFUSALS, are_of_gateway, calls_in_vain, is_brief},
-            presence::{STAYS, is_collected_soon, is_of_end, was_reached_since},
+            peer_complaints::{REFUSALS, are_of_gateway, ends_in_failed_election, is_brief},
+            presence::{CURRENT_FAULT_WINDOW, is_collected_soon, is_during_shutdown, was_reached_since},
         },
     },
     text::Untrusted,
@@ -55,28 +55,28 @@ pub(super) struct Trouble {
 }
 
 /// Looks for one kind of trouble.
-type Look = fn(&Facts, &Words) -> Option<Trouble>;
+type Check = fn(&Facts, &Words) -> Option<Trouble>;
 
 /// The checks, most serious first. The flag marks those that rest on more than a single log line, which no known harmless line can excuse.
-const LOOKS: &[(Look, bool)] = &[
+const CHECKS: &[(Check, bool)] = &[
     (dropped, true),
     (differing, true),
     (alarm, true),
     (contradiction, true),
-    (members::listed, true),
+    (members::inconsistent_lists, true),
     (bad_answer, true),
     (not_ready, true),
     (busy, true),
     (error, true),
     (figures::measured, true),
-    (figures::unlinked, true),
-    (figures::elected, true),
-    (figures::late, false),
-    (checked, true),
+    (figures::unreachable_peer, true),
+    (figures::frequent_elections, true),
+    (figures::late_heartbeats, false),
+    (failed_perf_check, true),
     (leaderless, true),
-    (last_words, false),
+    (unexplained_exit, false),
     (logged, false),
-    (in_vain, false),
+    (failed_election, false),
     (members::stopped, true),
     (slow_answers, true),
     (slow_answer, false),
@@ -85,13 +85,13 @@ const LOOKS: &[(Look, bool)] = &[
 ];
 
 /// Returns the first problem, such as contradictory responses, differing data, metrics beyond the mixin's thresholds, or logged errors without a later recovery.
-pub(super) fn of(facts: &Facts, words: &Words) -> Option<Trouble> {
-    LOOKS.iter().find_map(|(look, _)| look(facts, words))
+pub(super) fn first_trouble(facts: &Facts, words: &Words) -> Option<Trouble> {
+    CHECKS.iter().find_map(|(look, _)| look(facts, words))
 }
 
 /// Whether there is a problem that rests on more than a single log line.
 pub(super) fn is_beyond_logs(facts: &Facts, words: &Words) -> bool {
-    LOOKS.iter().any(|(look, is_beyond)| *is_beyond && look(facts, words).is_some())
+    CHECKS.iter().any(|(look, is_beyond)| *is_beyond && look(facts, words).is_some())
 }
 
 /// Reports dropped evidence, which could contain anything.
@@ -108,13 +108,13 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
         AlarmKind::NoSpace => "NOSPACE".to_owned(),
         AlarmKind::Other(name) => name.escaped().to_string(),
     };
-    Some(say(facts, words.trouble.alarm, &alarm.quote, None, [("kind", kind)]))
+    Some(trouble_at(facts, words.trouble.alarm, &alarm.quote, None, [("kind", kind)]))
 }
 
 /// Answers of one `endpoint status` that cannot all be true of one healthy cluster.
 fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
     // If a member was queried twice, the later response counts.
-    let mut texts: BTreeMap<&str, BTreeMap<MemberAt, &Known<Status>>> = BTreeMap::new();
+    let mut texts: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> = BTreeMap::new();
     for (at, status) in &facts.statuses {
         texts.entry(status.quote.citation().path()).or_default().insert(*at, status);
     }
@@ -134,7 +134,7 @@ fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
         } else {
             continue;
         };
-        return Some(say(facts, sentence, &same.first()?.quote, None, [("n", gap.to_string())]));
+        return Some(trouble_at(facts, sentence, &same.first()?.quote, None, [("n", gap.to_string())]));
     }
     None
 }
@@ -142,12 +142,12 @@ fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
 /// A member that loses its leader again and again.
 fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark, count) =
-        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES).or_else(|| left_again(facts))?;
-    Some(say(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
+        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES).or_else(|| leaderless_again(facts))?;
+    Some(trouble_at(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
 }
 
 /// Returns a member that was leaderless more than once, most recently just before the collection. A recurring fault is not over.
-fn left_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
+fn leaderless_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     let times = facts.times_without_leader();
     let last = times.iter().rfind(|time| is_collected_soon(facts, time.until))?;
     let count = times.iter().filter(|time| std::ptr::eq(time.log, last.log)).count() as u64;
@@ -185,21 +185,21 @@ fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
         .clone()
         .find(|(text, quote)| says(text, BY_CLUSTER) && !is_old(text) && !is_asked_anew(facts, text, quote))
         .or_else(|| errors.chain(warnings).find(|(text, _)| !is_well && says(text, OF_CHANGE)))?;
-    Some(say(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
+    Some(trouble_at(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
 }
 
 /// Reports a fault that the user describes in prose although all queries succeeded.
 fn quoted(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (means, quote) = facts.unheard.as_ref()?;
-    Some(say(facts, words.trouble.quoted, quote, None, [("means", words.elsewhere(means))]))
+    let (means, quote) = facts.unconfirmed_fault.as_ref()?;
+    Some(trouble_at(facts, words.trouble.quoted, quote, None, [("means", words.translate(means))]))
 }
 
 /// Builds a problem from a sentence, filling in the line's location, its member and further values.
-pub(super) fn say<const N: usize>(
+pub(super) fn trouble_at<const N: usize>(
     facts: &Facts,
     sentence: &str,
     quote: &Quote,
-    member: Option<MemberAt>,
+    member: Option<MemberIndex>,
     more: [(&'static str, String); N],
 ) -> Trouble {
     let mut values = Values::from(more);
@@ -212,14 +212,17 @@ fn differing(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (a, b) = facts.differing_hashes()?;
     let [one, other] = [a, b].map(|hash| facts.key(hash.member).escaped().to_string());
     let values = [("a", one), ("b", other), ("revision", a.revision.to_string())];
-    Some(say(facts, words.trouble.differing, &a.quote, None, values))
+    Some(trouble_at(facts, words.trouble.differing, &a.quote, None, values))
 }
 
 fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_learner = |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
     // A host that can only be a learner that has not started yet.
-    let is_its_host =
-        |at| facts.member(at).is_some_and(|m| !m.maybe.is_empty() && m.maybe.iter().all(|other| is_learner(*other)));
+    let is_its_host = |at| {
+        facts
+            .member(at)
+            .is_some_and(|m| !m.possible_matches.is_empty() && m.possible_matches.iter().all(|other| is_learner(*other)))
+    };
     let is_voter = |at| !is_learner(at) && !is_its_host(at);
     // Ignore the collector's attempts with wrong certificates if another attempt succeeded.
     let is_own = |answer: &HealthAnswer| {
@@ -235,7 +238,7 @@ fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     };
     let is_bad = |answer: &&HealthAnswer| answer.health != Health::Healthy && is_voter(answer.member) && !is_own(answer);
     let bad = facts.health.iter().find(is_bad)?;
-    Some(say(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
+    Some(trouble_at(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
 }
 
 /// Reports a slow healthy response, if at least half of all responses were slow.
@@ -249,14 +252,14 @@ fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
 fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
     let is_slow = |answer: &&HealthAnswer| answer.took >= Some(VERY_SLOW_HEALTH_CHECK);
-    let is_moment = |at: MemberAt| {
+    let is_moment = |at: MemberIndex| {
         let all = || facts.answers_of(at).filter(is_good);
         all().count() >= MIN_HEALTH_CHECKS && all().filter(is_slow).count() * 2 <= all().count()
     };
     let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_moment(answer.member));
     let slowest = slow.max_by_key(|answer| answer.took)?;
     let took = format!("{:.1} s", slowest.took.unwrap_or_default().as_secs_f64());
-    Some(say(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
+    Some(trouble_at(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
 }
 
 /// Reports a member that is far behind in applying, or slightly behind and slow to respond.
@@ -266,28 +269,29 @@ fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
         let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= SLOW_HEALTH_CHECK)
         else {
             return (behind > APPLY_BACKLOG_ENTRIES)
-                .then(|| say(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", behind.to_string())]));
+                .then(|| trouble_at(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", behind.to_string())]));
         };
         let values = [("n", behind.to_string()), ("took", format!("{} ms", took.as_millis()))];
-        Some(say(facts, words.trouble.applies_late, &status.quote, Some(*at), values))
+        Some(trouble_at(facts, words.trouble.applies_late, &status.quote, Some(*at), values))
     })
 }
 
 /// Reports a member whose log ends in a failed election, with no later sign of health.
-fn in_vain(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn failed_election(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_well =
         |log: &MemberLog| log.member.is_some_and(|at| facts.healthy_answer(at).is_some()) || facts.all_healthy().is_some();
-    let log = facts.logs.iter().find(|log| calls_in_vain(log) && !is_well(log))?;
-    Some(say(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
+    let log = facts.logs.iter().find(|log| ends_in_failed_election(log) && !is_well(log))?;
+    Some(trouble_at(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
 }
 
 /// A container that runs and whose readiness probe fails.
 fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (shown, _) = facts.containers().find(|(_, container)| container.run == Run::Running && container.ready == Some(false))?;
+    let (shown, _) =
+        facts.containers().find(|(_, container)| container.run == RunState::Running && container.ready == Some(false))?;
     let sentence = words.trouble.not_ready;
     Some(match &shown.host {
-        Some(host) => say(facts, sentence, &shown.quote, None, [("member", host.escaped().to_string())]),
-        None => say(facts, sentence, &shown.quote, None, []),
+        Some(host) => trouble_at(facts, sentence, &shown.quote, None, [("member", host.escaped().to_string())]),
+        None => trouble_at(facts, sentence, &shown.quote, None, []),
     })
 }
 
@@ -301,18 +305,18 @@ fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Reports a failure of `etcdctl check perf`.
-fn checked(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn failed_perf_check(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (shown, check) = facts.perf_failures().next()?;
-    Some(say(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
+    Some(trouble_at(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
 }
 
 fn logged(facts: &Facts, words: &Words) -> Option<Trouble> {
     let unknown = if facts.all_healthy().is_none() { facts.logs.iter().map(|log| log.log.unknown_count).sum() } else { 0 };
     let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|seen| seen.count).sum::<u64>() + unknown;
-    let (_, mark, seen) = complained(facts).next()?;
+    let (_, mark, seen) = problem_lines(facts).next()?;
     let means = seen.map(|seen| words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned());
-    let means = means.unwrap_or_else(|| words_of(&mark.quote));
-    Some(say(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
+    let means = means.unwrap_or_else(|| message_text(&mark.quote));
+    Some(trouble_at(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
 }
 
 /// Returns the sightings in a log that indicate a problem.
@@ -321,7 +325,7 @@ fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'
 }
 
 /// Returns the problem lines of all logs: the last line of each message, and the first unrecognized line.
-fn complained(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
+fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
     let are_read = facts.all_healthy().is_none();
     facts.logs.iter().flat_map(move |log| {
         let known = troubles(facts, log).map(move |seen| (log, &seen.last, Some(seen)));
@@ -331,20 +335,21 @@ fn complained(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<
 
 /// Returns the problem lines of all logs as evidence.
 pub fn complaints(facts: &Facts) -> impl Iterator<Item = Evidence> {
-    complained(facts).map(|(log, mark, _)| line_of(facts, log, mark))
+    problem_lines(facts).map(|(log, mark, _)| line_of(facts, log, mark))
 }
 
 /// Whether a sighting indicates a problem that is not over. A later healthy response resolves faults that stop a member from starting, being reached or serving. It does not resolve faults with which a member can serve.
 fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let last = &sighting.last;
     // A rule may skip a message because of its error text, but an exit is still a problem.
-    let is_told = is_read(sighting.message.id) && !(sighting.message.fatal && facts.cure_of_start(log, last).is_none());
-    if is_told
+    let is_handled_by_rule =
+        is_read(sighting.message.id) && !(sighting.message.fatal && facts.recovery_after(log, last).is_none());
+    if is_handled_by_rule
         || is_over(facts, log, sighting)
         || is_of_etcdctl(log, sighting)
         || is_of_distrust(sighting)
         || is_of_gateway(facts, log, sighting)
-        || !sighting.message.fatal && is_of_end(log, last)
+        || !sighting.message.fatal && is_during_shutdown(log, last)
     {
         return false;
     }
@@ -353,7 +358,7 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
         Class::Fault if sighting.message.fatal => !cured,
         Class::Fault => true,
         Class::PeerDown => !cured,
-        Class::Symptom => !is_weather(log, sighting) && facts.all_healthy().is_none(),
+        Class::Symptom => !is_noise(log, sighting) && facts.all_healthy().is_none(),
         _ => false,
     }
 }
@@ -376,7 +381,7 @@ fn is_of_distrust(sighting: &Sighting) -> bool {
 
 /// Whether all members responded as healthy at or after `when`. Always false for the log of a non-member.
 pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
-    let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.maybe.is_empty()));
+    let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.possible_matches.is_empty()));
     let is_late = |answered: Option<When>| match (answered, when) {
         (Some(answered), Some(when)) => answered.order_within(&when) != Some(std::cmp::Ordering::Less),
         _ => true,
@@ -388,14 +393,14 @@ pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>)
 const SLOW_REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 
 /// Whether all logged slow requests are brief spikes.
-pub fn are_gusts(facts: &Facts) -> bool {
+pub fn are_all_brief_spikes(facts: &Facts) -> bool {
     let mut logs = facts.logs.iter();
-    logs.all(|log| log.log.sightings().filter(|s| SLOW_REQUESTS.contains(&s.message.id)).all(|s| is_gust(log, s)))
+    logs.all(|log| log.log.sightings().filter(|s| SLOW_REQUESTS.contains(&s.message.id)).all(|s| is_brief_spike(log, s)))
 }
 
 /// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as is normal on a busy host. Slow batches of writes never count as such.
-pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
-    let is_weather = |count: u64, longest: Option<Duration>| {
+pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> bool {
+    let is_negligible = |count: u64, longest: Option<Duration>| {
         let is_below = |most: u64, limit: u128| count <= most && longest.is_none_or(|took| took.as_micros() < limit);
         is_below(MAX_IGNORED_SLOW_REQUESTS, IGNORED_SLOW_REQUEST_US)
             || is_below(MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, SLIGHTLY_SLOW_REQUEST_US)
@@ -405,27 +410,29 @@ pub(in crate::rules) fn is_gust(log: &MemberLog, sighting: &Sighting) -> bool {
         return false;
     };
     // A log of several days has more of them, so look at the recent ones.
-    let is_late = |beat: &&Beat| {
-        log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= STAYS) && !is_of_boot(log, beat)
+    let is_late = |beat: &&Occurrence| {
+        log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
+            && !is_of_boot(log, beat)
     };
     let lately = || sighting.pace.recent().filter(is_late);
     let is_mild = sighting.count <= MAX_PAST_SLOW_REQUESTS
         && longest.as_micros() < PAST_SLOW_REQUEST_US
         && sighting.pace.recent().next().is_some();
-    is_weather(sighting.count, Some(longest))
-        || is_mild && is_weather(lately().count() as u64, lately().filter_map(|beat| beat.long).max())
+    is_negligible(sighting.count, Some(longest))
+        || is_mild && is_negligible(lately().count() as u64, lately().filter_map(|beat| beat.longest).max())
 }
 
 /// Whether an event occurred soon after etcd started, and some time ago.
-fn is_of_boot(log: &MemberLog, beat: &Beat) -> bool {
+fn is_of_boot(log: &MemberLog, beat: &Occurrence) -> bool {
     let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
     let since = start.and_then(|start| beat.when.difference(&start.when?));
     let age = log.until.and_then(|until| until.difference(&beat.when));
     since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION) && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
 }
 
-fn is_weather(log: &MemberLog, sighting: &Sighting) -> bool {
-    let small = sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US) || is_gust(log, sighting);
+fn is_noise(log: &MemberLog, sighting: &Sighting) -> bool {
+    let small =
+        sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US) || is_brief_spike(log, sighting);
     // The advice that etcd prints after each slow apply or late heartbeat means nothing by itself.
     small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
 }

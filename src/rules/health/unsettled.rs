@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::{
     catalog::msg,
     diagnosis::{Code, Gap},
-    facts::{DEFAULT_ELECTION, Facts, Health, MemberAt, MemberLog},
+    facts::{DEFAULT_ELECTION, Facts, Health, MemberIndex, MemberLog},
     parse::logbook::Sighting,
     rules::thresholds::{
         ELECTION_TIMEOUTS_OF_PAUSED_PROCESS, ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP, MIN_OUTLIER_HEALTH_CHECK,
@@ -13,7 +13,7 @@ use crate::{
     },
     rules::{
         fill::question,
-        queries::{late_heartbeats::Late, leader_changes::STARTS, presence::is_collected_soon},
+        queries::{late_heartbeats::LateHeartbeats, leader_changes::STARTS, presence::is_collected_soon},
     },
     words::{Kinds, Values, Words, fill},
 };
@@ -22,17 +22,17 @@ use crate::{
 struct Doubt {
     missing: fn(&Kinds) -> &'static str,
     ask: &'static str,
-    at: Option<MemberAt>,
+    at: Option<MemberIndex>,
 }
 
 /// Looks for one kind of doubt.
-type Look = fn(&Facts) -> Option<Doubt>;
+type Check = fn(&Facts) -> Option<Doubt>;
 
-const LOOKS: &[Look] = &[unheard, slower, away, uncompared];
+const CHECKS: &[Check] = &[lost_member_without_log, slower, stalled_leader, restart_without_data_check];
 
 /// Returns the first doubt, with the evidence that would resolve it.
 pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
-    let doubt = LOOKS.iter().find_map(|look| look(facts))?;
+    let doubt = CHECKS.iter().find_map(|look| look(facts))?;
     let missing = (doubt.missing)(&words.kinds);
     let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
     let ask = question(facts, doubt.at, doubt.ask, words);
@@ -40,13 +40,13 @@ pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
 }
 
 /// The error of a member that started without the cluster's members and does not know its peer (`rafthttp`, stream.go, 3.1 to 3.7).
-const STRANGER: &str = "failed to find local node";
+const UNKNOWN_PEER_ERROR: &str = "failed to find local node";
 
 /// Returns a doubt if a peer recently lost a member that has no log in the evidence. A member that reconnected was usually just restarted, which is no doubt unless it no longer knows its peers.
-fn unheard(facts: &Facts) -> Option<Doubt> {
-    let has_log = |at: MemberAt| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
+fn lost_member_without_log(facts: &Facts) -> Option<Doubt> {
+    let has_log = |at: MemberIndex| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
     let is_back = |log: &MemberLog, lost: &Sighting| {
-        if lost.error.as_ref().is_some_and(|error| error.raw().contains(STRANGER)) {
+        if lost.error.as_ref().is_some_and(|error| error.raw().contains(UNKNOWN_PEER_ERROR)) {
             return false;
         }
         let mut heard = log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
@@ -61,10 +61,10 @@ fn unheard(facts: &Facts) -> Option<Doubt> {
 
 /// Returns a doubt if a member without metrics always responds several times slower than the others.
 fn slower(facts: &Facts) -> Option<Doubt> {
-    let took = |at: MemberAt| -> Vec<Duration> {
+    let took = |at: MemberIndex| -> Vec<Duration> {
         facts.answers_of(at).filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took).collect()
     };
-    let is_measured = |at: MemberAt| facts.measured.iter().any(|measured| measured.member == Some(at));
+    let is_measured = |at: MemberIndex| facts.measured.iter().any(|measured| measured.member == Some(at));
     let at = facts.expected().find(|at| {
         let own = took(*at);
         let others = facts.expected().filter(|other| other != at).flat_map(took).max();
@@ -78,14 +78,14 @@ fn slower(facts: &Facts) -> Option<Doubt> {
 }
 
 /// Returns a doubt if a leader recently stalled long enough to be replaced, but shows no cause now.
-fn away(facts: &Facts) -> Option<Doubt> {
-    let is_long = |late: &Late<'_>| {
+fn stalled_leader(facts: &Facts) -> Option<Doubt> {
+    let is_long = |late: &LateHeartbeats<'_>| {
         let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
         let unnamed = election.saturating_mul(ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP)
             ..election.saturating_mul(ELECTION_TIMEOUTS_OF_PAUSED_PROCESS);
         late.longest.is_some_and(|(away, _)| unnamed.contains(&away)) && is_collected_soon(facts, late.last)
     };
-    let late = Late::all(facts).into_iter().find(is_long)?;
+    let late = LateHeartbeats::all(facts).into_iter().find(is_long)?;
     let ask = "cat /proc/pressure/cpu /proc/pressure/io; journalctl -k --since -1h --no-pager";
     Some(Doubt { missing: |kinds| kinds.host, ask, at: late.log.member })
 }
@@ -94,7 +94,7 @@ fn away(facts: &Facts) -> Option<Doubt> {
 const WITHOUT_HASHES: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
 
 /// Returns a doubt if a member just restarted and only `/health` was checked since. A member reports healthy with whatever data it found.
-fn uncompared(facts: &Facts) -> Option<Doubt> {
+fn restart_without_data_check(facts: &Facts) -> Option<Doubt> {
     let is_asked =
         !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() || !facts.statuses.is_empty() || facts.no_alarms.is_some();
     if is_asked || !facts.alarms.is_empty() {

@@ -7,12 +7,12 @@ mod plan;
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use super::{
-    fill::Filling,
+    fill::StepContext,
     page::{Planned, items, paragraph, planned, sections},
 };
 use crate::{
     diagnosis::Step,
-    platform::{Platform, word},
+    platform::{Platform, shell_quote},
     text::Untrusted,
     words::{EN, Words},
 };
@@ -129,7 +129,7 @@ impl Procedure {
 
     /// The command that prints the procedure for a member.
     pub fn command_for(&self, member: &Untrusted) -> String {
-        let option = word(member.raw()).map(|member| format!(" --member {member}"));
+        let option = shell_quote(member.raw()).map(|member| format!(" --member {member}"));
         format!("{EXPLAIN}{}{}", self.name, option.unwrap_or_default())
     }
 
@@ -144,7 +144,7 @@ impl Procedure {
     }
 
     /// The step to take instead, if the evidence contradicts a precondition.
-    pub(super) fn instead(&self, filling: &Filling<'_>) -> Option<Step> {
+    pub(super) fn instead(&self, filling: &StepContext<'_>) -> Option<Step> {
         let alternatives = &self.document(filling.words).sections.get("Instead")?.steps;
         let first = alternatives.iter().find(|planned| filling.applies(planned))?;
         Some({ *filling }.next_step(&first.step))

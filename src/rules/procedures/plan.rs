@@ -3,10 +3,10 @@
 use super::{Procedure, Subject, part};
 use crate::{
     diagnosis::Step,
-    facts::MemberAt,
+    facts::MemberIndex,
     rules::{
-        Read,
-        fill::Filling,
+        PageEvidence,
+        fill::StepContext,
         page::{Mark, Planned, Values},
     },
     text::Untrusted,
@@ -37,9 +37,10 @@ pub struct PlannedStep {
 
 impl Procedure {
     /// The procedure for the cluster of the evidence.
-    pub fn plan(&self, read: Read<'_>, words: &Words) -> Plan {
+    pub fn plan(&self, read: PageEvidence<'_>, words: &Words) -> Plan {
         let values = Values::new();
-        let filling = Filling { members: read.members, ..Filling::of_cluster(read.facts, &values, read.is_outage, words) };
+        let filling =
+            StepContext { members: read.members, ..StepContext::of_cluster(read.facts, &values, read.is_outage, words) };
         if let Some(step) = self.instead(&filling) {
             let steps = vec![PlannedStep { step, is_check: false }];
             return Plan { requires: Vec::new(), source: None, steps, shell_host: None };
@@ -56,10 +57,10 @@ impl Procedure {
     }
 
     /// The steps of the platform's variant.
-    pub(in crate::rules) fn steps(&self, filling: &Filling<'_>) -> Vec<PlannedStep> {
+    pub(in crate::rules) fn steps(&self, filling: &StepContext<'_>) -> Vec<PlannedStep> {
         let Some((_, variant)) = self.document(filling.words).variant(filling.platform()) else { return Vec::new() };
         let all = filling.all_members();
-        let others: Vec<MemberAt> = all.iter().copied().filter(|at| !filling.is_chosen(*at)).collect();
+        let others: Vec<MemberIndex> = all.iter().copied().filter(|at| !filling.is_chosen(*at)).collect();
         let chosen = filling.members.get(..1).unwrap_or_default();
         let mut values = filling.values.clone();
         let cluster = match self.subject {
@@ -76,7 +77,7 @@ impl Procedure {
         // Without a chosen member, the other members are unknown.
         let others = if chosen.is_empty() { Vec::new() } else { others };
         let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
-        planner.add(&variant.steps, Filling { values: &values, cluster: &cluster, ..*filling }, false);
+        planner.add(&variant.steps, StepContext { values: &values, cluster: &cluster, ..*filling }, false);
         planner.steps
     }
 }
@@ -84,9 +85,9 @@ impl Procedure {
 /// Collects the steps of a plan in order.
 struct Planner {
     /// All members; empty if they are not known.
-    all: Vec<MemberAt>,
+    all: Vec<MemberIndex>,
     /// All members but the chosen one.
-    others: Vec<MemberAt>,
+    others: Vec<MemberIndex>,
     /// Whether the steps so far have left etcd stopped.
     is_stopped: bool,
     steps: Vec<PlannedStep>,
@@ -94,7 +95,7 @@ struct Planner {
 
 impl Planner {
     /// Adds the steps that apply. With `for_each_member`, each of them is done on all members before the next.
-    fn add(&mut self, steps: &[Planned], filling: Filling<'_>, for_each_member: bool) {
+    fn add(&mut self, steps: &[Planned], filling: StepContext<'_>, for_each_member: bool) {
         for planned in steps.iter().filter(|planned| filling.applies(planned)) {
             let for_each_member = for_each_member || planned.marks.contains(&Mark::EachMember);
             let for_each_other = planned.marks.contains(&Mark::EachOther);
@@ -116,36 +117,36 @@ impl Planner {
     }
 
     /// Adds all the steps for one other member, then for the next. The cluster grows by one member each time.
-    fn add_member_by_member(&mut self, steps: &[Planned], filling: Filling<'_>) {
+    fn add_member_by_member(&mut self, steps: &[Planned], filling: StepContext<'_>) {
         if self.others.is_empty() {
-            self.add(steps, Filling { members: &[], cluster: &[], ..filling }, false);
+            self.add(steps, StepContext { members: &[], cluster: &[], ..filling }, false);
         }
         let mut cluster = filling.members.to_vec();
         for at in self.others.clone() {
             cluster.push(at);
-            self.add(steps, Filling { members: &[at], cluster: &cluster, ..filling }, false);
+            self.add(steps, StepContext { members: &[at], cluster: &cluster, ..filling }, false);
         }
     }
 
     /// Adds a step for several members: once if its command is the same on all of them, else once for each.
-    fn add_for_each(&mut self, planned: &Planned, filling: Filling<'_>, members: &[MemberAt]) {
-        let command_of = |at: &MemberAt| {
-            let mut of_member = Filling { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..filling };
+    fn add_for_each(&mut self, planned: &Planned, filling: StepContext<'_>, members: &[MemberIndex]) {
+        let command_of = |at: &MemberIndex| {
+            let mut of_member = StepContext { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..filling };
             of_member.next_step(&planned.step).command
         };
         let commands: Vec<Option<String>> = members.iter().map(command_of).collect();
         if commands.iter().all(|command| Some(command) == commands.first()) {
-            return self.push(planned, Filling { members, ..filling });
+            return self.push(planned, StepContext { members, ..filling });
         }
         let was_stopped = self.is_stopped;
         for at in members {
             self.is_stopped = was_stopped;
-            self.push(planned, Filling { members: std::slice::from_ref(at), ..filling });
+            self.push(planned, StepContext { members: std::slice::from_ref(at), ..filling });
         }
     }
 
-    fn push(&mut self, planned: &Planned, filling: Filling<'_>) {
-        let mut filling = Filling { is_stopped: self.is_stopped, ..filling };
+    fn push(&mut self, planned: &Planned, filling: StepContext<'_>) {
+        let mut filling = StepContext { is_stopped: self.is_stopped, ..filling };
         let step = filling.next_step(&planned.step);
         self.is_stopped = filling.is_stopped;
         self.steps.push(PlannedStep { step, is_check: planned.marks.contains(&Mark::Check) });

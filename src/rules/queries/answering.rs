@@ -1,17 +1,17 @@
 //! Determines which members respond, for a step that visits each member in turn.
 
 use crate::{
-    facts::{Facts, MemberAt, address_of, is_local},
+    facts::{Facts, MemberIndex, address_of, is_local},
     platform::PLAIN,
-    rules::finding_builder::{Draft, list},
+    rules::finding_builder::{FindingBuilder, list},
     text::Untrusted,
 };
 
 /// Adds the unresponsive members (`silent`) and the endpoints of the rest, the leader's last (`answering`). A hung member would otherwise end the loop before the leader's turn. Adds nothing if all respond, a member's state is unknown, or the platform has its own command.
-pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn add_responding_members(facts: &Facts, draft: &mut FindingBuilder) {
     let platform = facts.platform.as_ref().map_or(&PLAIN, |known| known.value);
     let goes_round = platform.commands("defrag", false).first().is_some_and(|command| command.contains("{each}"));
-    let mut answering: Vec<(bool, MemberAt, &str)> = Vec::new();
+    let mut answering: Vec<(bool, MemberIndex, &str)> = Vec::new();
     for (at, status) in &facts.statuses {
         let url = status.value.endpoint.raw();
         if !is_local(address_of(url)) && !answering.iter().any(|(_, known, _)| known == at) {
@@ -19,8 +19,8 @@ pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
         }
     }
     answering.sort_by_key(|(leads, ..)| *leads);
-    let has_status = |at: MemberAt| facts.statuses.iter().any(|(of, _)| *of == at);
-    let is_silent = |at: &MemberAt| {
+    let has_status = |at: MemberIndex| facts.statuses.iter().any(|(of, _)| *of == at);
+    let is_silent = |at: &MemberIndex| {
         let mut answers = facts.answers_of(*at).peekable();
         !has_status(*at) && answers.peek().is_some() && !answers.any(|answer| answer.is_answer())
     };

@@ -8,9 +8,9 @@ use super::{
 };
 use crate::{
     diagnosis::Severity,
-    facts::{Facts, MemberAt, Shown, address_of, host_of},
+    facts::{Facts, HostToolOutput, MemberIndex, address_of, host_of},
     parse::tool_output::Certificate,
-    rules::finding_builder::{Draft, Harm, Ruling},
+    rules::finding_builder::{FindingBuilder, Harm, RuleResult},
     text::Untrusted,
 };
 
@@ -24,34 +24,35 @@ pub(in crate::rules) enum Side {
 }
 
 /// Combines the finding from errors with the certificates that are outside their validity period. Each joins the finding of its member, or gets its own with the variant `shown`. The current time comes from the evidence, never from the system clock.
-pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) -> Ruling {
-    let mut drafts = Vec::from_iter(told);
+pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: Option<FindingBuilder>) -> RuleResult {
+    let mut drafts = Vec::from_iter(from_errors);
     let is_well = facts.all_healthy().is_some();
     let outside = facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
     let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
-    let is_clients = |draft: &Draft| draft.values.contains_key(CLIENT);
-    if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || bearer(facts, shown, certificate).is_some()) {
+    let is_clients = |draft: &FindingBuilder| draft.values.contains_key(CLIENT);
+    if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || owner_of(facts, shown, certificate).is_some()) {
         // etcd's own certificates need renewal, and its probes and gateway also use them as clients. One renewal covers all.
         drafts.retain(|draft| !is_clients(draft));
         others.extend(of_api_server);
     } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
         let line = screens::line(facts, shown);
-        let mut draft = drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| Draft::new("api-server", line.clone()));
-        draft.agreed(draft.is_worded(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
+        let mut draft =
+            drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| FindingBuilder::new("api-server", line.clone()));
+        draft.confirmed_if(draft.has_variant(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
         if let Some(host) = &shown.host {
             draft.values.entry("client-host").or_insert_with(|| host.escaped().to_string());
         }
-        return Ruling::Fail(vec![draft]);
+        return RuleResult::Fail(vec![draft]);
     } else if drafts.iter().any(is_clients) {
-        return Ruling::Fail(drafts);
+        return RuleResult::Fail(drafts);
     } else {
         others.extend(of_api_server);
     }
     for (shown, certificate) in others {
-        let member = bearer(facts, shown, certificate);
+        let member = owner_of(facts, shown, certificate);
         // When members reject each other, each log blames only the peers.
         let own = member.filter(|_| is_of_etcd(shown, certificate));
-        if let (Some(at), Some(draft)) = (own, drafts.first_mut().filter(|draft| draft.is_worded("active")))
+        if let (Some(at), Some(draft)) = (own, drafts.first_mut().filter(|draft| draft.has_variant("active")))
             && !draft.members.contains(&at)
         {
             draft.members.push(at);
@@ -62,16 +63,16 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
         });
         if let Some(draft) = found {
             // The verifier's error and the certificate's dates are independent evidence.
-            draft.agree([screens::line(facts, shown)]).reword_active("active");
+            draft.confirm([screens::line(facts, shown)]).reword_active("active");
             continue;
         }
         let is_etcds = is_of_etcd(shown, certificate) || member.is_some();
         if is_well && !is_etcds {
             continue;
         }
-        let mut draft = Draft::new("shown", screens::line(facts, shown));
+        let mut draft = FindingBuilder::new("shown", screens::line(facts, shown));
         // Open connections outlive a certificate.
-        draft.on(member, shown.host.as_ref().filter(|_| !is_of_another(shown))).guess(!is_etcds);
+        draft.for_host(member, shown.host.as_ref().filter(|_| !is_remote(shown))).uncertain_if(!is_etcds);
         if is_well {
             draft.harms(Harm::None).at_most(Severity::Warning);
         }
@@ -83,21 +84,21 @@ pub(in crate::rules) fn judge(facts: &Facts, side: Side, told: Option<Draft>) ->
     for draft in &mut drafts {
         draft.values.extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
     }
-    Ruling::of_logs(facts, drafts)
+    RuleResult::from_logs(facts, drafts)
 }
 
 /// A certificate that is valid for longer than this needs no attention now.
-const LONG: SignedDuration = SignedDuration::from_hours(30 * 24);
+const MIN_REMAINING_VALIDITY: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 /// Whether the evidence has the certificates of all other members, and none of them ends soon.
-fn are_others_good(facts: &Facts, members: &[MemberAt]) -> bool {
+fn are_others_good(facts: &Facts, members: &[MemberIndex]) -> bool {
     let Some(now) = facts.latest_instant() else { return false };
     let is_long = |certificate: &Certificate| {
         let end = certificate.not_after.as_ref().and_then(|(when, _)| when.instant());
-        end.is_some_and(|end| end.duration_since(now) > LONG)
+        end.is_some_and(|end| end.duration_since(now) > MIN_REMAINING_VALIDITY)
     };
-    let of = |at: MemberAt| facts.certificates().filter(move |(shown, one)| bearer(facts, shown, one) == Some(at));
-    let is_good = |at: MemberAt| of(at).next().is_some() && of(at).all(|(_, certificate)| is_long(certificate));
+    let of = |at: MemberIndex| facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at));
+    let is_good = |at: MemberIndex| of(at).next().is_some() && of(at).all(|(_, certificate)| is_long(certificate));
     let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
     others.peek().is_some() && others.all(is_good)
 }
@@ -106,31 +107,31 @@ fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {
     let now = facts.latest_instant();
     let instant = |date: &Option<(crate::parse::log::When, Untrusted)>| date.as_ref().and_then(|(when, _)| when.instant());
     match side {
-        Side::After => certificate.is_over || instant(&certificate.not_after).zip(now).is_some_and(|(end, now)| end < now),
+        Side::After => certificate.is_expired || instant(&certificate.not_after).zip(now).is_some_and(|(end, now)| end < now),
         Side::Before => instant(&certificate.not_before).zip(now).is_some_and(|(begin, now)| now < begin),
     }
 }
 
 /// Whether the command, subject, issuer or names mention etcd.
-fn is_of_etcd(shown: &Shown, certificate: &Certificate) -> bool {
+fn is_of_etcd(shown: &HostToolOutput, certificate: &Certificate) -> bool {
     let words = shown.command.iter().chain(&certificate.subject).chain(&certificate.issuer).chain(&certificate.names);
     words.map(Untrusted::raw).any(|words| words.to_ascii_lowercase().contains("etcd"))
 }
 
 /// Whether this is the API server's client certificate for etcd. kubeadm uses this name for the file, the subject and its listing.
-fn is_of_api_server(shown: &Shown, certificate: &Certificate) -> bool {
+fn is_of_api_server(shown: &HostToolOutput, certificate: &Certificate) -> bool {
     certificate.subject.as_ref().or(shown.command.as_ref()).is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
 }
 
 /// `openssl s_client -connect` looks at another host's certificate.
-fn is_of_another(shown: &Shown) -> bool {
+fn is_remote(shown: &HostToolOutput) -> bool {
     shown.command.as_ref().is_some_and(|command| command.raw().contains("-connect"))
 }
 
 /// Returns the certificate's owner: the only member that matches its names, or else the member on whose host it was inspected.
-fn bearer(facts: &Facts, shown: &Shown, certificate: &Certificate) -> Option<MemberAt> {
+fn owner_of(facts: &Facts, shown: &HostToolOutput, certificate: &Certificate) -> Option<MemberIndex> {
     let is_named = |words: &str| certificate.names.iter().any(|name| name.raw().eq_ignore_ascii_case(words));
-    let fits = |at: &MemberAt| {
+    let fits = |at: &MemberIndex| {
         facts.member(*at).is_some_and(|member| {
             let urls = member.peers.iter().chain(&member.endpoints).map(|url| host_of(address_of(url.raw())));
             urls.chain(member.name.iter().chain(&member.host).map(Untrusted::raw)).any(is_named)
@@ -140,6 +141,6 @@ fn bearer(facts: &Facts, shown: &Shown, certificate: &Certificate) -> Option<Mem
     // A certificate shared by all members matches several.
     match (fitting.next(), fitting.next()) {
         (Some(at), None) => Some(at),
-        _ => member_of(facts, shown).filter(|_| !is_of_another(shown)),
+        _ => member_of(facts, shown).filter(|_| !is_remote(shown)),
     }
 }

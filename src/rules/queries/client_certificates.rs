@@ -11,7 +11,7 @@ use crate::{
     diagnosis::{Evidence, Severity},
     facts::{Facts, MemberLog, address_of, host_of, is_local},
     parse::logbook::Mark,
-    rules::finding_builder::{Draft, Harm, line_of, list},
+    rules::finding_builder::{FindingBuilder, Harm, line_of, list},
     text::Untrusted,
 };
 
@@ -22,13 +22,14 @@ pub(in crate::rules) const CLIENT: &str = "client";
 pub(in crate::rules) const API_SERVER: &str = "api-server";
 
 /// Takes the refusals of clients out of the complaints. The rest concern the certificates of members.
-pub(in crate::rules) fn take<'a>(facts: &Facts, complaints: &mut Vec<Complaint<'a>>) -> Vec<Complaint<'a>> {
+pub(in crate::rules) fn extract_client_rejections<'a>(facts: &Facts, complaints: &mut Vec<Complaint<'a>>) -> Vec<Complaint<'a>> {
     complaints.extract_if(.., |complaint| is_of_client(facts, complaint)).collect()
 }
 
 fn is_of_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
     // etcd's JSON gateway connects to the client port with the member's own certificate, and logs its failures beside the refusals.
-    let gateway_tries: u64 = told_refusals(facts).filter(|(log, ..)| std::ptr::eq(*log, complaint.log)).map(|(.., n)| n).sum();
+    let gateway_tries: u64 =
+        client_side_rejections(facts).filter(|(log, ..)| std::ptr::eq(*log, complaint.log)).map(|(.., n)| n).sum();
     if !REFUSALS.contains(&complaint.message.id) || gateway_tries * 2 > complaint.count.max(1) {
         return false;
     }
@@ -58,7 +59,7 @@ fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
 }
 
 /// Returns the log lines in which a gRPC client reports that its certificate was rejected, with their count.
-fn told_refusals(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)> {
+fn client_side_rejections(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)> {
     facts.sightings(msg::GRPC_RECONNECT).flat_map(|(log, seen)| {
         let echoes = [Reason::CertEcho, Reason::CertEchoOutsideTime].into_iter().filter_map(|reason| seen.reasons.get(&reason));
         echoes.map(move |echo| (log, &echo.last, echo.count))
@@ -66,14 +67,14 @@ fn told_refusals(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)
 }
 
 /// Returns a recent rejection from a client's own log. Such a client is a running program, not a typed command.
-pub(in crate::rules) fn told_by_client(facts: &Facts) -> Option<Evidence> {
+pub(in crate::rules) fn recent_client_rejection(facts: &Facts) -> Option<Evidence> {
     let is_servers = |log: &MemberLog| log.log.sightings().any(|seen| REFUSALS.contains(&seen.message.id));
-    let mut told = told_refusals(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
+    let mut told = client_side_rejections(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
     told.next().map(|(log, last, _)| line_of(facts, log, last))
 }
 
 /// Chooses what to report: a fault of the members comes first, unless it is over while clients are still refused.
-pub(in crate::rules) fn choose(of_members: Option<Draft>, of_clients: Option<Draft>) -> Option<Draft> {
+pub(in crate::rules) fn choose(of_members: Option<FindingBuilder>, of_clients: Option<FindingBuilder>) -> Option<FindingBuilder> {
     match (of_members, of_clients) {
         (Some(members), Some(clients)) if members.is_over() && !clients.is_over() => Some(clients),
         (members, clients) => members.or(clients),
@@ -81,7 +82,7 @@ pub(in crate::rules) fn choose(of_members: Option<Draft>, of_clients: Option<Dra
 }
 
 /// The finding for refused clients. It names no member. The page's variants are `client` and `client-over`.
-pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Option<Draft> {
+pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Option<FindingBuilder> {
     let mut draft = peer_complaints::describe(facts, refusals.first()?, refusals, &BTreeSet::new());
     // A client on a member's host does not make it a fault of the link between two members.
     draft.links.clear();
@@ -96,14 +97,14 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     }
     draft.values.extend((!hosts.is_empty()).then(|| ("client-host", list(&Vec::from_iter(hosts)))));
     let is_over = refusals.iter().all(|refusal| is_long_over(refusal.log, refusal.last));
-    let told = told_by_client(facts).filter(|_| !is_over);
+    let told = recent_client_rejection(facts).filter(|_| !is_over);
     if facts.holds_kubernetes() && (is_beside_member || told.is_some()) {
         // An API server without etcd serves nothing.
         draft.value(API_SERVER, "yes").harms(Harm::Slow);
     } else {
         draft.harms(Harm::None).at_most(Severity::Warning);
     }
-    draft.agreed(told.is_some()).show(told).over(is_over).value(CLIENT, "yes");
+    draft.confirmed_if(told.is_some()).show(told).recovered_if(is_over).value(CLIENT, "yes");
     draft.reword(if is_over { "client-over" } else { CLIENT });
     Some(draft)
 }

@@ -4,20 +4,20 @@ use crate::{
     bundle::Quote,
     catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
-    facts::{Facts, Failure, MemberAt, MemberLog, address_of},
+    facts::{Facts, Failure, MemberIndex, MemberLog, address_of},
     parse::logbook::Sighting,
     rules::{
-        finding_builder::{Draft, Harm, line_of, told_of},
+        finding_builder::{FindingBuilder, Harm, line_of, member_evidence},
         queries::presence::is_long_over,
     },
     text::{Untrusted, escape},
 };
 
 /// A failed request as evidence.
-pub(in crate::rules) fn shown(facts: &Facts, failure: &Failure<'_>) -> Evidence {
+pub(in crate::rules) fn evidence(facts: &Facts, failure: &Failure<'_>) -> Evidence {
     match failure.log {
         Some((log, mark)) => line_of(facts, log, mark),
-        None => told_of(facts, failure.asked, failure.quote),
+        None => member_evidence(facts, failure.asked, failure.quote),
     }
 }
 
@@ -69,11 +69,11 @@ pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
 }
 
 /// Maximum length of an error in a sentence, in characters. The quoted line has the full text.
-const MOST_WORDS: usize = 120;
+const MAX_ERROR_CHARS: usize = 120;
 
 /// Returns the end of a long error, since Go programs put the cause last.
-fn end(error: &str) -> String {
-    let skipped = error.chars().count().saturating_sub(MOST_WORDS);
+fn error_tail(error: &str) -> String {
+    let skipped = error.chars().count().saturating_sub(MAX_ERROR_CHARS);
     let end: String = error.chars().skip(skipped).collect();
     match end.split_once(": ") {
         Some((_, whole)) if skipped > 0 => format!("… {whole}"),
@@ -84,24 +84,26 @@ fn end(error: &str) -> String {
 /// Builds the finding for a fault that only clients report. The page variant is `clients`, with `{count}` and `{error}`.
 ///
 /// The error can be the client's own fault, so this is a warning with unknown impact. If the queried members are healthy for other clients, there is no impact.
-pub(in crate::rules) fn draft(facts: &Facts, reasons: &[Reason]) -> Option<Draft> {
+pub(in crate::rules) fn draft(facts: &Facts, reasons: &[Reason]) -> Option<FindingBuilder> {
     let mut failures = facts.failures();
     failures.retain(|failure| {
         failure.reason.is_some_and(|reason| reasons.contains(&reason))
             && !is_of_collection(facts, failure)
             && !failure.log.is_some_and(|(log, _)| is_of_gateway(facts, log, failure.quote))
     });
-    let mut draft = Draft::of("clients", failures.iter().take(6).map(|failure| shown(facts, failure)))?;
-    let serves = |at: MemberAt| facts.healthy_answer(at).is_some();
+    let mut draft = FindingBuilder::from_lines("clients", failures.iter().take(6).map(|failure| evidence(facts, failure)))?;
+    let serves = |at: MemberIndex| facts.healthy_answer(at).is_some();
     let are_well = failures.iter().all(|failure| failure.asked.is_some_and(serves)) || facts.all_healthy().is_some();
     draft.harms(if are_well { Harm::None } else { Harm::Untold }).at_most(Severity::Warning);
-    draft.counted(failures.iter().map(|failure| failure.count).sum()).value("error", escape(&end(failures.first()?.words.raw())));
+    draft
+        .counted(failures.iter().map(|failure| failure.count).sum())
+        .value("error", escape(&error_tail(failures.first()?.words.raw())));
     Some(draft)
 }
 
 #[test]
-fn of_a_long_error_the_cause_is_told() {
-    assert_eq!(end("connection refused"), "connection refused");
+fn long_error_is_shortened_to_its_cause() {
+    assert_eq!(error_tail("connection refused"), "connection refused");
     let long = format!("rpc error: desc = \"{}: x509: certificate has expired\"", "a".repeat(200));
-    assert_eq!(end(&long), "… x509: certificate has expired\"");
+    assert_eq!(error_tail(&long), "… x509: certificate has expired\"");
 }

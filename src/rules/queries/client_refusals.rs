@@ -2,19 +2,19 @@
 
 use super::{
     client_failures,
-    presence::{STAYS, is_long_over},
+    presence::{CURRENT_FAULT_WINDOW, is_long_over},
 };
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Reason, msg},
     diagnosis::{Evidence, Severity},
-    facts::{Facts, Failure, Measured},
+    facts::{Facts, Failure, SampledMetrics},
     parse::{
         logbook::Mark,
         metrics::{Metric, Sample},
     },
     rules::{
-        finding_builder::{Draft, Harm, Ruling, line_of, moment, told_of},
+        finding_builder::{FindingBuilder, Harm, RuleResult, line_of, member_evidence, moment},
         page::Values,
     },
     text::Untrusted,
@@ -36,24 +36,26 @@ pub(in crate::rules) struct Refusal {
     /// A method that returns the code for other reasons. If it is in use, the counters alone prove nothing.
     pub(in crate::rules) unless: &'static str,
     /// Refines the finding when more is known.
-    pub(in crate::rules) more: Option<fn(&Facts, &mut Draft)>,
+    pub(in crate::rules) more: Option<fn(&Facts, &mut FindingBuilder)>,
 }
 
 /// Minimum number of counted responses; fewer are a one-off client error.
-const FEWEST_ANSWERS: u64 = 3;
+const MIN_RESPONSES: u64 = 3;
 
 impl Refusal {
     /// One finding for the whole cluster: it concerns clients, and no member. The page's variants are `active`, `counted` and `over`.
-    pub(in crate::rules) fn judge(&self, facts: &Facts) -> Ruling {
+    pub(in crate::rules) fn evaluate(&self, facts: &Facts) -> RuleResult {
         let Lines { count: lines, is_leaders, is_active, seen } = self.lines(facts);
         // A client's error is as good as etcd's own log line.
         let told = facts.failures();
         let told: Vec<_> = told
             .iter()
-            .filter(|f| f.reason == Some(self.reason) && !f.lacks_data() && !is_own(facts, f) && !is_late(facts, f.words))
+            .filter(|f| {
+                f.reason == Some(self.reason) && !f.lacks_data() && !is_from_collector(facts, f) && !is_late(facts, f.words)
+            })
             .collect();
         let (answers, counted) = answers(facts, self.code, self.methods);
-        let is_counted = answers >= FEWEST_ANSWERS && !is_used(facts, self.unless) && !are_of_etcdctl(facts, self.code);
+        let is_counted = answers >= MIN_RESPONSES && !is_used(facts, self.unless) && !are_of_etcdctl(facts, self.code);
         let is_logged = (lines >= self.fewest || is_leaders) && !seen.is_empty() || !told.is_empty();
         // etcd's log and the clients report the same errors, so count them once.
         let lines = if lines >= self.fewest { lines } else { lines.max(told.iter().map(|failure| failure.count).sum()) };
@@ -61,14 +63,17 @@ impl Refusal {
         let last = seen.last().map(|(_, mark)| mark.clone()).filter(|_| is_logged);
         // Quote both sides: one shows the client's address, the other the keys.
         let most = if seen.is_empty() { usize::MAX } else { 3 };
-        let told = told.into_iter().take(most).map(|failure| client_failures::shown(facts, failure));
+        let told = told.into_iter().take(most).map(|failure| client_failures::evidence(facts, failure));
         let shown = told.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
         let variant = if is_logged { "active" } else { "counted" };
-        let Some(mut draft) = Draft::of(variant, shown.chain(counted.into_iter().filter(|_| is_counted)).take(6)) else {
+        let Some(mut draft) =
+            FindingBuilder::from_lines(variant, shown.chain(counted.into_iter().filter(|_| is_counted)).take(6))
+        else {
             // The collector was rejected because it was given no user name.
             let is_open = self.reason == Reason::AuthRefused && facts.all_healthy().is_none();
             let own = facts.answered_failures();
-            let own = || own.iter().filter(|failure| failure.reason != Some(Reason::Compacted) && is_own(facts, failure));
+            let own =
+                || own.iter().filter(|failure| failure.reason != Some(Reason::Compacted) && is_from_collector(facts, failure));
             if is_open && own().next().is_some() {
                 let is_powerless = own().all(|failure| failure.words.raw().contains(NO_RIGHTS));
                 let (variant, missing) = if is_powerless {
@@ -76,19 +81,23 @@ impl Refusal {
                 } else {
                     ("unnamed", "etcdctl with a user name: collect --user")
                 };
-                return Ruling::open(variant, Values::new(), vec![missing]);
+                return RuleResult::open(variant, Values::new(), vec![missing]);
             }
-            return Ruling::of(None, facts.has_logs() || !facts.measured.is_empty());
+            return RuleResult::from_findings(None, facts.has_logs() || !facts.measured.is_empty());
         };
         if is_over {
             draft.reword("over");
         }
-        draft.harms(Harm::None).over(is_over).agreed(is_logged && is_counted).counted(if is_logged { lines } else { answers });
+        draft.harms(Harm::None).recovered_if(is_over).confirmed_if(is_logged && is_counted).counted(if is_logged {
+            lines
+        } else {
+            answers
+        });
         if let Some(last) = last {
-            draft.seen(None, moment(&last));
+            draft.time_range(None, moment(&last));
         }
         self.more.into_iter().for_each(|more| more(facts, &mut draft));
-        Ruling::Fail(vec![draft])
+        RuleResult::Fail(vec![draft])
     }
 
     /// Collects the refusals in the members' logs.
@@ -100,7 +109,7 @@ impl Refusal {
             let reasoned = sighting.reasons.get(&self.reason).filter(|_| FAILED.contains(&id));
             let plain = self.messages.contains(&id).then_some((sighting.count, &sighting.last));
             let Some((count, last)) = plain.or(reasoned.map(|reasoned| (reasoned.count, &reasoned.last))) else { continue };
-            let is_passing = count < FEWEST_TOKENS && (facts.is_served() || facts.lines > MOST_CHOSEN);
+            let is_passing = count < MIN_INVALID_TOKEN_LINES && (facts.is_served() || facts.lines > MAX_EXCERPT_LINES);
             if id == INVALID_TOKEN && (is_passing || late_login(facts).is_some()) {
                 continue;
             }
@@ -111,7 +120,7 @@ impl Refusal {
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
         // etcd logs two lines per failed login, and querying all members fails once on each. An expired token is never a typo.
-        if self.reason == Reason::AuthRefused && most == 1 && !is_run_out(facts) {
+        if self.reason == Reason::AuthRefused && most == 1 && !is_token_expired(facts) {
             out.count = 1;
         }
         out
@@ -132,7 +141,7 @@ struct Lines {
 const WATCH: &str = "watch chan error";
 
 /// Evidence up to this many lines counts as an excerpt that the user selected.
-const MOST_CHOSEN: u64 = 100;
+const MAX_EXCERPT_LINES: u64 = 100;
 
 /// Whether only API server watches were refused.
 pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
@@ -144,20 +153,20 @@ pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
 }
 
 /// Rewords the finding as normal behavior if only watches were refused.
-pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut FindingBuilder) {
     if are_watches(facts) {
         draft.reword_active("watches").value("normal", "");
         // A user who sends only this line is asking about it. In a full log it is routine.
-        if facts.all_healthy().is_some() || facts.lines > MOST_CHOSEN {
+        if facts.all_healthy().is_some() || facts.lines > MAX_EXCERPT_LINES {
             draft.at_most(Severity::Info);
         }
     }
 }
 
 /// Whether a client keeps using an expired JWT. `clientv3` requests a new one at once, so a few such lines in a full log are routine.
-pub(in crate::rules) fn is_run_out(facts: &Facts) -> bool {
+pub(in crate::rules) fn is_token_expired(facts: &Facts) -> bool {
     let says_so = |line: &str| EXPIRED.iter().any(|words| line.contains(words));
-    let is_chosen = facts.lines <= MOST_CHOSEN && !facts.is_served();
+    let is_chosen = facts.lines <= MAX_EXCERPT_LINES && !facts.is_served();
     is_chosen && facts.sightings(msg::AUTH_TOKEN_UNREADABLE).any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
 }
 
@@ -165,14 +174,14 @@ pub(in crate::rules) fn is_run_out(facts: &Facts) -> bool {
 const EXPIRED: &[&str] = &["Token is expired", "token is expired"];
 
 /// Rewords the finding if the cause is an expired token rather than a password.
-pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut Draft) {
-    if is_run_out(facts) {
+pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut FindingBuilder) {
+    if is_token_expired(facts) {
         draft.reword_active("expired");
     }
 }
 
 /// Rewords the finding if a transaction has too many operations rather than too many bytes.
-pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut FindingBuilder) {
     let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
     let is_told = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
     if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || is_told()) && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE) {
@@ -190,7 +199,7 @@ const UNKNOWN_TOKEN: &str = "invalid auth token";
 const INVALID_TOKEN: MessageId = msg::CLIENT_INVALID_TOKEN;
 
 /// Minimum number of invalid-token lines in one log for a client that does not recover.
-const FEWEST_TOKENS: u64 = 5;
+const MIN_INVALID_TOKEN_LINES: u64 = 5;
 
 /// Returns the line that shows a member rejecting valid tokens because it applies logins late (`isValidSimpleToken`, etcdserver/v3_server.go, 3.0).
 pub(in crate::rules) fn late_login(facts: &Facts) -> Option<&Quote> {
@@ -206,7 +215,7 @@ pub(in crate::rules) fn is_late(facts: &Facts, line: &Untrusted) -> bool {
 const NO_RIGHTS: &str = "permission denied";
 
 /// Whether the collector itself was refused: it had no user name or no permission, its token was too new, or the revision to compare was just compacted. That is a gap in the bundle, not a client problem.
-fn is_own(facts: &Facts, failure: &Failure<'_>) -> bool {
+fn is_from_collector(facts: &Facts, failure: &Failure<'_>) -> bool {
     let says = |words: &str| failure.words.raw().contains(words);
     let is_early = || facts.is_served() && says(UNKNOWN_TOKEN);
     let is_refused = || UNNAMED.iter().any(|words| says(words)) || says(NO_RIGHTS);
@@ -215,7 +224,7 @@ fn is_own(facts: &Facts, failure: &Failure<'_>) -> bool {
 }
 
 /// Requests for the state of members, which applications do not send.
-const OF_STATE: &[&str] = &["Status", "HashKV", "Hash", "Alarm", "MemberList"];
+const STATE_METHODS: &[&str] = &["Status", "HashKV", "Hash", "Alarm", "MemberList"];
 
 /// Whether the refusals come from `etcdctl` querying member state as a user other than root. With each such request it reads one key as a health check, and it never writes or watches.
 fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
@@ -224,7 +233,7 @@ fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
         let label = |name: &str| row.label(name).map(Untrusted::raw);
         if label("grpc_code") == Some(code) && row.value() > 0.0 {
             match label("grpc_method") {
-                Some(method) if OF_STATE.contains(&method) => of_state += row.value(),
+                Some(method) if STATE_METHODS.contains(&method) => of_state += row.value(),
                 Some("Range") => reads += row.value(),
                 _ => return false,
             }
@@ -245,13 +254,13 @@ fn is_used(facts: &Facts, method: &str) -> bool {
 }
 
 /// Whether a counter is current: the process started minutes ago, or the counter rose between two samples. An API server occasionally requests a compacted revision, which adds up harmlessly over a month.
-fn is_of_now(facts: &Facts, measured: &Measured, row: &Sample) -> bool {
+fn is_current(facts: &Facts, measured: &SampledMetrics, row: &Sample) -> bool {
     let same = |other: &&Sample| other.labels().eq(row.labels());
     let before = measured.samples.first().filter(|_| measured.samples.len() > 1);
     let earlier = before.map(|sample| sample.labelled(Metric::GrpcHandled).iter().find(same).map_or(0.0, Sample::value));
     let collected = facts.collected.as_ref().and_then(|(when, _)| when.instant()).map(|at| at.as_duration().as_secs_f64());
     let age = collected.zip(measured.gauge(Metric::ProcessStartTime)).map(|(now, start)| now - start);
-    age.is_some_and(|age| age < STAYS.as_secs_f64()) || earlier.is_some_and(|earlier| row.value() > earlier)
+    age.is_some_and(|age| age < CURRENT_FAULT_WINDOW.as_secs_f64()) || earlier.is_some_and(|earlier| row.value() > earlier)
 }
 
 /// Returns the count of current gRPC responses with this code, and the evidence.
@@ -261,12 +270,12 @@ fn answers(facts: &Facts, code: &str, methods: &[&str]) -> (u64, Vec<Evidence>) 
         let fits = |row: &&Sample| {
             let is_it = |name: &str, wanted: &[&str]| row.label(name).is_some_and(|found| wanted.contains(&found.raw()));
             let is_of_method = methods.is_empty() || is_it("grpc_method", methods);
-            is_it("grpc_code", &[code]) && is_of_method && row.value() >= 1.0 && is_of_now(facts, measured, row)
+            is_it("grpc_code", &[code]) && is_of_method && row.value() >= 1.0 && is_current(facts, measured, row)
         };
         for row in measured.last().into_iter().flat_map(|sample| sample.labelled(Metric::GrpcHandled)).filter(fits) {
             // A counter: whole numbers.
             count += row.value() as u64;
-            lines.push(told_of(facts, measured.member, row.quote()));
+            lines.push(member_evidence(facts, measured.member, row.quote()));
         }
     }
     (count, lines)

@@ -3,7 +3,7 @@
 use crate::{
     catalog::msg,
     diagnosis::{Code, Evidence},
-    facts::{Facts, MemberAt, address_of, host_of, is_local},
+    facts::{Facts, MemberIndex, address_of, host_of, is_local},
     parse::{
         metrics::{Metric, Sample},
         tool_output::Connected,
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// Maximum number of clients that a sentence names.
-const MOST: usize = 3;
+const MAX_CLIENTS: usize = 3;
 
 /// The prefix and terminators of a client's name in lines of etcd and the API server, with backslashes removed.
 const NAMES: &[(&str, &[char])] = &[
@@ -49,7 +49,7 @@ const KEYS: &[(&str, &[char])] = &[("key:\"", &['"']), ("error while range on ",
 /// Keys that health checks read.
 const PROBES: &[&str] = &["health", "/registry/health"];
 
-fn behind<'t>(text: &'t str, marks: &[(&str, &[char])]) -> Vec<&'t str> {
+fn values_after<'t>(text: &'t str, marks: &[(&str, &[char])]) -> Vec<&'t str> {
     let found = marks.iter().filter_map(|(mark, ends)| {
         let (_, rest) = text.split_once(mark)?;
         rest.get(..rest.find(*ends)?)
@@ -104,7 +104,7 @@ fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
     let mut names: Vec<_> =
         found.into_iter().filter(|(_, client)| !is_local(client.address.raw())).map(|(_, client)| name(client)).collect();
     names.dedup();
-    names.truncate(MOST);
+    names.truncate(MAX_CLIENTS);
     names
 }
 
@@ -112,21 +112,21 @@ fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
 pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> Vec<Untrusted> {
     let mut clients: Vec<Untrusted> = Vec::new();
     for text in evidence.iter().map(|shown| shown.quote.excerpt().raw().replace('\\', "")) {
-        let names = behind(&text, NAMES);
+        let names = values_after(&text, NAMES);
         // A local address identifies no client.
-        let addresses = behind(&text, ADDRESSES).into_iter().map(host_of).filter(|address| !is_local(address));
+        let addresses = values_after(&text, ADDRESSES).into_iter().map(host_of).filter(|address| !is_local(address));
         let mut of_line: Vec<&str> = if names.is_empty() { addresses.collect() } else { names };
         if of_line.is_empty() {
             of_line.extend(writer(&text));
         }
         for client in of_line.into_iter().map(Untrusted::from) {
-            if clients.len() < MOST && !clients.contains(&client) {
+            if clients.len() < MAX_CLIENTS && !clients.contains(&client) {
                 clients.push(client);
             }
         }
     }
     for client in further {
-        if clients.len() < MOST && !clients.contains(client) {
+        if clients.len() < MAX_CLIENTS && !clients.contains(client) {
             clients.push(client.clone());
         }
     }
@@ -134,7 +134,7 @@ pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> V
 }
 
 /// Flags that describe the request. Other flags can name servers and passwords.
-const TELLING: &[&str] = &["-f", "--filename", "--rev", "--prefix"];
+const DESCRIPTIVE_FLAGS: &[&str] = &["-f", "--filename", "--rev", "--prefix"];
 
 /// Subcommands, which are never a flag's value.
 const VERBS: &[&str] = &[
@@ -144,7 +144,7 @@ const VERBS: &[&str] = &[
 /// Returns the typed client command that produced the first quoted line, if it is in the same file.
 fn typed(facts: &Facts, evidence: &[Evidence]) -> Option<Untrusted> {
     let at = evidence.first()?.quote.citation();
-    let above = facts.echoes.iter().filter(|echo| {
+    let above = facts.typed_commands.iter().filter(|echo| {
         let typed = echo.quote.citation();
         typed.path() == at.path() && typed.line() < at.line()
     });
@@ -159,7 +159,7 @@ fn without_flags(command: &str) -> String {
     let mut words = command.split_whitespace().peekable();
     while let Some(word) = words.next() {
         let is_flag = word.starts_with('-');
-        let is_telling = TELLING.contains(&word.split('=').next().unwrap_or(word));
+        let is_telling = DESCRIPTIVE_FLAGS.contains(&word.split('=').next().unwrap_or(word));
         match word {
             "|" | "<" | ">" | "&&" | ";" | "2>&1" => break,
             _ if is_flag && !is_telling => {
@@ -179,7 +179,7 @@ fn without_flags(command: &str) -> String {
 pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
     let key = |text: &str| {
         let text = text.replace('\\', "");
-        let key = behind(&text, KEYS).first().map(|key| (*key).to_owned());
+        let key = values_after(&text, KEYS).first().map(|key| (*key).to_owned());
         // `\000` stands for the first possible key.
         key.filter(|key| !key.starts_with("000") && !PROBES.contains(&key.as_str()))
     };
@@ -191,7 +191,7 @@ pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
 }
 
 /// Returns a slow request from a member's log that names its keys.
-pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberAt>) -> Option<Evidence> {
+pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberIndex>) -> Option<Evidence> {
     let of_member = [msg::APPLY_TOO_LONG, msg::REQUEST_STATS].into_iter().flat_map(|id| facts.sightings(id));
     let of_member = of_member.filter(|(log, _)| log.member == member);
     let mut lines = of_member.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
@@ -213,7 +213,7 @@ const UNRESOLVED: &[&str] =
     &["lookup ", "could not resolve host ", "failed resolving host ", "failed to resolve http://", "failed to resolve https://"];
 
 /// The name that could not be resolved: `lookup db-1 on 10.0.0.1:53: no such host`, `"failed to resolve URL Host",…,"host":"db-1:2380"`.
-pub(in crate::rules) fn looked_up(error: &str) -> Option<&str> {
+pub(in crate::rules) fn unresolved_name(error: &str) -> Option<&str> {
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
     let behind = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
     let of_zap = || error.split_once("failed to resolve URL Host")?.1.split_once("\"host\":\"").map(|(_, rest)| rest);
@@ -243,7 +243,7 @@ pub(in crate::rules) fn pod_of(name: &str) -> Option<(&str, &str)> {
 }
 
 /// Parses the host from a failed dial: `dial tcp 10.0.0.1:2380: connect: no route to host`.
-pub(in crate::rules) fn called_host(error: &str) -> Option<&str> {
+pub(in crate::rules) fn dialed_host(error: &str) -> Option<&str> {
     let (_, behind) = error.split_once("dial tcp ")?;
     let (address, _) = behind.split_once(": ")?;
     let host = host_of(address);
@@ -252,7 +252,7 @@ pub(in crate::rules) fn called_host(error: &str) -> Option<&str> {
 }
 
 /// Parses the host and port of a client's first configured endpoint: `"endpoints":["http://10.0.0.1:2379"]`.
-pub(in crate::rules) fn told_address(line: &str) -> Option<(&str, u16)> {
+pub(in crate::rules) fn configured_endpoint(line: &str) -> Option<(&str, u16)> {
     let (_, behind) = line.split_once("endpoint")?;
     let url = behind.split(['"', ' ', '\\', '[', ']', ',', '=']).find(|word| word.contains("://"))?;
     let (host, port) = address_of(url).rsplit_once(':')?;
@@ -277,14 +277,14 @@ pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
 }
 
 #[test]
-fn a_client_tells_where_it_asked() {
+fn parses_the_endpoint_from_a_client_error() {
     let of = |endpoint: &str| format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#);
-    assert_eq!(told_address(&of("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
-    assert_eq!([told_address(&of("127.0.0.1:2379")), told_address("see http://10.0.0.1:2379")], [None; 2]);
+    assert_eq!(configured_endpoint(&of("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
+    assert_eq!([configured_endpoint(&of("127.0.0.1:2379")), configured_endpoint("see http://10.0.0.1:2379")], [None; 2]);
 }
 
 #[test]
-fn what_a_client_says_of_a_certificate_is_told_in_its_words() {
+fn extracts_a_clients_certificate_error() {
     let of_lua = "sync_local_conf_to_etcd(): failed: https://10.0.0.1:2379: certificate host mismatch, context: ngx.timer";
     assert_eq!(refused_certificate(of_lua), Some("certificate host mismatch"));
     let of_go = r#"Get "https://10.0.0.1:2379/health": x509: certificate signed by unknown authority"#;
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn a_typed_command_is_told_without_passwords() {
+    fn typed_command_is_shown_without_passwords() {
         assert_eq!(without_flags("sudo ETCDCTL_API=3 etcdctl --user root:secret put /app/blob0 < big"), "etcdctl put /app/blob0");
         assert_eq!(without_flags("kubectl apply -f crd.yaml --server-side"), "kubectl apply -f crd.yaml");
         assert_eq!(
@@ -355,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_told_by_the_kind_of_their_objects() {
+    fn keys_are_reduced_to_their_resource_kind() {
         let kind = |key: &str| keys(&shown(&[&format!(r#"read-only range request "key:\"{key}\" range_end:\"x\" ""#)]));
         assert_eq!(kind("/registry/pods/default/web-1").as_deref(), Some("/registry/pods"));
         assert_eq!(kind("/registry/kyverno.io/reports/a").as_deref(), Some("/registry/kyverno.io/reports"));
@@ -366,11 +366,11 @@ mod tests {
         assert_eq!(keys(&shown(&[r#""put:<key:\\\"/registry/pods/a/b\\\" >""#])).as_deref(), Some("/registry/pods"));
         let listed = r#"msg="error while range on /registry/namespaces/ /registry/namespaces/: revision has been compact""#;
         assert_eq!(keys(&shown(&[listed])).as_deref(), Some("/registry/namespaces"));
-        assert_eq!(looked_up("dial tcp: lookup db-1.example.org on 10.0.0.1:53: no such host"), Some("db-1.example.org"));
-        assert_eq!(looked_up("dial tcp: lookup db-1.exa"), None);
+        assert_eq!(unresolved_name("dial tcp: lookup db-1.example.org on 10.0.0.1:53: no such host"), Some("db-1.example.org"));
+        assert_eq!(unresolved_name("dial tcp: lookup db-1.exa"), None);
         let of_start =
             r#""msg":"failed to resolve URL Host","url":"http://db-1.db:2380","host":"db-1.db:2380","error":"i/o timeout"}"#;
-        assert_eq!([looked_up(of_start), looked_up("could not resolve host db-1.db:2380")], [Some("db-1.db"); 2]);
+        assert_eq!([unresolved_name(of_start), unresolved_name("could not resolve host db-1.db:2380")], [Some("db-1.db"); 2]);
         assert_eq!(pod_of("db-etcd-1.db-etcd-headless.db.svc.cluster.local"), Some(("db-etcd-1", "db")));
         assert_eq!([pod_of("db-etcd.db.svc.cluster.local"), pod_of("db-1.example.org")], [None, None]);
         assert!(asks_for_all(&shown(&[r#"request "key:\"\\000\" range_end:\"\\000\" " took too long"#])));

@@ -1,6 +1,6 @@
 //! The functions that rows name in `only`, `listing` and `unless`.
 
-use super::{disk_errors::by_kernel, log_lines::is_etcds};
+use super::{disk_errors::by_kernel, log_lines::is_written_by_etcd};
 use crate::{
     bundle::Quote,
     catalog::{messages::Class, msg},
@@ -15,7 +15,7 @@ const CLIENTS: &[&str] = &["kubectl", "oc", "helm", "etcdctl"];
 /// Whether a generic Go error comes from etcd, and not from another process in the journal or a client command typed above it.
 pub(in crate::rules) fn is_etcds_own(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let at = sighting.last.quote.citation();
-    let above = facts.echoes.iter().filter(|echo| {
+    let above = facts.typed_commands.iter().filter(|echo| {
         let typed = echo.quote.citation();
         typed.path() == at.path() && typed.line() < at.line()
     });
@@ -24,7 +24,7 @@ pub(in crate::rules) fn is_etcds_own(facts: &Facts, log: &MemberLog, sighting: &
         let names = |name: &&str| command.split(' ').any(|word| word == *name);
         CLIENTS.iter().any(names) && !names(&"logs")
     };
-    is_etcds(log) && !command.is_some_and(is_client)
+    is_written_by_etcd(log) && !command.is_some_and(is_client)
 }
 
 /// Whether the kernel on the same host reports disk errors.

@@ -3,12 +3,12 @@
 use crate::{
     catalog::{Event, MessageId, Need, State, msg},
     diagnosis::Evidence,
-    facts::{Facts, Measured, MemberLog},
+    facts::{Facts, MemberLog, SampledMetrics},
     parse::{etcdctl::AlarmKind, logbook::Sighting, metrics::Metric},
-    rules::finding_builder::{line_of, told_of},
+    rules::finding_builder::{line_of, member_evidence},
 };
 
-const CRASH: &[MessageId] =
+const CRASH_MESSAGES: &[MessageId] =
     &[msg::SYSTEMD_OOM_KILLED, msg::SYSTEMD_MAIN_SIGKILL, msg::GO_PANIC, msg::GO_OUT_OF_MEMORY, msg::DB_FAULT];
 const STOP: &[MessageId] = &[msg::STOP_SIGNAL, msg::STOP_CLOSING, msg::STOP_CLOSED];
 const DEFRAG: &[MessageId] = &[msg::DB_DEFRAG_STARTED, msg::DB_DEFRAG_FINISHED];
@@ -30,7 +30,7 @@ const DAMAGE: &[MessageId] =
 const BACKWARDS: &[MessageId] = &[msg::CONTENT_REVISION_AHEAD, msg::DB_REVISION_BACKWARDS];
 
 /// The first of these messages that was seen.
-fn first(facts: &Facts, ids: &[MessageId]) -> Option<Evidence> {
+fn first_evidence(facts: &Facts, ids: &[MessageId]) -> Option<Evidence> {
     ids.iter().find_map(|id| facts.sightings(*id).next().map(|(log, seen)| line_of(facts, log, &seen.last)))
 }
 
@@ -41,15 +41,15 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
     match need {
         Need::Event(_) => true,
         Need::Rare => false,
-        Need::Auth => first(facts, AUTH).is_some(),
+        Need::Auth => first_evidence(facts, AUTH).is_some(),
         Need::Learner => {
             let is_demoted = facts.demoted_member().is_some();
             is_demoted
-                || first(facts, LEARNER).is_some()
+                || first_evidence(facts, LEARNER).is_some()
                 || members().any(|member| member.learner.as_ref().is_some_and(|known| known.value))
         }
         Need::Lease => {
-            let granted = |measured: &Measured| Some(measured.last()?.labelled(Metric::LeasesGranted).last()?.value());
+            let granted = |measured: &SampledMetrics| Some(measured.last()?.labelled(Metric::LeasesGranted).last()?.value());
             facts.holds_kubernetes() || facts.measured.iter().filter_map(granted).any(|granted| granted > 0.0)
         }
         Need::Watch => facts.holds_kubernetes(),
@@ -57,9 +57,11 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
             members().flat_map(|member| &member.endpoints).any(|url| url.raw().starts_with("https://"))
                 || flags().any(|flags| flags.value("cert-file").is_some())
         }
-        Need::Single => facts.expected().count() == 1 && !facts.membership_by_asking,
+        Need::Single => facts.expected().count() == 1 && !facts.is_membership_inferred,
         // Usually it is gone again from the command line.
-        Need::Flag(name) if &**name == "force-new-cluster" && first(facts, &[msg::MEMBER_FORCED_RESTART]).is_some() => true,
+        Need::Flag(name) if &**name == "force-new-cluster" && first_evidence(facts, &[msg::MEMBER_FORCED_RESTART]).is_some() => {
+            true
+        }
         // On the command line, or in a file of settings.
         Need::Flag(name) => {
             flags().any(|flags| flags.all.iter().any(|(flag, _)| flag.raw() == &**name))
@@ -71,16 +73,16 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
 /// The line of an event that a defect needs.
 pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evidence> {
     match event {
-        Event::Crash => first(facts, CRASH).or_else(|| {
+        Event::Crash => first_evidence(facts, CRASH_MESSAGES).or_else(|| {
             let is_etcd = |seen: &Sighting| seen.peer.as_ref().is_some_and(|process| process.raw().starts_with("etcd"));
             let killed = facts.sightings(msg::KERNEL_OOM_KILLED).find(|(_, seen)| is_etcd(seen));
             killed.map(|(log, seen): (&MemberLog, _)| line_of(facts, log, &seen.last))
         }),
-        Event::Stop => first(facts, STOP),
-        Event::Defrag => first(facts, DEFRAG),
-        Event::Snapshot => first(facts, SNAPSHOT),
-        Event::Addition => first(facts, &[msg::MEMBER_ADDED]),
-        Event::Removal => first(facts, &[msg::MEMBER_REMOVED]),
+        Event::Stop => first_evidence(facts, STOP),
+        Event::Defrag => first_evidence(facts, DEFRAG),
+        Event::Snapshot => first_evidence(facts, SNAPSHOT),
+        Event::Addition => first_evidence(facts, &[msg::MEMBER_ADDED]),
+        Event::Removal => first_evidence(facts, &[msg::MEMBER_REMOVED]),
     }
 }
 
@@ -88,18 +90,18 @@ pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evi
 pub(in crate::rules) fn line_of_state(facts: &Facts, state: State) -> Option<Evidence> {
     let left = |learners| {
         let (at, quote) = facts.left_by_force(learners).into_iter().next()?;
-        Some(told_of(facts, at, quote))
+        Some(member_evidence(facts, at, quote))
     };
     match state {
         State::Differ => {
             let hashes = facts.differing_hashes();
-            let by_hash = hashes.map(|(a, _)| told_of(facts, a.member, &a.quote));
+            let by_hash = hashes.map(|(a, _)| member_evidence(facts, a.member, &a.quote));
             let alarm = || facts.alarms.iter().find(|alarm| alarm.kind == AlarmKind::Corrupt);
-            let by_alarm = || alarm().map(|alarm| told_of(facts, alarm.member, &alarm.quote));
-            by_hash.or_else(by_alarm).or_else(|| first(facts, DIFFER))
+            let by_alarm = || alarm().map(|alarm| member_evidence(facts, alarm.member, &alarm.quote));
+            by_hash.or_else(by_alarm).or_else(|| first_evidence(facts, DIFFER))
         }
-        State::Damage => first(facts, DAMAGE),
-        State::Backwards => first(facts, BACKWARDS),
+        State::Damage => first_evidence(facts, DAMAGE),
+        State::Backwards => first_evidence(facts, BACKWARDS),
         State::VotersLeft => left(false),
         State::LearnersLeft => left(true),
         State::Demoted => facts.demoted_member().map(|quote| Evidence::of(quote.clone()).note("a voter in the list before")),

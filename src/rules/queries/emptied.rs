@@ -6,7 +6,7 @@
 use super::majority::quorum;
 use crate::{
     catalog::{MessageId, msg},
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
 
@@ -18,7 +18,7 @@ pub(in crate::rules) const MEMBER_COUNT: MessageId = msg::START_MEMBER_COUNT;
 
 /// A member without its data.
 pub(in crate::rules) struct Emptied<'a> {
-    pub(in crate::rules) member: MemberAt,
+    pub(in crate::rules) member: MemberIndex,
     pub(in crate::rules) log: &'a MemberLog,
     /// The last refusal of its start.
     pub(in crate::rules) refusal: &'a Mark,
@@ -33,7 +33,7 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
         .filter_map(|(log, seen)| {
             let member = log.member?;
             let has_run = seen.message.id == BOOTSTRAPPED || has_published(facts, member, seen);
-            (has_run && facts.cure_of_start(log, &seen.last).is_none()).then(|| Emptied {
+            (has_run && facts.recovery_after(log, &seen.last).is_none()).then(|| Emptied {
                 member,
                 log,
                 refusal: &seen.last,
@@ -60,7 +60,7 @@ pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>
 }
 
 /// Whether the cluster has client URLs of a member. A member publishes them at its first start, so one that was only added has none.
-fn has_published(facts: &Facts, at: MemberAt, refusal: &Sighting) -> bool {
+fn has_published(facts: &Facts, at: MemberIndex, refusal: &Sighting) -> bool {
     let Some(member) = facts.member(at) else { return false };
     let row = member.name.as_ref().map(|name| format!("{{Name:{} ClientURLs:[http", name.raw()));
     row.is_some_and(|row| texts(refusal).any(|text| text.contains(&row)))

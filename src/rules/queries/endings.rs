@@ -1,11 +1,11 @@
 //! Determines how a stopped member exited when no error shows it: on request, or abruptly like a killed process.
 
-use super::presence::last_end;
+use super::presence::final_exit;
 use crate::{
     catalog::{messages::Class, msg},
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
-    rules::finding_builder::{Draft, line_of},
+    rules::finding_builder::{FindingBuilder, line_of},
 };
 
 /// How a process ended.
@@ -18,7 +18,7 @@ enum Ending {
 }
 
 /// Adds the value `asked` or `cut` and the evidence, if all members of a finding exited in the same way.
-pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn add_exit_kind(facts: &Facts, draft: &mut FindingBuilder) {
     let endings: Vec<_> = draft.members.iter().filter_map(|at| ending_of(facts, *at)).collect();
     let Some((ending, ..)) = endings.first().filter(|_| endings.len() == draft.members.len()) else { return };
     if endings.iter().any(|(other, ..)| other != ending) {
@@ -31,9 +31,9 @@ pub(in crate::rules) fn tell(facts: &Facts, draft: &mut Draft) {
     draft.value(value, "").show(endings.iter().map(|(_, log, mark)| line_of(facts, log, mark).note(note)));
 }
 
-fn ending_of(facts: &Facts, at: MemberAt) -> Option<(Ending, &MemberLog, &Mark)> {
-    let member = facts.member(at).filter(|member| member.stands_still.is_some())?;
-    if last_end(facts, at).is_some() {
+fn ending_of(facts: &Facts, at: MemberIndex) -> Option<(Ending, &MemberLog, &Mark)> {
+    let member = facts.member(at).filter(|member| member.not_running.is_some())?;
+    if final_exit(facts, at).is_some() {
         return None;
     }
     let mut own = facts.logs.iter().filter(|log| log.member == Some(at) && !log.is_prose);

@@ -8,18 +8,18 @@ use super::presence::is_long_over;
 use crate::{
     catalog::msg,
     facts::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Facts, MemberLog},
-    parse::logbook::{Mark, Sighting, pace::Beat},
+    parse::logbook::{Mark, Sighting, pace::Occurrence},
 };
 
 /// Late heartbeats of one log.
-pub(in crate::rules) struct Late<'a> {
+pub(in crate::rules) struct LateHeartbeats<'a> {
     pub(in crate::rules) log: &'a MemberLog,
     /// The number of times that the leader was late, by any amount.
     pub(in crate::rules) moments: u64,
     /// The number of lines: one per follower each time.
     pub(in crate::rules) lines: u64,
     /// The number of stalls that lasted nearly an election timeout or longer.
-    pub(in crate::rules) grave: u64,
+    pub(in crate::rules) severe: u64,
     /// Whether the leader stalled so often within minutes that it hardly ran, even if never long enough to be replaced.
     pub(in crate::rules) is_dense: bool,
     /// The longest time between two heartbeats, and its line.
@@ -33,17 +33,17 @@ pub(in crate::rules) struct Late<'a> {
 }
 
 /// The share of the election timeout at which a stall is severe. Followers wait one to two timeouts. Healthy clusters on a busy shared machine occasionally stall for up to 0.7 s.
-const GRAVE: f64 = 0.75;
+const SEVERE_STALL_SHARE: f64 = 0.75;
 
 /// This many stalls of this share of the election timeout within this time are not noise either. At most a dozen were seen on a machine with twelve times more load than CPUs.
-const DENSE: usize = 20;
+const MIN_DENSE_STALLS: usize = 20;
 const DENSE_SHARE: f64 = 0.4;
 const DENSE_WITHIN: SignedDuration = SignedDuration::from_mins(5);
 
 /// etcd logs a late heartbeat after two intervals, and prints only the delay beyond them (`NewTimeoutDetector(2*heartbeat)`, etcdserver/raft.go, 2.3 to 3.7).
 const INTERVALS_BEFORE: u32 = 2;
 
-impl<'a> Late<'a> {
+impl<'a> LateHeartbeats<'a> {
     /// Returns the late heartbeats of each log that has any.
     pub(in crate::rules) fn all(facts: &'a Facts) -> Vec<Self> {
         facts.logs.iter().filter_map(|log| Self::of(facts, log)).collect()
@@ -54,23 +54,24 @@ impl<'a> Late<'a> {
         let timing = facts.timing_of(log.member);
         let heartbeat = timing.and_then(|timing| timing.heartbeat.as_ref()).map_or(DEFAULT_HEARTBEAT, |known| known.value);
         // Use at least the default timeout: a stall that the default would tolerate is the fault of a shorter setting.
-        let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).mul_f64(GRAVE);
+        let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).mul_f64(SEVERE_STALL_SHARE);
         let away = |late: Duration| heartbeat.saturating_mul(INTERVALS_BEFORE).saturating_add(late);
         // Each follower gets its own lines. The one with the most shows how often the leader was late.
-        let worst = seen.iter().max_by_key(|s| s.pace.moments)?;
-        let grave = worst.pace.recent().filter(|beat| beat.long.is_some_and(|late| away(late) >= limit)).count();
-        let is_long = |beat: &&Beat| beat.long.is_some_and(|late| away(late) >= limit.mul_f64(DENSE_SHARE / GRAVE));
-        let long: Vec<&Beat> = worst.pace.recent().filter(is_long).collect();
-        let is_dense = long.windows(DENSE).any(|window| match window {
+        let worst = seen.iter().max_by_key(|s| s.pace.occurrences)?;
+        let grave = worst.pace.recent().filter(|beat| beat.longest.is_some_and(|late| away(late) >= limit)).count();
+        let is_long =
+            |beat: &&Occurrence| beat.longest.is_some_and(|late| away(late) >= limit.mul_f64(DENSE_SHARE / SEVERE_STALL_SHARE));
+        let long: Vec<&Occurrence> = worst.pace.recent().filter(is_long).collect();
+        let is_dense = long.windows(MIN_DENSE_STALLS).any(|window| match window {
             [first, .., last] => last.when.difference(&first.when).is_some_and(|gap| gap.abs() <= DENSE_WITHIN),
             _ => false,
         });
         let longest = seen.iter().filter_map(|s| s.longest.as_ref()).max_by_key(|(late, _)| *late);
         Some(Self {
             log,
-            moments: worst.pace.moments,
+            moments: worst.pace.occurrences,
             lines: seen.iter().map(|s| s.count).sum(),
-            grave: grave as u64,
+            severe: grave as u64,
             is_dense,
             longest: longest.map(|(late, mark)| (away(*late), mark)),
             late_by: longest.map(|(late, _)| *late),

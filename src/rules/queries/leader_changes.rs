@@ -7,10 +7,10 @@ use jiff::SignedDuration;
 use super::presence::is_long_over;
 use crate::{
     catalog::{MessageId, msg},
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
-        logbook::{Mark, Sighting, pace::Beat},
+        logbook::{Mark, Sighting, pace::Occurrence},
     },
 };
 
@@ -18,7 +18,7 @@ use crate::{
 const WINDOW: SignedDuration = SignedDuration::from_mins(15);
 
 /// The number of changes in the window at which the mixin alerts.
-pub(in crate::rules) const MANY: u64 = 4;
+pub(in crate::rules) const MIN_CHANGES: u64 = 4;
 
 /// Messages of a leader change. Each change starts a new term.
 const CHANGES: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
@@ -27,7 +27,7 @@ const CHANGES: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANG
 pub(in crate::rules) const STARTS: &[MessageId] = &[msg::START_VERSION, msg::START_SERVER];
 
 /// Changes that one restart can cause: one when a leader stops, and one when it returns without pre-vote.
-const BY_START: u64 = 2;
+const CHANGES_PER_RESTART: u64 = 2;
 
 /// Changes of the leader in the worst quarter of an hour of a log.
 pub(in crate::rules) struct Changes<'a> {
@@ -41,43 +41,43 @@ pub(in crate::rules) struct Changes<'a> {
 }
 
 /// Returns the changes of the log with the most unexplained ones, if there are any.
-pub(in crate::rules) fn most(facts: &Facts) -> Option<Changes<'_>> {
+pub(in crate::rules) fn most_changes(facts: &Facts) -> Option<Changes<'_>> {
     facts.logs.iter().filter_map(|log| of(facts, log)).max_by_key(|changes| changes.count)
 }
 
 fn of<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a>> {
     let seen: Vec<&Sighting> = log.log.sightings().filter(|s| CHANGES.contains(&s.message.id)).collect();
-    let beats: Vec<&Beat> = seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
-    let of = |ids: &[MessageId]| -> Vec<&Beat> {
+    let beats: Vec<&Occurrence> = seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
+    let of = |ids: &[MessageId]| -> Vec<&Occurrence> {
         let seen = facts.logs.iter().flat_map(|log| log.log.sightings()).filter(|s| ids.contains(&s.message.id));
         seen.flat_map(|s| s.pace.recent()).collect()
     };
     let reasons = [of(STARTS), of(&[msg::RAFT_TRANSFER_STARTED]), of(&[msg::RAFT_TRANSFER_TAKEN])];
     let count = beats.iter().map(|end| in_window(&beats, &reasons, end)).max().filter(|count| *count > 0)?;
-    let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.place())?;
-    let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.place())?;
+    let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
+    let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
     Some(Changes { log, count, first, last, is_over: is_long_over(log, last) })
 }
 
 /// Terms that began in the window which ends with a change, less those that starts and transfers of the leadership account for.
-fn in_window(beats: &[&Beat], [starts, handed, taken]: &[Vec<&Beat>; 3], end: &Beat) -> u64 {
+fn in_window(beats: &[&Occurrence], [starts, handed, taken]: &[Vec<&Occurrence>; 3], end: &Occurrence) -> u64 {
     let terms: BTreeSet<u64> =
         beats.iter().filter(|beat| is_within(&beat.when, &end.when)).filter_map(|beat| beat.term).collect();
-    let known = |beats: &[&Beat]| beats.iter().filter(|beat| is_within(&beat.when, &end.when)).count() as u64;
-    let by_starts = known(starts) * BY_START;
+    let known = |beats: &[&Occurrence]| beats.iter().filter(|beat| is_within(&beat.when, &end.when)).count() as u64;
+    let by_starts = known(starts) * CHANGES_PER_RESTART;
     // Both the old and the new leader log a transfer.
     let handed_over = known(handed).max(known(taken));
     (terms.len() as u64).saturating_sub(by_starts + handed_over)
 }
 
 /// Whether a member's log covers all changes since its start. Unlike the counter, the log also shows leader transfers.
-pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberAt>) -> bool {
+pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberIndex>) -> bool {
     let is_its = |log: &&MemberLog| log.member.is_some() && log.member == member;
     facts.logs.iter().filter(is_its).any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
 }
 
 /// A term that rose over hours, even if few lines of the elections were provided.
-pub(in crate::rules) struct RunUp<'a> {
+pub(in crate::rules) struct TermRise<'a> {
     /// The number of terms by which it rose.
     pub(in crate::rules) terms: u64,
     /// The duration in hours, rounded up.
@@ -89,13 +89,13 @@ pub(in crate::rules) struct RunUp<'a> {
 }
 
 /// Minimum rise of the term; a repeated election explains less.
-const SEVERAL: u64 = 5;
+const MIN_TERM_RISE: u64 = 5;
 
 /// A rise over a longer time does not count.
-const A_DAY: SignedDuration = SignedDuration::from_hours(24);
+const MAX_RISE_DURATION: SignedDuration = SignedDuration::from_hours(24);
 
 /// Detects rising terms in etcd 0.4, whose leader lines have no term, if several different leaders were lost. An isolated member that campaigns alone has no further leader to lose.
-fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
+fn by_etcd_0_4_lines(facts: &Facts) -> Option<TermRise<'_>> {
     let lost = |mark: &Mark| {
         let (_, leader) = mark.quote.excerpt().raw().split_once(": leader changed from '")?;
         leader.split_once('\'').map(|(leader, _)| leader.to_owned())
@@ -107,8 +107,8 @@ fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
     let terms = log.log.sightings().find(|s| s.message.id == msg::RAFT_TERM_STARTED)?;
     let (start, end) = (terms.pace.recent().next()?, terms.pace.recent().next_back()?);
     let risen = end.term?.saturating_sub(start.term?);
-    let lasted = end.when.difference(&start.when).filter(|lasted| risen >= SEVERAL && *lasted <= A_DAY)?;
-    Some(RunUp {
+    let lasted = end.when.difference(&start.when).filter(|lasted| risen >= MIN_TERM_RISE && *lasted <= MAX_RISE_DURATION)?;
+    Some(TermRise {
         terms: risen,
         hours: lasted.as_hours() + 1,
         first: (log, &terms.first),
@@ -118,12 +118,12 @@ fn of_old(facts: &Facts) -> Option<RunUp<'_>> {
 }
 
 /// Returns the rise of the term, if it rose repeatedly within a day.
-pub(in crate::rules) fn run_up(facts: &Facts) -> Option<RunUp<'_>> {
-    by_terms(facts).or_else(|| of_old(facts))
+pub(in crate::rules) fn term_rise(facts: &Facts) -> Option<TermRise<'_>> {
+    by_terms(facts).or_else(|| by_etcd_0_4_lines(facts))
 }
 
 /// Detects rising terms from lines that name a leader and its term. A single jump is an isolated member that rejoined with a higher term.
-fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
+fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
     const APART: SignedDuration = SignedDuration::from_mins(10);
     let seen = || {
         facts
@@ -132,20 +132,20 @@ fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
             .flat_map(|log| log.log.sightings().map(move |s| (log, s)))
             .filter(|(_, s)| CHANGES.contains(&s.message.id))
     };
-    let mut beats: Vec<&Beat> = seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
+    let mut beats: Vec<&Occurrence> = seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
     let key = When::sort_key_among(&mut beats.iter().map(|beat| beat.when));
     beats.sort_by_key(|beat| key(beat.when));
     let (start, end) = (beats.first()?, beats.last()?);
     let (mut known, mut rises) = (*start, 0);
     for beat in &beats {
         let is_later = beat.when.difference(&known.when).is_some_and(|since| since >= APART);
-        if is_later && beat.term >= known.term.map(|term| term + SEVERAL) {
+        if is_later && beat.term >= known.term.map(|term| term + MIN_TERM_RISE) {
             (known, rises) = (*beat, rises + 1);
         }
     }
-    let lasted = end.when.difference(&start.when).filter(|lasted| rises > 1 && *lasted <= A_DAY)?;
+    let lasted = end.when.difference(&start.when).filter(|lasted| rises > 1 && *lasted <= MAX_RISE_DURATION)?;
     let marks = || seen().flat_map(|(log, s)| [(log, &s.first), (log, &s.last)]);
-    Some(RunUp {
+    Some(TermRise {
         terms: end.term?.saturating_sub(start.term?),
         hours: lasted.as_hours() + 1,
         first: marks().reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?,
@@ -155,7 +155,7 @@ fn by_terms(facts: &Facts) -> Option<RunUp<'_>> {
 }
 
 /// Returns the number of elections since `first` among the members not in `but`, and the longest time without a leader.
-pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[MemberAt]) -> Option<(usize, SignedDuration)> {
+pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[MemberIndex]) -> Option<(usize, SignedDuration)> {
     let start = first.when?;
     let seen = |log: &MemberLog, id: MessageId| -> Vec<When> {
         let beats = log.log.sightings().filter(|s| s.message.id == id).flat_map(|s| s.pace.recent()).map(|beat| beat.when);

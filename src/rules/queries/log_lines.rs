@@ -5,10 +5,10 @@ use jiff::SignedDuration;
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     diagnosis::Evidence,
-    facts::{Cure, Facts, MemberLog},
+    facts::{Facts, MemberLog, Recovery},
     parse::logbook::{Mark, Sighting},
     rules::{
-        finding_builder::{Draft, Harm, cure_lines, line_of, moment},
+        finding_builder::{FindingBuilder, Harm, line_of, moment, recovery_evidence},
         queries::{
             conditions::Listed,
             presence::{is_fresh, is_long_over, is_silent_for},
@@ -117,7 +117,7 @@ impl Line {
 
 impl Lines {
     /// One finding for each log that holds such lines.
-    pub(in crate::rules) fn search(&self, facts: &Facts) -> Vec<Draft> {
+    pub(in crate::rules) fn search(&self, facts: &Facts) -> Vec<FindingBuilder> {
         facts.logs.iter().filter_map(|log| self.draft(facts, log)).collect()
     }
 
@@ -129,7 +129,7 @@ impl Lines {
     /// Returns the page sentence for a sighting that proves the fault.
     fn variant(&self, facts: &Facts, log: &MemberLog, seen: &Sighting, is_listed: bool) -> Option<&'static str> {
         let is_others = self.of_etcd == Some(seen.message.id) && !log.is_of_etcd();
-        if is_others || OF_ANY_PROGRAM.contains(&seen.message.id) && (!is_etcds(log) || is_of_etcdctl(log, seen)) {
+        if is_others || OF_ANY_PROGRAM.contains(&seen.message.id) && (!is_written_by_etcd(log) || is_of_etcdctl(log, seen)) {
             return None;
         }
         let is_plain = || {
@@ -139,47 +139,47 @@ impl Lines {
         worded.map(|line| line.variant).or_else(|| is_plain().then_some(ACTIVE))
     }
 
-    fn draft(&self, facts: &Facts, log: &MemberLog) -> Option<Draft> {
+    fn draft(&self, facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
         let host = log.writer.host.clone().or_else(|| facts.member(log.member?)?.host.clone());
         let listed = self.listing.and_then(|shows| shows(facts, host.as_ref()));
         let proofs = log.log.sightings().filter_map(|seen| Some((seen, self.variant(facts, log, seen, listed.is_some())?)));
         let (seen, variants): (Vec<&Sighting>, Vec<&'static str>) = proofs.unzip();
-        let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.place())?;
-        let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.place())?;
+        let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
+        let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
         if self.unless.is_some_and(|shows| shows(facts, host.as_ref()).is_some()) {
             return None;
         }
         let count = seen.iter().map(|s| s.count).sum();
         let variant = variants.into_iter().find(|variant| *variant != ACTIVE).unwrap_or(ACTIVE);
-        let mut draft = Draft::new(variant, line_of(facts, log, first));
-        draft.show([line_of(facts, log, last)]).counted(count).seen(moment(first), moment(last)).harms(self.harm);
+        let mut draft = FindingBuilder::new(variant, line_of(facts, log, first));
+        draft.show([line_of(facts, log, last)]).counted(count).time_range(moment(first), moment(last)).harms(self.harm);
         match self.course {
             Course::RunsOn { fewest, .. } if count < fewest => return None,
             Course::RunsOn { minutes, .. } => {
                 // A client's host is not a cluster member.
-                draft.on(log.member, log.writer.host.as_ref().filter(|_| log.is_of_etcd()));
+                draft.for_host(log.member, log.writer.host.as_ref().filter(|_| log.is_of_etcd()));
                 // A fault that is logged once an hour is not over after ten minutes.
                 let apart = last.since(first).zip(i32::try_from(count - 1).ok()).and_then(|(all, gaps)| all.checked_div(gaps));
                 let span = SignedDuration::from_mins(minutes).max(apart.unwrap_or_default().saturating_mul(2));
                 if is_silent_for(facts, log, last, span) {
-                    draft.over(true).reword("over");
+                    draft.recovered_if(true).reword("over");
                 }
             }
-            Course::Stops | Course::StopsLater => self.tell_end(facts, log, &seen, last, &mut draft),
+            Course::Stops | Course::StopsLater => self.add_outcome(facts, log, &seen, last, &mut draft),
         }
         // The page's steps can depend on it.
-        draft.values.extend((variant != ACTIVE && draft.is_worded(variant)).then(|| (variant, String::new())));
+        draft.values.extend((variant != ACTIVE && draft.has_variant(variant)).then(|| (variant, String::new())));
         draft.values.extend(facts.voters().map(|voters| ("voters", voters.to_string())));
         if let Some((quote, note)) = listed {
-            draft.agree([Evidence::of(quote.clone()).note(note)]);
+            draft.confirm([Evidence::of(quote.clone()).note(note)]);
         }
         Some(draft)
     }
 
     /// Records whether the process recovered after exiting with the last of these lines.
-    fn tell_end(&self, facts: &Facts, log: &MemberLog, seen: &[&Sighting], last: &Mark, draft: &mut Draft) {
-        let cure = facts.cure_of_start(log, last).filter(|_| self.course == Course::Stops || is_long_over(log, last));
-        let is_healthy = matches!(cure, Some(Cure::Healthy(_) | Cure::AllHealthy(_)));
+    fn add_outcome(&self, facts: &Facts, log: &MemberLog, seen: &[&Sighting], last: &Mark, draft: &mut FindingBuilder) {
+        let cure = facts.recovery_after(log, last).filter(|_| self.course == Course::Stops || is_long_over(log, last));
+        let is_healthy = matches!(cure, Some(Recovery::Healthy(_) | Recovery::AllHealthy(_)));
         let answers = || log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
         let member = log.member.and_then(|at| facts.member(at));
         // Without an answer, a process that runs although this one ended is another one.
@@ -189,32 +189,32 @@ impl Lines {
         let is_over = if is_beside { !is_fresh(facts, log, last) } else { cure.is_some() };
         match &cure {
             _ if is_beside => draft.reword(if is_over { "beside-over" } else { "beside" }),
-            Some(cure) => draft.reword(after(cure)),
+            Some(cure) => draft.reword(recovery_variant(cure)),
             None => draft,
         };
-        draft.show(runs.filter(|_| is_beside).map(Evidence::of)).show(cure.iter().flat_map(cure_lines));
-        draft.on(log.member, log.writer.host.as_ref()).over(is_over);
-        if is_beside || log.member.is_some_and(|at| facts.is_stranger(at)) {
+        draft.show(runs.filter(|_| is_beside).map(Evidence::of)).show(cure.iter().flat_map(recovery_evidence));
+        draft.for_host(log.member, log.writer.host.as_ref()).recovered_if(is_over);
+        if is_beside || log.member.is_some_and(|at| facts.is_non_member(at)) {
             draft.harms(Harm::None);
         }
         // etcd's own error is certain once independent evidence shows that the member is missing.
-        draft.agreed(answers() || member.is_some_and(|member| member.stands_still.is_some()));
+        draft.confirmed_if(answers() || member.is_some_and(|member| member.not_running.is_some()));
     }
 }
 
 /// Returns the page variant for a recovery: the member is healthy, its log continues, or all members are healthy and the affected one is unknown.
-pub(in crate::rules) fn after(cure: &Cure) -> &'static str {
+pub(in crate::rules) fn recovery_variant(cure: &Recovery) -> &'static str {
     match cure {
-        Cure::Healthy(_) => "recovered",
-        Cure::Serving(_) => "restarted",
-        Cure::AllHealthy(_) => "all-healthy",
+        Recovery::Healthy(_) => "recovered",
+        Recovery::Serving(_) => "restarted",
+        Recovery::AllHealthy(_) => "all-healthy",
     }
 }
 
 /// Messages that may be no more than `open FILE: permission denied`, as any program of a journal may write it.
 const OF_ANY_PROGRAM: &[MessageId] = &[msg::START_PERMISSION, msg::START_CERT_MISSING];
 
-pub(super) fn is_etcds(log: &MemberLog) -> bool {
+pub(super) fn is_written_by_etcd(log: &MemberLog) -> bool {
     log.member.is_some() || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
 }
 

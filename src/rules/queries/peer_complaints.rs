@@ -14,12 +14,12 @@ use crate::{
         msg,
     },
     diagnosis::{Evidence, Link},
-    facts::{Facts, Health, LostLink, MemberAt, MemberLog, address_of, host_of, is_local, sign_of_link},
+    facts::{Facts, Health, LostLink, MemberIndex, MemberLog, address_of, host_of, is_local, sign_of_link},
     parse::{
         log::When,
         logbook::{Mark, Sighting},
     },
-    rules::finding_builder::{Draft, Harm, line_of, moment, told_of},
+    rules::finding_builder::{FindingBuilder, Harm, line_of, member_evidence, moment},
     text::Untrusted,
 };
 
@@ -50,7 +50,7 @@ pub(in crate::rules) const REFUSALS: &[MessageId] =
 /// A member, or an unidentified party known only by a name or ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::rules) enum Party {
-    Member(MemberAt),
+    Member(MemberIndex),
     Other(Untrusted),
 }
 
@@ -58,8 +58,8 @@ pub(in crate::rules) enum Party {
 pub(in crate::rules) struct Complaint<'a> {
     pub(in crate::rules) log: &'a MemberLog,
     pub(in crate::rules) message: &'static Message,
-    pub(in crate::rules) by: Option<Party>,
-    pub(in crate::rules) of: Option<Party>,
+    pub(in crate::rules) reporter: Option<Party>,
+    pub(in crate::rules) target: Option<Party>,
     /// The peer as the lines name it.
     pub(in crate::rules) peer: Option<Untrusted>,
     pub(in crate::rules) count: u64,
@@ -79,13 +79,13 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
                 let whole = |of, count| Complaint {
                     log,
                     message: sighting.message,
-                    by: author(facts, log),
-                    of,
+                    reporter: author(facts, log),
+                    target: of,
                     peer: sighting.peer.clone(),
                     count,
                     first: &seen.first,
                     last: &seen.last,
-                    until: goes_on(log, sighting, &seen.last).unwrap_or(&seen.last),
+                    until: later_probe_failure(log, sighting, &seen.last).unwrap_or(&seen.last),
                 };
                 if seen.remotes.is_empty() {
                     out.push(whole(blamed_peer(facts, sighting), seen.count));
@@ -104,31 +104,31 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
 }
 
 /// Returns the prober's later line about the same peer, if it gives no reason. In 2.2 to 3.0 the prober reports a down link every 30 seconds, but the reason is logged only once (`rafthttp/probing_status.go`, `peer_status.go`).
-fn goes_on<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
+fn later_probe_failure<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
     let is_silent = |s: &&Sighting| s.message.id == msg::PEER_UNREACHABLE && s.peer == failed.peer && s.reasons.is_empty();
     log.log.sightings().find(is_silent).map(|probed| &probed.last).filter(|until| last.is_before(until))
 }
 
 /// Probes and applications retry within this time.
-const ASKS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+const MAX_CLIENT_RETRY_INTERVAL: SignedDuration = SignedDuration::from_mins(1);
 
 /// Maximum number of rejections attributed to a few commands. One collection with wrong certificates caused fifteen.
-const FEW: usize = 30;
+const MAX_BURST_REJECTIONS: usize = 30;
 
 /// Whether the latest rejections are a short burst after a quiet period, as typed commands cause.
 pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
     let newest: Vec<When> = sighting.pace.recent().rev().map(|beat| beat.when).collect();
     let gap = |a: &When, b: &When| a.difference(b).map_or(SignedDuration::ZERO, |gap| gap.abs());
     let pairs = newest.iter().zip(newest.iter().skip(1));
-    let length = 1 + pairs.take_while(|(late, early)| gap(late, early) <= ASKS_AGAIN).count();
+    let length = 1 + pairs.take_while(|(late, early)| gap(late, early) <= MAX_CLIENT_RETRY_INTERVAL).count();
     let burst = newest.first().zip(newest.get(length - 1));
-    burst.is_some_and(|(last, first)| length <= FEW && gap(last, first) <= ASKS_AGAIN)
+    burst.is_some_and(|(last, first)| length <= MAX_BURST_REJECTIONS && gap(last, first) <= MAX_CLIENT_RETRY_INTERVAL)
 }
 
 impl Complaint<'_> {
     /// Returns the dialed and the actual address of a member whose name still resolves to its old address.
     pub(in crate::rules) fn old_address(&self, facts: &Facts) -> Option<(String, String)> {
-        let Some(Party::Member(at)) = self.of else { return None };
+        let Some(Party::Member(at)) = self.target else { return None };
         let member = facts.member(at).filter(|_| facts.healthy_answer(at).is_some())?;
         let (_, behind) = self.last.quote.excerpt().raw().split_once("dial tcp ")?;
         let dialled = host_of(behind.split([' ', '"', '\\']).next()?.trim_end_matches(':')).parse::<IpAddr>().ok()?;
@@ -169,7 +169,7 @@ impl Complaint<'_> {
                 .iter()
                 .any(|link| link.up_again.is_none() && ((link.from, link.to) == (by, *of) || (link.from, link.to) == (*of, by)))
         };
-        self.message.id == CLIENT_REJECTED || REFUSALS.contains(&self.message.id) && self.of.as_ref().is_none_or(is_up)
+        self.message.id == CLIENT_REJECTED || REFUSALS.contains(&self.message.id) && self.target.as_ref().is_none_or(is_up)
     }
 }
 
@@ -190,8 +190,8 @@ pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec
     let of = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
         log,
         message: sighting.message,
-        by: author(facts, log),
-        of: blamed_peer(facts, sighting),
+        reporter: author(facts, log),
+        target: blamed_peer(facts, sighting),
         peer: sighting.peer.clone(),
         count: sighting.count,
         first: &sighting.first,
@@ -204,12 +204,12 @@ pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec
 fn author(facts: &Facts, log: &MemberLog) -> Option<Party> {
     log.member.map(Party::Member).or_else(|| {
         let host = log.writer.host.as_ref()?;
-        Some(of_host(facts, host).map_or_else(|| Party::Other(host.clone()), Party::Member))
+        Some(member_of_host(facts, host).map_or_else(|| Party::Other(host.clone()), Party::Member))
     })
 }
 
 /// The member of a host, by the host's own name or address.
-pub(in crate::rules) fn of_host(facts: &Facts, host: &Untrusted) -> Option<MemberAt> {
+pub(in crate::rules) fn member_of_host(facts: &Facts, host: &Untrusted) -> Option<MemberIndex> {
     facts.members.iter().position(|m| m.host.as_ref() == Some(host) || m.name.as_ref() == Some(host))
 }
 
@@ -230,7 +230,7 @@ pub(in crate::rules) fn by_address(facts: &Facts, address: &str) -> Option<Party
 }
 
 /// Returns the party involved in the most complaining pairs: of three clocks, the fast one blames two and the slow one is blamed by two. On a tie, returns the most blamed parties.
-pub(in crate::rules) fn odd_ones(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
+pub(in crate::rules) fn outliers(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
     let mut touched: BTreeMap<&Party, usize> = BTreeMap::new();
     for party in pairs(complaints).into_iter().flat_map(<[&Party; 2]>::from) {
         *touched.entry(party).or_default() += 1;
@@ -244,8 +244,8 @@ pub(in crate::rules) fn odd_ones(complaints: &[Complaint<'_>]) -> BTreeSet<Party
 pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
     let mut by: BTreeMap<&Party, BTreeSet<Option<&Party>>> = BTreeMap::new();
     for complaint in complaints {
-        if let Some(of) = &complaint.of {
-            by.entry(of).or_default().insert(complaint.by.as_ref());
+        if let Some(of) = &complaint.target {
+            by.entry(of).or_default().insert(complaint.reporter.as_ref());
         }
     }
     let most = by.values().map(BTreeSet::len).max().unwrap_or(0);
@@ -253,7 +253,7 @@ pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> 
 }
 
 /// Whether a log's last election has no winner. An unanswered connection is then more than a lost packet.
-pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
+pub(in crate::rules) fn ends_in_failed_election(log: &MemberLog) -> bool {
     let of = |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
     let Some(called) = of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
         return false;
@@ -262,7 +262,7 @@ pub(in crate::rules) fn calls_in_vain(log: &MemberLog) -> bool {
 }
 
 /// Returns a peer's refused connection to the member, if the link never recovered and the member's host does not show it running.
-pub(in crate::rules) fn refused(facts: &Facts, at: MemberAt) -> Option<Evidence> {
+pub(in crate::rules) fn refused(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
     let member = facts.member(at).filter(|member| member.runs.is_none() && member.id.is_some())?;
     facts.logs.iter().filter(|log| log.member != Some(at)).find_map(|log| {
         let of_class = |class| log.log.sightings().filter(move |s| s.peer_id() == member.id && s.message.class == class);
@@ -273,8 +273,8 @@ pub(in crate::rules) fn refused(facts: &Facts, at: MemberAt) -> Option<Evidence>
 }
 
 /// Returns the later line in the same log that shows the link working again. A rejected peer is known only by its address.
-fn link_cure<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
-    let refused = match &complaint.of {
+fn link_recovery<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
+    let refused = match &complaint.target {
         Some(Party::Member(at)) if complaint.peer.is_none() => facts.member(*at).and_then(|member| member.id),
         _ => None,
     };
@@ -284,19 +284,19 @@ fn link_cure<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
 }
 
 /// A failing link is logged again within this time, since the prober and the streams retry every few seconds.
-const SHOWS_AGAIN: SignedDuration = SignedDuration::from_mins(1);
+const MAX_LINK_ERROR_INTERVAL: SignedDuration = SignedDuration::from_mins(1);
 
 /// Minimum number of rejections to rule out chance. A peer retries several times a second.
-const FEWEST_REFUSALS: u64 = 10;
+const MIN_REFUSALS: u64 = 10;
 
 /// Three of the prober's five-second reports of an unreachable peer (`statusErrorInterval`, rafthttp/probing_status.go, 3.1 to 3.7). After this much silence, the peer was reached.
-const PROBED_AGAIN: SignedDuration = SignedDuration::from_secs(15);
+const MAX_PROBER_SILENCE: SignedDuration = SignedDuration::from_secs(15);
 
 /// Whether the complaints continue to the end of the evidence although the named member is serving. A healthy response then proves no recovery (`docs/contracts.md`): the link may work in one direction.
-fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
+fn continue_while_serving(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
     let collected = facts.collected.as_ref().map(|(when, _)| *when);
     let is_present = |a: &Complaint<'_>| {
-        let shows_again = if a.message.id == msg::PEER_UNREACHABLE { PROBED_AGAIN } else { SHOWS_AGAIN };
+        let shows_again = if a.message.id == msg::PEER_UNREACHABLE { MAX_PROBER_SILENCE } else { MAX_LINK_ERROR_INTERVAL };
         let ends = [a.log.log.last.as_ref().and_then(|end| end.when), collected];
         a.until.when.is_some_and(|last| {
             ends.into_iter().flatten().all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
@@ -320,7 +320,8 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
         let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
         let key = When::sort_key_among(&mut ups());
         let up = ups().max_by_key(|when| key(*when));
-        let is_since = |up: When| a.last.when.and_then(|last| last.difference(&up)).is_some_and(|since| since >= PROBED_AGAIN);
+        let is_since =
+            |up: When| a.last.when.and_then(|last| last.difference(&up)).is_some_and(|since| since >= MAX_PROBER_SILENCE);
         let is_lost = |up: When| {
             of_peer(Class::PeerDown)
                 .filter_map(|s| s.last.when)
@@ -330,14 +331,18 @@ fn go_on_beside_service(facts: &Facts, complaints: &[Complaint<'_>], named: &BTr
     };
     // The rejecting side knows the peer only by its address.
     let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == msg::PEER_TLS_REJECTED;
-    let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_cure(facts, a).is_none() && is_present(a);
+    let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_recovery(facts, a).is_none() && is_present(a);
     // A member that peers still reject has not recovered, even if it answers clients.
-    let is_refused = |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= FEWEST_REFUSALS;
+    let is_refused = |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= MIN_REFUSALS;
     complaints.iter().any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
 }
 
 /// Returns the evidence of recovery if all complaints are over: the named members were healthy later, or every link came back.
-pub(in crate::rules) fn cures(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> Option<Vec<Evidence>> {
+pub(in crate::rules) fn recoveries(
+    facts: &Facts,
+    complaints: &[Complaint<'_>],
+    named: &BTreeSet<Party>,
+) -> Option<Vec<Evidence>> {
     let answered: Option<Vec<Evidence>> = named
         .iter()
         .map(|party| match party {
@@ -345,13 +350,13 @@ pub(in crate::rules) fn cures(facts: &Facts, complaints: &[Complaint<'_>], named
             Party::Member(at) => healthy_since(facts, *at, complaints),
         })
         .collect();
-    if let Some(answered) = answered.filter(|a| !a.is_empty() && !go_on_beside_service(facts, complaints, named)) {
+    if let Some(answered) = answered.filter(|a| !a.is_empty() && !continue_while_serving(facts, complaints, named)) {
         return Some(answered);
     }
-    complaints.iter().map(|a| Some(line_of(facts, a.log, link_cure(facts, a)?).note("a later sign of health"))).collect()
+    complaints.iter().map(|a| Some(line_of(facts, a.log, link_recovery(facts, a)?).note("a later sign of health"))).collect()
 }
 
-fn healthy_since(facts: &Facts, at: MemberAt, complaints: &[Complaint<'_>]) -> Option<Evidence> {
+fn healthy_since(facts: &Facts, at: MemberIndex, complaints: &[Complaint<'_>]) -> Option<Evidence> {
     if facts.answers_of(at).any(|answer| answer.health != Health::Healthy) {
         return None;
     }
@@ -362,7 +367,7 @@ fn healthy_since(facts: &Facts, at: MemberAt, complaints: &[Complaint<'_>]) -> O
         })
     };
     let answer = facts.answers_of(at).find(is_late)?;
-    Some(told_of(facts, at, &answer.quote))
+    Some(member_evidence(facts, at, &answer.quote))
 }
 
 /// The finding that complaints make. Its variants are `active` and `recovered`.
@@ -372,17 +377,17 @@ pub(in crate::rules) fn draft(
     complaints: &[Complaint<'_>],
     named: &BTreeSet<Party>,
     cures: Option<Vec<Evidence>>,
-) -> Draft {
+) -> FindingBuilder {
     let mut draft = describe(facts, first, complaints, named);
     // A log line and an unhealthy response from the named member are independent evidence.
-    let is_missed = |at: &MemberAt| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
+    let is_missed = |at: &MemberIndex| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
     let are_missed = !draft.members.is_empty() && draft.members.iter().all(is_missed);
     // A single member that complains about several may be the isolated one.
     let is_one_view = named.len() > 1 && complaints.iter().all(|a| std::ptr::eq(a.log, first.log));
     let is_untold = is_one_view && !are_missed && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
-    draft.harms(if is_untold { Harm::Untold } else { Harm::Missing }).agreed(are_missed && cures.is_none());
+    draft.harms(if is_untold { Harm::Untold } else { Harm::Missing }).confirmed_if(are_missed && cures.is_none());
     if let Some(cures) = cures {
-        draft.reword("recovered").over(true).show(cures.into_iter().take(8));
+        draft.reword("recovered").recovered_if(true).show(cures.into_iter().take(8));
     }
     draft
 }
@@ -393,12 +398,12 @@ pub(in crate::rules) fn describe(
     first: &Complaint<'_>,
     complaints: &[Complaint<'_>],
     named: &BTreeSet<Party>,
-) -> Draft {
-    let mut draft = Draft::new("active", line_of(facts, first.log, first.last));
+) -> FindingBuilder {
+    let mut draft = FindingBuilder::new("active", line_of(facts, first.log, first.last));
     for party in named {
         match party {
             Party::Member(at) => draft.members.push(*at),
-            Party::Other(word) => draft.others.push(word.clone()),
+            Party::Other(word) => draft.other_hosts.push(word.clone()),
         }
     }
     let key = |party: &Party| match party {
@@ -409,12 +414,12 @@ pub(in crate::rules) fn describe(
     draft.seen_by = complaints.iter().filter_map(|a| a.log.member).collect::<BTreeSet<_>>().into_iter().collect();
     let begin = complaints.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
     let end = Mark::latest(complaints.iter().map(|a| a.last));
-    draft.seen(begin.and_then(moment), end.and_then(moment)).counted(complaints.iter().map(|a| a.count).sum());
+    draft.time_range(begin.and_then(moment), end.and_then(moment)).counted(complaints.iter().map(|a| a.count).sum());
     draft.show(complaints.iter().take(8).map(|complaint| line_of(facts, complaint.log, complaint.last)));
     draft
 }
 
 /// Returns the pairs of complaining and blamed parties.
 fn pairs<'a>(complaints: &'a [Complaint<'_>]) -> BTreeSet<(&'a Party, &'a Party)> {
-    complaints.iter().filter_map(|a| Some((a.by.as_ref()?, a.of.as_ref()?))).collect()
+    complaints.iter().filter_map(|a| Some((a.reporter.as_ref()?, a.target.as_ref()?))).collect()
 }

@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use crate::{
     catalog::{MessageId, messages::Class, msg},
-    facts::{Facts, MemberAt, MemberLog},
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
         logbook::{Mark, Sighting},
@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// How long a fault counts as current after its last sign (`docs/contracts.md`, "recovered"). Peers, clients and units retry within a minute or two, so a lasting or intermittent fault would recur in this time.
-pub(in crate::rules) const STAYS: SignedDuration = SignedDuration::from_mins(10);
+pub(in crate::rules) const CURRENT_FAULT_WINDOW: SignedDuration = SignedDuration::from_mins(10);
 
 /// How long before a moment a line was written.
 fn age(last: &Mark, end: Option<When>) -> Option<SignedDuration> {
@@ -21,7 +21,7 @@ fn age(last: &Mark, end: Option<When>) -> Option<SignedDuration> {
 
 /// Whether the member's logs continue for more than `CURRENT_FAULT_WINDOW` after the last sign.
 pub(in crate::rules) fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
-    goes_on_for(log, last, STAYS)
+    goes_on_for(log, last, CURRENT_FAULT_WINDOW)
 }
 
 fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
@@ -40,7 +40,7 @@ pub(in crate::rules) fn was_reached_since(log: &MemberLog, complaint: &Sighting)
 
 /// Whether the last sign is within `CURRENT_FAULT_WINDOW` of the end of the logs and of the collection, as far as timestamps show.
 pub(in crate::rules) fn is_fresh(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
-    !is_silent_for(facts, log, last, STAYS)
+    !is_silent_for(facts, log, last, CURRENT_FAULT_WINDOW)
 }
 
 /// Whether the member's logs or the collection end more than `span` after the last sign.
@@ -50,7 +50,7 @@ pub(in crate::rules) fn is_silent_for(facts: &Facts, log: &MemberLog, last: &Mar
 
 /// Whether the collection is known to have followed within `CURRENT_FAULT_WINDOW`.
 pub(in crate::rules) fn is_collected_soon(facts: &Facts, last: &Mark) -> bool {
-    age(last, end_of(facts)).is_some_and(|age| age <= STAYS)
+    age(last, end_of(facts)).is_some_and(|age| age <= CURRENT_FAULT_WINDOW)
 }
 
 fn end_of(facts: &Facts) -> Option<When> {
@@ -67,7 +67,7 @@ pub(in crate::rules) fn is_alive(sighting: &Sighting) -> bool {
 }
 
 /// The fatal line with which a member's log ends, if no later line shows that it runs again.
-pub(in crate::rules) fn last_end(facts: &Facts, at: impl Into<Option<MemberAt>>) -> Option<(&MemberLog, &Mark)> {
+pub(in crate::rules) fn final_exit(facts: &Facts, at: impl Into<Option<MemberIndex>>) -> Option<(&MemberLog, &Mark)> {
     let at = at.into();
     let own = || facts.logs.iter().filter(move |log| log.member == at);
     let fatal = own().flat_map(|log| log.log.sightings().filter(|s| s.message.fatal).map(move |s| (log, &s.last)));
@@ -85,12 +85,12 @@ pub(in crate::rules) fn last_end(facts: &Facts, at: impl Into<Option<MemberAt>>)
 }
 
 /// Whether a member was shutting down at that time. It then closes all connections, so its peer errors mean nothing.
-pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberAt, mark: &Mark) -> bool {
-    facts.logs.iter().filter(|log| log.member == Some(at)).any(|log| is_of_end(log, mark))
+pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberIndex, mark: &Mark) -> bool {
+    facts.logs.iter().filter(|log| log.member == Some(at)).any(|log| is_during_shutdown(log, mark))
 }
 
 /// Whether the log shows a shutdown at about that time. When a whole cluster is stopped, a peer may exit a moment earlier.
-pub(in crate::rules) fn is_of_end(log: &MemberLog, mark: &Mark) -> bool {
+pub(in crate::rules) fn is_during_shutdown(log: &MemberLog, mark: &Mark) -> bool {
     const ENDS: &[MessageId] = &[msg::STOP_SIGNAL, msg::PEER_SAYS_REMOVED];
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(2);
     let mut ends = log.log.sightings().filter(|s| ENDS.contains(&s.message.id));

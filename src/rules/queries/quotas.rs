@@ -1,9 +1,9 @@
 //! Determines a member's backend quota from its metrics or status, or else from its flags.
 
 use crate::{
-    facts::{Facts, Known, MemberAt},
+    facts::{Facts, Known, MemberIndex},
     parse::{etcdctl::Status, metrics::Metric},
-    rules::finding_builder::Draft,
+    rules::finding_builder::FindingBuilder,
 };
 
 /// The quota where the flag is not set, in bytes (DefaultQuotaBytes, all 3.x: 2 GiB).
@@ -13,24 +13,24 @@ pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
 pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
 
 /// The largest quota that etcd's documentation suggests ("Storage size limit"). etcd warns at startup about a larger one.
-const LARGEST: u64 = 8 << 30;
+const MAX_SUGGESTED_BYTES: u64 = 8 << 30;
 
 /// The quota to which a step raises it on OpenShift.
-const LARGEST_OF_OPENSHIFT: u64 = 16 << 30;
+const MAX_OPENSHIFT_BYTES: u64 = 16 << 30;
 
 /// Tolerance for printed sizes: `25 MB` is rounded by up to half a digit.
 const ROUNDED: f64 = 0.98;
 
 /// The quota of a member, where the evidence names it.
-pub(in crate::rules) fn of(facts: &Facts, at: MemberAt, status: &Known<Status>) -> Option<u64> {
+pub(in crate::rules) fn of_member(facts: &Facts, at: MemberIndex, status: &Known<Status>) -> Option<u64> {
     let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
     let told = measured.map(|bytes| bytes as u64).or(status.value.quota.map(|size| size.bytes)).filter(|bytes| *bytes > 0);
     told.or_else(|| by_flags(facts, at))
 }
 
 /// Returns the quota from the member's flags, or else the one that all members share, since they are usually configured alike.
-pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberAt) -> Option<u64> {
-    let of = |at: MemberAt| facts.flags_of(Some(at))?.value.quota;
+pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberIndex) -> Option<u64> {
+    let of = |at: MemberIndex| facts.flags_of(Some(at))?.value.quota;
     let common = || {
         let mut all = facts.flags.iter().filter_map(|(_, known)| known.value.quota);
         let first = all.next()?;
@@ -40,23 +40,23 @@ pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberAt) -> Option<u64> {
 }
 
 /// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller one. All databases hold the same data, so the smallest quota blocks the cluster.
-pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberAt], draft: &mut Draft) {
-    let own_flag = |at: MemberAt| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
-    let of = |at: MemberAt| {
+pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberIndex], draft: &mut FindingBuilder) {
+    let own_flag = |at: MemberIndex| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
+    let of = |at: MemberIndex| {
         let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
         let told = facts.statuses.iter().rfind(|(of, _)| *of == at).and_then(|(_, status)| status.value.quota);
         measured.map(|bytes| bytes as u64).or(told.map(|size| size.bytes)).filter(|bytes| *bytes > 0).or_else(|| own_flag(at))
     };
-    let (own, others): (Vec<MemberAt>, Vec<MemberAt>) = facts.expected().partition(|at| members.contains(at));
+    let (own, others): (Vec<MemberIndex>, Vec<MemberIndex>) = facts.expected().partition(|at| members.contains(at));
     let largest = own.into_iter().map(of).try_fold(0, |most, quota| Some(quota?.max(most)));
     let theirs = others.into_iter().filter_map(of).min();
     if let Some((own, theirs)) = largest.zip(theirs).filter(|(own, theirs)| *own > 0 && own < theirs) {
-        draft.value("theirs", in_words(theirs)).value("their-bytes", theirs).number("quota_bytes", own);
+        draft.value("theirs", format_size(theirs)).value("their-bytes", theirs).number("quota_bytes", own);
     }
 }
 
 /// Formats a size in decimal units, as etcdctl does: `2.1 GB`.
-pub(in crate::rules) fn in_words(bytes: u64) -> String {
+pub(in crate::rules) fn format_size(bytes: u64) -> String {
     const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
     match UNITS.iter().find(|(size, _)| bytes >= *size) {
         Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
@@ -88,8 +88,8 @@ pub(in crate::rules) fn is_raised(bytes: u64) -> bool {
 }
 
 /// Marks a quota that is already at the suggested maximum (`largest`, `largest-of-openshift`), so that no step advises raising it to that.
-pub(in crate::rules) fn tell(draft: &mut Draft, quota: u64) {
-    for (name, size) in [("largest", LARGEST), ("largest-of-openshift", LARGEST_OF_OPENSHIFT)] {
+pub(in crate::rules) fn mark_if_maximal(draft: &mut FindingBuilder, quota: u64) {
+    for (name, size) in [("largest", MAX_SUGGESTED_BYTES), ("largest-of-openshift", MAX_OPENSHIFT_BYTES)] {
         draft.values.extend(reaches(quota, size).then(|| (name, "yes".to_owned())));
     }
 }

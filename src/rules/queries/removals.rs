@@ -3,12 +3,12 @@
 use crate::{
     bundle::Quote,
     catalog::msg,
-    facts::{Facts, MemberAt},
+    facts::{Facts, MemberIndex},
     parse::log::When,
 };
 
 /// Returns the member's entry in the newest member list, under the ID from its own log, which proves that it was not removed. etcd treats any HTTP 403 or 410 as a peer's response (`rafthttp`, `checkPostResponse` and `streamReader.dial`, 2.1 to 3.7).
-pub(in crate::rules) fn row_all_the_same(facts: &Facts, at: MemberAt) -> Option<&Quote> {
+pub(in crate::rules) fn entry_if_still_listed(facts: &Facts, at: MemberIndex) -> Option<&Quote> {
     let own = facts.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| &log.log.ids);
     let ids: Vec<u64> = own.filter_map(|id| u64::from_str_radix(id.raw(), 16).ok()).collect();
     let is_removed = |id: &u64| facts.logs.iter().any(|log| log.log.membership.removal_of(*id).is_some());

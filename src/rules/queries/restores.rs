@@ -4,14 +4,19 @@ use crate::{
     catalog::MessageId,
     diagnosis::{Evidence, Severity},
     facts::Facts,
-    rules::finding_builder::{Draft, line_of},
+    rules::finding_builder::{FindingBuilder, line_of},
 };
 
 /// Reports a failed restore, from a log message or an error that starts with one of `words`. The tool works on files, so the cluster's state is unknown.
-pub(in crate::rules) fn refused(facts: &Facts, variant: &'static str, message: MessageId, words: &[&str]) -> Option<Draft> {
+pub(in crate::rules) fn refused(
+    facts: &Facts,
+    variant: &'static str,
+    message: MessageId,
+    words: &[&str],
+) -> Option<FindingBuilder> {
     let logged = facts.sightings(message).next().map(|(log, sighting)| line_of(facts, log, &sighting.last));
     let told = || facts.errors.iter().find(|error| words.iter().any(|words| error.text.raw().starts_with(words)));
-    let mut draft = Draft::new(variant, logged.or_else(|| Some(Evidence::of(told()?.quote.clone())))?);
+    let mut draft = FindingBuilder::new(variant, logged.or_else(|| Some(Evidence::of(told()?.quote.clone())))?);
     draft.at_most(Severity::Warning);
     Some(draft)
 }

@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// A member whose settings differ from the others'.
-struct Odd<'a> {
+struct Outlier<'a> {
     setup: &'a MemberSetup,
     flag: &'static str,
     /// The page sentence for this difference.
@@ -19,10 +19,10 @@ struct Odd<'a> {
     other: Option<(&'a MemberSetup, &'static str)>,
 }
 
-impl<'a> Odd<'a> {
+impl<'a> Outlier<'a> {
     /// Returns the first kind of difference found. Its consequences would look like the later kinds.
     fn all(facts: &'a Facts) -> Vec<Self> {
-        let is_neighbour = |setup: &MemberSetup| setup.member.is_some_and(|at| facts.larger_beside(at).is_some());
+        let is_neighbour = |setup: &MemberSetup| setup.member.is_some_and(|at| facts.colocated_main_member(at).is_some());
         let setups: Vec<&MemberSetup> = facts.setups.iter().filter(|setup| !setup.joins() && !is_neighbour(setup)).collect();
         let of_names = setups.iter().filter_map(|setup| Self::by_name(setup, &setups).or_else(|| Self::unlisted(setup, &setups)));
         let mut all: Vec<Self> = of_names.collect();
@@ -85,7 +85,7 @@ impl<'a> Odd<'a> {
         for name in names {
             let own = all.iter().filter(|setup| setup.value("name") == Some(name)).filter_map(|setup| setup.advertised());
             let votes = lists.iter().map(|(_, list)| list.get(name).cloned()).chain(own.map(Some));
-            let Some((right, is_clear)) = most(votes) else { continue };
+            let Some((right, is_clear)) = most_frequent(votes) else { continue };
             let Some((other, _)) = lists.iter().find(|(_, list)| list.get(name) == right.as_ref()) else { continue };
             let entry = |urls: Option<&BTreeSet<&str>>| {
                 let rows = urls.into_iter().flatten().map(|url| format!("{name}={url}"));
@@ -118,7 +118,7 @@ impl<'a> Odd<'a> {
     fn by_tokens(all: &[&'a MemberSetup]) -> Vec<Self> {
         let told: Vec<(&'a MemberSetup, &str)> =
             all.iter().filter(|setup| setup.cluster().is_some()).filter_map(|setup| Some((*setup, setup.token()?))).collect();
-        let Some((token, is_clear)) = most(told.iter().map(|(_, token)| *token)) else { return Vec::new() };
+        let Some((token, is_clear)) = most_frequent(told.iter().map(|(_, token)| *token)) else { return Vec::new() };
         let Some((right, _)) = told.iter().find(|(_, other)| *other == token) else { return Vec::new() };
         let line = if right.quote(TOKEN).is_some() { TOKEN } else { "initial-cluster" };
         let differ = told.iter().filter(|(_, other)| *other != token).map(|(setup, own)| Self {
@@ -133,14 +133,14 @@ impl<'a> Odd<'a> {
     }
 
     /// Whether a finding is about this member.
-    fn is_of(&self, facts: &Facts, draft: &Draft) -> bool {
+    fn is_of(&self, facts: &Facts, draft: &FindingBuilder) -> bool {
         let (at, name) = (member_of(facts, self.setup), self.name());
-        let is_member = |member: &MemberAt| Some(*member) == at || Some(*member) == self.setup.member;
-        draft.members.iter().any(is_member) || draft.others.iter().any(|other| Some(other) == name.as_ref())
+        let is_member = |member: &MemberIndex| Some(*member) == at || Some(*member) == self.setup.member;
+        draft.members.iter().any(is_member) || draft.other_hosts.iter().any(|other| Some(other) == name.as_ref())
     }
 
     fn name(&self) -> Option<Untrusted> {
-        self.setup.called(self.is_twin())
+        self.setup.display_name(self.is_twin())
     }
 
     fn is_twin(&self) -> bool {
@@ -149,7 +149,7 @@ impl<'a> Odd<'a> {
 
     /// The line with a flag of a member. A log has all settings in one long line.
     fn shown(&self, setup: &MemberSetup, flag: &str) -> Option<Evidence> {
-        let line = Evidence::of(setup.quote(flag)?.clone()).member(setup.called(self.is_twin()));
+        let line = Evidence::of(setup.quote(flag)?.clone()).member(setup.display_name(self.is_twin()));
         let value = setup.value(flag).filter(|_| setup.is_logged);
         Some(match value {
             Some(value) => line.note(format!("--{flag}={}", word(value))),
@@ -162,9 +162,9 @@ impl<'a> Odd<'a> {
     }
 
     /// Adds the member's setting and the others' setting to a finding.
-    fn tell(&self, draft: &mut Draft) {
+    fn add_to(&self, draft: &mut FindingBuilder) {
         let other = self.other.and_then(|(other, flag)| self.shown(other, flag));
-        draft.reword_active(self.variant).begin(self.line().into_iter().chain(other));
+        draft.reword_active(self.variant).show_first(self.line().into_iter().chain(other));
         draft.value("setting", format!("--{}", self.flag)).value("own", word(&self.own));
         if !self.theirs.is_empty() {
             draft.value("theirs", word(&self.theirs));
@@ -177,7 +177,7 @@ fn word(text: &str) -> String {
 }
 
 /// Adds the fix for a member whose `--initial-cluster` entry differs from its advertised address. etcd prints both without knowing which is wrong.
-pub(in crate::rules) fn tell_addresses(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn add_address_fix(facts: &Facts, draft: &mut FindingBuilder) {
     let name = draft.lines().find_map(shared_name).map(word);
     if let Some(name) = name {
         draft.value("one-name", name).reword_active("one-name");
@@ -226,12 +226,12 @@ fn two_addresses(line: &str) -> Option<[String; 3]> {
 }
 
 /// Adds the specific mistake to findings about starts that failed on the initial cluster list.
-pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [Draft]) {
+pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [FindingBuilder]) {
     let names_list =
-        |draft: &Draft| draft.lines().any(|line| line.contains("initial-cluster") || line.contains("initial cluster"));
-    for odd in Odd::all(facts).into_iter().filter(|odd| matches!(odd.variant, "unlisted" | "named-alike")) {
+        |draft: &FindingBuilder| draft.lines().any(|line| line.contains("initial-cluster") || line.contains("initial cluster"));
+    for odd in Outlier::all(facts).into_iter().filter(|odd| matches!(odd.variant, "unlisted" | "named-alike")) {
         let Some(draft) = drafts.iter_mut().find(|draft| odd.is_of(facts, draft) && names_list(draft)) else { continue };
-        odd.tell(draft);
+        odd.add_to(draft);
         // The peers expect it under the name in their lists.
         if let Some(at) = member_of(facts, odd.setup).filter(|at| facts.member(*at).is_some_and(|member| member.expected)) {
             draft.members = vec![at];
@@ -240,8 +240,8 @@ pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [Draft]) {
 }
 
 /// Reports members that cannot form a cluster with the others because of a different list or token, or a duplicate name.
-pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
-    for odd in Odd::all(facts).into_iter().filter(|odd| odd.variant != "unlisted") {
+pub(in crate::rules) fn add_outliers(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    for odd in Outlier::all(facts).into_iter().filter(|odd| odd.variant != "unlisted") {
         // If etcd itself rejects the settings, the fault is an invalid configuration.
         if own_logs(facts, odd.setup).flat_map(|log| log.log.sightings()).any(|seen| seen.message.id == msg::START_NAME_UNKNOWN) {
             continue;
@@ -252,13 +252,16 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
         }
         let Some(line) = odd.line() else { continue };
         let place = known.unwrap_or_else(|| {
-            let mut draft = Draft::new(odd.variant, line);
-            draft.on(member_of(facts, odd.setup), odd.name().as_ref()).harms(Harm::Missing).agreed(odd.setup.is_logged);
+            let mut draft = FindingBuilder::new(odd.variant, line);
+            draft
+                .for_host(member_of(facts, odd.setup), odd.name().as_ref())
+                .harms(Harm::Missing)
+                .confirmed_if(odd.setup.is_logged);
             drafts.push(draft);
             drafts.len() - 1
         });
         let Some(draft) = drafts.get_mut(place) else { continue };
-        odd.tell(draft);
+        odd.add_to(draft);
         // The member started with these settings and has the data of its own cluster, as its log or WAL shows.
         let names_cluster = |log: &MemberLog| {
             !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
@@ -272,7 +275,7 @@ pub(in crate::rules) fn add_odd(facts: &Facts, drafts: &mut Vec<Draft>) {
 
 /// Whether a member's settings prevent the cluster from forming, which means that it is still being set up.
 pub(in crate::rules) fn is_being_set_up(facts: &Facts) -> bool {
-    Odd::all(facts).iter().any(|odd| matches!(odd.variant, "unlisted" | "named-alike") || !takes_part(facts, odd.setup))
+    Outlier::all(facts).iter().any(|odd| matches!(odd.variant, "unlisted" | "named-alike") || !takes_part(facts, odd.setup))
 }
 
 const TOKEN: &str = "initial-cluster-token";
@@ -281,7 +284,7 @@ const TOKEN: &str = "initial-cluster-token";
 type List<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
 /// Returns the most frequent value, and whether it is the only one with that count.
-fn most<T: Ord>(votes: impl Iterator<Item = T>) -> Option<(T, bool)> {
+fn most_frequent<T: Ord>(votes: impl Iterator<Item = T>) -> Option<(T, bool)> {
     let mut counts: BTreeMap<T, usize> = BTreeMap::new();
     votes.for_each(|vote| *counts.entry(vote).or_default() += 1);
     let highest = counts.values().copied().max()?;
@@ -289,7 +292,7 @@ fn most<T: Ord>(votes: impl Iterator<Item = T>) -> Option<(T, bool)> {
     Some((first.next()?, first.next().is_none()))
 }
 
-fn member_of(facts: &Facts, setup: &MemberSetup) -> Option<MemberAt> {
+fn member_of(facts: &Facts, setup: &MemberSetup) -> Option<MemberIndex> {
     setup.host.as_ref().and_then(|host| facts.member_on(host)).or(setup.member)
 }
 
@@ -327,7 +330,7 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
 }
 
 /// Rewords a finding about missing data if the member previously ran with a different data directory.
-pub(in crate::rules) fn tell_earlier_dir(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn add_earlier_data_dir(facts: &Facts, draft: &mut FindingBuilder) {
     if let [at] = *draft.members
         && !draft.is_over()
         && let Some(dir) = facts.earlier_data_dir_of(at)

@@ -6,8 +6,8 @@ use crate::{
         messages::{Class, Message},
         msg,
     },
-    facts::{Facts, HealthAnswer, MemberAt},
-    rules::finding_builder::{Draft, list},
+    facts::{Facts, HealthAnswer, MemberIndex},
+    rules::finding_builder::{FindingBuilder, list},
     text::Untrusted,
 };
 
@@ -21,15 +21,15 @@ const FILES: &[&str] = &["wal-", "snap-", "db-", "disk-"];
 const LOCKED: &str = "-locked";
 
 /// Puts the members that can start without repair first, because the steps begin with the first member. Sets `damaged` to those that need repair, and `later` to the remaining intact ones.
-pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
+pub(in crate::rules) fn order_by_recovery_time(facts: &Facts, draft: &mut FindingBuilder) {
     // A member that never started needs its settings first, and perhaps a host.
     let is_new =
-        |at: &MemberAt| facts.member(*at).is_some_and(|member| member.started.as_ref().is_some_and(|known| !known.value));
+        |at: &MemberIndex| facts.member(*at).is_some_and(|member| member.started.as_ref().is_some_and(|known| !known.value));
     // A process that was only stopped by a signal goes on at once.
-    let is_halted = |at: &MemberAt| facts.halted(*at).is_some();
+    let is_halted = |at: &MemberIndex| facts.halted(*at).is_some();
     // A member that was never queried may still be running.
-    let is_seen = |at: &MemberAt| {
-        facts.member(*at).is_some_and(|member| member.stands_still.is_some())
+    let is_seen = |at: &MemberIndex| {
+        facts.member(*at).is_some_and(|member| member.not_running.is_some())
             || facts.answers_of(*at).any(HealthAnswer::is_refused)
     };
     draft.members.sort_by_key(|at| (is_new(at), !is_halted(at), !is_seen(at)));
@@ -40,11 +40,11 @@ pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
     if let Some(unstarted) = draft.members.iter().skip(1).copied().find(is_new) {
         draft.value("unstarted", facts.key(unstarted).escaped());
     }
-    let (damaged, sound): (Vec<MemberAt>, Vec<MemberAt>) = draft.members.iter().partition(|at| is_damaged(facts, **at));
+    let (damaged, sound): (Vec<MemberIndex>, Vec<MemberIndex>) = draft.members.iter().partition(|at| is_damaged(facts, **at));
     if damaged.is_empty() || sound.is_empty() {
         return;
     }
-    let keys = |members: &[MemberAt]| members.iter().map(|at| facts.key(*at)).collect::<Vec<Untrusted>>();
+    let keys = |members: &[MemberIndex]| members.iter().map(|at| facts.key(*at)).collect::<Vec<Untrusted>>();
     draft.value("damaged", list(&keys(&damaged)));
     if let Some(later) = sound.get(1..).filter(|later| !later.is_empty()) {
         draft.value("later", list(&keys(later)));
@@ -52,7 +52,7 @@ pub(in crate::rules) fn first(facts: &Facts, draft: &mut Draft) {
     draft.members = sound.into_iter().chain(damaged).collect();
 }
 
-fn is_damaged(facts: &Facts, at: MemberAt) -> bool {
+fn is_damaged(facts: &Facts, at: MemberIndex) -> bool {
     let is_sign = |message: &Message| {
         let is_of_files = message.fatal && FILES.iter().any(|family| message.id.as_str().starts_with(family));
         KERNEL.contains(&message.id) || is_of_files && !message.id.as_str().ends_with(LOCKED)

@@ -2,7 +2,7 @@
 
 use crate::{
     catalog::{MessageId, msg},
-    facts::{Facts, Measured, MemberAt, MemberLog, Waited, Window},
+    facts::{Facts, MemberIndex, MemberLog, SampledMetrics, StallTime, Window},
     parse::{
         host::kernel::Resource,
         metrics::{
@@ -61,21 +61,21 @@ fn has_gap(histogram: &Histogram) -> bool {
 }
 
 /// Classifies the fsyncs between the samples if available, or else those since the start.
-pub(in crate::rules) fn of(facts: &Facts, measured: &Measured) -> Option<Syncs> {
+pub(in crate::rules) fn newest(facts: &Facts, measured: &SampledMetrics) -> Option<Syncs> {
     let recent = measured.recent_syncs().map(|recent| (recent, Window::BetweenSamples));
     let whole = || measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100 || has_slow_half(h));
     let (histogram, window) = recent.or_else(|| whole().map(|h| (h, Window::SinceStart)))?;
-    judged(facts, measured, histogram, window)
+    classify(facts, measured, histogram, window)
 }
 
 /// Syncs that were slow before the first sample, where those between the samples are in bounds: the disk was slow, and is not any more.
-pub(in crate::rules) fn slow_before(facts: &Facts, measured: &Measured) -> Option<Syncs> {
-    let is_fine = of(facts, measured).is_some_and(|syncs| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
+pub(in crate::rules) fn slow_before(facts: &Facts, measured: &SampledMetrics) -> Option<Syncs> {
+    let is_fine = newest(facts, measured).is_some_and(|syncs| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
     let before = measured.before(Metric::WalFsync).filter(|before| is_fine && before.count() >= 100)?;
-    judged(facts, measured, before, Window::SinceStart).filter(|syncs| syncs.kind == Kind::Slow)
+    classify(facts, measured, before, Window::SinceStart).filter(|syncs| syncs.kind == Kind::Slow)
 }
 
-fn judged(facts: &Facts, measured: &Measured, histogram: Histogram, window: Window) -> Option<Syncs> {
+fn classify(facts: &Facts, measured: &SampledMetrics, histogram: Histogram, window: Window) -> Option<Syncs> {
     let tail = histogram.quantile_bounds(0.99)?;
     let median = histogram.quantile_bounds(0.5)?;
     // A small recent sample is not a spike if the many fsyncs since the start are slow too.
@@ -123,18 +123,18 @@ fn judged(facts: &Facts, measured: &Measured, histogram: Histogram, window: Wind
 }
 
 /// Returns the host's CPU and disk wait times between two samples, if they show that CPU starvation made the fsyncs slow.
-pub(in crate::rules) fn waited_for_cpu(facts: &Facts, measured: &Measured) -> Option<[Waited; 2]> {
+pub(in crate::rules) fn waited_for_cpu(facts: &Facts, measured: &SampledMetrics) -> Option<[StallTime; 2]> {
     let took = measured.difference(Metric::WalFsync)?.sum()?;
     let machine = facts.machine_of(measured.member?)?;
-    let [cpu, disk] = [machine.waited(Resource::Cpu)?, machine.waited(Resource::Io)?];
+    let [cpu, disk] = [machine.stall_time(Resource::Cpu)?, machine.stall_time(Resource::Io)?];
     // Readings of a shorter time than that between the samples would show too little.
     (cpu.time.as_secs_f64() >= took && disk.time.as_secs_f64() < took * MIN_DISK_WAIT_SHARE).then_some([cpu, disk])
 }
 
 /// The highest median of the other members, where all of them are fast.
-fn peers(facts: &Facts, measured: &Measured) -> Option<f64> {
+fn peers(facts: &Facts, measured: &SampledMetrics) -> Option<f64> {
     let others = facts.measured.iter().filter(|other| other.member.is_some() && other.member != measured.member);
-    let median = |other: &Measured| {
+    let median = |other: &SampledMetrics| {
         let whole = other.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100)?;
         whole.quantile_bounds(0.5).map(|median| median.le)
     };
@@ -143,15 +143,15 @@ fn peers(facts: &Facts, measured: &Measured) -> Option<f64> {
 }
 
 /// Returns a member's metrics and the classification of its fsyncs.
-pub(in crate::rules) fn of_member(facts: &Facts, member: Option<MemberAt>) -> Option<(&Measured, Syncs)> {
+pub(in crate::rules) fn of_member(facts: &Facts, member: Option<MemberIndex>) -> Option<(&SampledMetrics, Syncs)> {
     let measured = facts.measured.iter().find(|m| m.member == member && (member.is_some() || facts.measured.len() == 1))?;
-    Some((measured, of(facts, measured)?))
+    Some((measured, newest(facts, measured)?))
 }
 
 /// Whether the member logs too many fsyncs over one second for chance. A process that pauses often is sometimes paused during an fsync, but a stalling disk logs about as many slow fsyncs as late heartbeats.
-pub(in crate::rules) fn has_slow_lines(facts: &Facts, member: Option<MemberAt>) -> bool {
+pub(in crate::rules) fn has_slow_lines(facts: &Facts, member: Option<MemberIndex>) -> bool {
     let of_member = |log: &MemberLog| member.is_some() && log.member == member;
     let count: u64 = facts.sightings(SLOW_LINE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.count).sum();
-    let moments = facts.sightings(msg::HEARTBEAT_LATE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.moments).max();
+    let moments = facts.sightings(msg::HEARTBEAT_LATE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.occurrences).max();
     count > MAX_IGNORED_SLOW_FSYNCS && count.saturating_mul(2) >= moments.unwrap_or_default()
 }

@@ -55,7 +55,7 @@ fn file(folder: &Path, name: &str, bytes: &[u8]) -> PathBuf {
     path
 }
 
-const DOWN: &str = "member 2f1c8a is healthy: got healthy result from http://10.0.0.2:2379\n\
+const ONE_MEMBER_DOWN: &str = "member 2f1c8a is healthy: got healthy result from http://10.0.0.2:2379\n\
     member 3a77b0 is healthy: got healthy result from http://10.0.0.3:2379\n\
     failed to check the health of member 1d05e4 on http://10.0.0.1:2379: Get http://10.0.0.1:2379/health: dial tcp 10.0.0.1:2379: connection refused\n\
     member 1d05e4 is unreachable: [http://10.0.0.1:2379] are all unreachable\ncluster is healthy\n";
@@ -68,20 +68,20 @@ fn the_readmes_first_command_ends_with_0_and_says_that_the_cluster_is_healthy() 
 }
 
 #[test]
-fn a_bundle_that_was_cut_off_on_its_way_is_told_on_the_first_page() {
+fn a_truncated_bundle_is_reported_on_the_first_page() {
     #[expect(clippy::disallowed_methods, reason = "the test reads a fixture")]
     let whole = std::fs::read("fixtures/lab-quota-3.5.16/input.tar.gz").expect("the fixture is there");
-    let said = |bytes: &[u8]| out(&with_stdin(&["analyze", "-"], bytes));
-    assert!(!said(&whole).contains("cut off"), "{}", said(&whole));
-    let half = said(whole.get(..5000).expect("it is longer"));
+    let report = |bytes: &[u8]| out(&with_stdin(&["analyze", "-"], bytes));
+    assert!(!report(&whole).contains("cut off"), "{}", report(&whole));
+    let half = report(whole.get(..5000).expect("it is longer"));
     assert!(half.starts_with("OUTAGE: ") && half.contains("the archive is cut off or damaged behind"), "{half}");
 }
 
 #[test]
 fn an_active_finding_ends_with_1_and_the_threshold_can_be_moved() {
-    assert_eq!(code(&with_stdin(&["analyze", "-"], DOWN.as_bytes())), 1);
-    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "critical", "-"], DOWN.as_bytes())), 0);
-    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "never", "-"], DOWN.as_bytes())), 0);
+    assert_eq!(code(&with_stdin(&["analyze", "-"], ONE_MEMBER_DOWN.as_bytes())), 1);
+    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "critical", "-"], ONE_MEMBER_DOWN.as_bytes())), 0);
+    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "never", "-"], ONE_MEMBER_DOWN.as_bytes())), 0);
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn nothing_understood_ends_with_3_and_is_never_called_healthy() {
 }
 
 #[test]
-fn what_cannot_be_opened_ends_with_2_and_a_line_that_names_it() {
+fn an_input_that_cannot_be_opened_exits_with_2_and_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let seven = file(folder.path(), "logs.7z", b"7z\xbc\xaf\x27\x1crest");
     let zip = file(folder.path(), "cut.zip", b"PK\x03\x04 cut off");
@@ -113,19 +113,19 @@ fn what_cannot_be_opened_ends_with_2_and_a_line_that_names_it() {
 }
 
 #[test]
-fn a_folder_of_which_nothing_may_be_read_is_no_empty_one() {
+fn an_unreadable_folder_is_not_treated_as_empty() {
     use std::{fs, os::unix::fs::PermissionsExt, os::unix::process::CommandExt};
     let folder = tempfile::tempdir().unwrap();
     let allow = |path: &Path, mode: u32| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
-    let (own, inputs) = (folder.path().join("program"), folder.path().join("node"));
+    let (program_copy, inputs) = (folder.path().join("program"), folder.path().join("node"));
     // `cp` makes the copy: a process that another test starts would inherit our open file, and exec would fail with ETXTBSY.
-    assert!(command(Path::new("cp")).arg(env!("CARGO_BIN_EXE_etcd-triage")).arg(&own).status().unwrap().success());
+    assert!(command(Path::new("cp")).arg(env!("CARGO_BIN_EXE_etcd-triage")).arg(&program_copy).status().unwrap().success());
     fs::create_dir(&inputs).unwrap();
-    let log = file(&inputs, "etcd.log", DOWN.as_bytes());
+    let log = file(&inputs, "etcd.log", ONE_MEMBER_DOWN.as_bytes());
     allow(folder.path(), 0o755);
     allow(&log, 0);
     let denied = |input: &Path| {
-        let mut command = command(&own);
+        let mut command = command(&program_copy);
         command.current_dir(folder.path()).arg("analyze").arg(input);
         // Root ignores file permissions.
         if rustix::process::geteuid().is_root() {
@@ -140,15 +140,15 @@ fn a_folder_of_which_nothing_may_be_read_is_no_empty_one() {
         assert_eq!((code(&output), out(&output).as_str()), (2, ""), "{}", err(&output));
         assert!(err(&output).contains(says), "{}", err(&output));
     }
-    file(&inputs, "health.txt", DOWN.as_bytes());
+    file(&inputs, "health.txt", ONE_MEMBER_DOWN.as_bytes());
     allow(&inputs.join("health.txt"), 0o644);
     assert_eq!(code(&denied(&inputs)), 1, "what can be read is read");
 }
 
 #[test]
-fn no_report_is_written_over_what_it_is_made_from() {
+fn a_report_never_overwrites_an_input() {
     let folder = tempfile::tempdir().unwrap();
-    let log = file(folder.path(), "etcd.log", DOWN.as_bytes());
+    let log = file(folder.path(), "etcd.log", ONE_MEMBER_DOWN.as_bytes());
     let map = file(folder.path(), "map.json", b"{}");
     let (log, map, inputs) = (log.display().to_string(), map.display().to_string(), folder.path().display().to_string());
     // A different spelling of the same path.
@@ -170,28 +170,31 @@ fn no_report_is_written_over_what_it_is_made_from() {
     }
     #[expect(clippy::disallowed_methods, reason = "the test looks at what is left")]
     let left = [&log, &map].map(|path| std::fs::read(path).unwrap());
-    assert_eq!(left, [DOWN.as_bytes(), b"{}"]);
+    assert_eq!(left, [ONE_MEMBER_DOWN.as_bytes(), b"{}"]);
     let new = format!("{inputs}/report.txt");
     assert_eq!(code(&run(&["analyze", &inputs, "-o", &new])), 1, "a new file is none of the inputs");
 }
 
 #[test]
-fn a_report_that_is_no_html_says_so() {
+fn an_output_extension_that_does_not_match_the_format_gets_a_hint() {
     let folder = tempfile::tempdir().unwrap();
     let to = |name: &str| folder.path().join(name).display().to_string();
-    let told =
+    let stderr =
         |name: &str, more: &[&str]| err(&run(&[&["analyze", "fixtures/cloudos-wal-not-found", "-o", &to(name)], more].concat()));
-    assert!(told("r.html", &[]).ends_with("r.html has plain text: for another format, add --format html\n"));
-    assert!(told("r.json", &[]).contains("--format json"));
-    for quiet in
-        [told("r.txt", &[]), told("r", &[]), told("r2.html", &["--format", "html"]), told("r3.html", &["--format", "text"])]
-    {
+    assert!(stderr("r.html", &[]).ends_with("r.html has plain text: for another format, add --format html\n"));
+    assert!(stderr("r.json", &[]).contains("--format json"));
+    for quiet in [
+        stderr("r.txt", &[]),
+        stderr("r", &[]),
+        stderr("r2.html", &["--format", "html"]),
+        stderr("r3.html", &["--format", "text"]),
+    ] {
         assert_eq!(quiet, "");
     }
 }
 
 #[test]
-fn help_and_manual_pages_say_how_a_command_ends() {
+fn help_and_manual_pages_list_the_exit_codes() {
     for command in ["analyze", "collect"] {
         let help = out(&run(&[command, "--help"]));
         let codes = help.split("Exit codes:").nth(1).unwrap_or_default();
@@ -205,7 +208,7 @@ fn help_and_manual_pages_say_how_a_command_ends() {
 }
 
 #[test]
-fn who_forgets_the_command_is_told_it() {
+fn a_missing_subcommand_gets_a_hint() {
     let output = run(&["Cargo.toml"]);
     assert_eq!(code(&output), 2);
     assert!(err(&output).ends_with("To diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml\n"), "{}", err(&output));
@@ -237,7 +240,7 @@ fn an_output_that_cannot_be_written_ends_with_4_and_names_it() {
 }
 
 #[test]
-fn a_reader_that_closes_the_pipe_is_no_error_of_any_command() {
+fn no_command_fails_on_a_closed_pipe() {
     let input = "fixtures/cloudos-wal-not-found";
     for arguments in [
         &["explain", "--cases", "wal.missing"][..],
@@ -258,8 +261,8 @@ fn a_reader_that_closes_the_pipe_is_no_error_of_any_command() {
         drop(child.stdout.take());
         let output = child.wait_with_output().unwrap();
         // With `-v` the program reports its sandbox. A broken pipe must add no message.
-        let told: Vec<String> = err(&output).lines().filter(|line| !line.contains("confined: ")).map(str::to_owned).collect();
-        assert_eq!((code(&output), told), (0, Vec::new()), "{arguments:?}");
+        let messages: Vec<String> = err(&output).lines().filter(|line| !line.contains("confined: ")).map(str::to_owned).collect();
+        assert_eq!((code(&output), messages), (0, Vec::new()), "{arguments:?}");
     }
 }
 
@@ -330,10 +333,10 @@ fn colours_are_written_only_when_asked_for_or_to_a_terminal() {
 }
 
 #[test]
-fn a_cut_off_archive_is_read_for_what_it_holds_and_the_gap_is_told() {
+fn a_truncated_archive_is_read_in_part_and_the_gap_is_reported() {
     let folder = tempfile::tempdir().unwrap();
     let mut builder = tar::Builder::new(Vec::new());
-    for (name, text) in [("a/cluster-health.txt", DOWN.to_owned()), ("a/etcd.log", "x".repeat(20_000))] {
+    for (name, text) in [("a/cluster-health.txt", ONE_MEMBER_DOWN.to_owned()), ("a/etcd.log", "x".repeat(20_000))] {
         let mut header = tar::Header::new_gnu();
         header.set_size(text.len() as u64);
         header.set_mode(0o644);
@@ -351,7 +354,7 @@ fn a_cut_off_archive_is_read_for_what_it_holds_and_the_gap_is_told() {
 #[test]
 fn several_inputs_give_one_diagnosis_whatever_their_order() {
     let folder = tempfile::tempdir().unwrap();
-    let health = file(folder.path(), "health.txt", DOWN.as_bytes()).display().to_string();
+    let health = file(folder.path(), "health.txt", ONE_MEMBER_DOWN.as_bytes()).display().to_string();
     let log = file(folder.path(), "etcd.log", b"Nov 22 15:46:57 db-1 etcd[1]: open wal error: wal: file not found\n")
         .display()
         .to_string();
@@ -403,14 +406,14 @@ fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
 
 #[test]
 #[ignore = "needs script: tests/run runs it"]
-fn who_pastes_into_a_terminal_is_told_how_to_end() {
-    let shown = on_terminal("analyze -", format!("{DOWN}\u{4}").as_bytes());
+fn reading_from_a_terminal_explains_how_to_end_the_input() {
+    let shown = on_terminal("analyze -", format!("{ONE_MEMBER_DOWN}\u{4}").as_bytes());
     assert!(shown.contains("Paste the text, then press Ctrl-D.") && !shown.contains("reading:"), "{shown}");
     assert!(shown.contains("OUTAGE") || shown.contains("DEGRADED"), "{shown}");
 }
 
 #[test]
-fn inspect_tells_what_is_there_and_judges_nothing() {
+fn inspect_lists_the_contents_without_a_verdict() {
     let text = out(&run(&["inspect", "--hashes", "fixtures/cloudos-wal-not-found-files"]));
     assert!(text.contains("layout loose, 4 entries") && text.contains("metrics-fsync.txt") && text.contains("crc32"), "{text}");
     assert!(text.contains("journalctl -u kube-proxy | grep unhealthy (0 lines)"), "{text}");
@@ -418,10 +421,10 @@ fn inspect_tells_what_is_there_and_judges_nothing() {
 }
 
 #[test]
-fn inspect_tells_the_messages_of_a_log_when_it_is_asked() {
-    let of = |flags: &[&str]| out(&run(&[&["inspect", "fixtures/cloudos-wal-not-found-files"], flags].concat()));
-    assert!(of(&["--messages"]).contains("    wal-file-not-found: 1×, last in line "), "{}", of(&["--messages"]));
-    assert!(!of(&[]).contains("wal-file-not-found"));
+fn inspect_lists_log_messages_on_request() {
+    let inspect = |flags: &[&str]| out(&run(&[&["inspect", "fixtures/cloudos-wal-not-found-files"], flags].concat()));
+    assert!(inspect(&["--messages"]).contains("    wal-file-not-found: 1×, last in line "), "{}", inspect(&["--messages"]));
+    assert!(!inspect(&[]).contains("wal-file-not-found"));
 }
 
 #[test]
@@ -440,9 +443,9 @@ fn verify_passes_on_a_sample_of_the_fixtures() {
 }
 
 #[test]
-fn verify_tells_a_changed_expectation() {
+fn verify_reports_a_changed_result() {
     let folder = tempfile::tempdir().unwrap();
-    file(folder.path(), "input.txt", DOWN.as_bytes());
+    file(folder.path(), "input.txt", ONE_MEMBER_DOWN.as_bytes());
     assert_eq!(
         code(&run(&["verify", "--bless", &folder.path().display().to_string()])),
         2,
@@ -453,7 +456,7 @@ fn verify_tells_a_changed_expectation() {
     assert_eq!(code(&run(&["verify", &path])), 2, "nothing is expected yet");
     assert_eq!(code(&run(&["verify", "--bless", &path])), 0);
     assert_eq!(code(&run(&["verify", &path])), 0);
-    file(folder.path(), "input.txt", DOWN.replace("10.0.0.1", "10.0.0.9").as_bytes());
+    file(folder.path(), "input.txt", ONE_MEMBER_DOWN.replace("10.0.0.1", "10.0.0.9").as_bytes());
     let output = run(&["verify", &path]);
     assert_eq!(code(&output), 1);
     assert!(out(&output).contains("findings[member.down 10.0.0.1]") && out(&output).contains("got nothing"), "{}", out(&output));

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::program;
 
-fn each(arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
+fn analyze_each(arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
     let output = Command::new(program::program()).args(["analyze", "--each"]).args(arguments).output().unwrap();
     let lines = String::from_utf8_lossy(&output.stdout).lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     (output.status.code(), lines, output)
@@ -32,7 +32,7 @@ fn each_input_gets_the_diagnosis_that_it_gets_alone_and_a_broken_one_stops_no_ot
         cut,
         "fixtures/lab-port-taken-3.5.30",
     ];
-    let (code, lines, output) = each(&inputs);
+    let (code, lines, output) = analyze_each(&inputs);
     assert_eq!(code, Some(1), "a finding goes before an input that cannot be opened");
     assert_eq!(lines.len(), inputs.len());
     assert!(output.stderr.is_empty(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -53,12 +53,12 @@ fn each_input_gets_the_diagnosis_that_it_gets_alone_and_a_broken_one_stops_no_ot
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn how_it_ends_is_told_by_the_worst_line() {
-    assert_eq!(each(&["fixtures/lab-idle-3.5.1"]).0, Some(0));
-    assert_eq!(each(&["fixtures/lab-idle-3.5.1", "fixtures/nowhere"]).0, Some(2));
-    assert_eq!(each(&["fixtures/lab-idle-3.5.1", "LICENSE"]).0, Some(3));
-    assert_eq!(each(&["fixtures/lab-port-taken-3.5.30", "--fail-on", "never"]).0, Some(0));
-    let (code, lines, output) = each(&["fixtures/lab-idle-3.5.1", "--format", "html"]);
+fn the_worst_input_determines_the_exit_code() {
+    assert_eq!(analyze_each(&["fixtures/lab-idle-3.5.1"]).0, Some(0));
+    assert_eq!(analyze_each(&["fixtures/lab-idle-3.5.1", "fixtures/nowhere"]).0, Some(2));
+    assert_eq!(analyze_each(&["fixtures/lab-idle-3.5.1", "LICENSE"]).0, Some(3));
+    assert_eq!(analyze_each(&["fixtures/lab-port-taken-3.5.30", "--fail-on", "never"]).0, Some(0));
+    let (code, lines, output) = analyze_each(&["fixtures/lab-idle-3.5.1", "--format", "html"]);
     assert_eq!((code, lines.len()), (Some(2), 0));
     assert!(String::from_utf8_lossy(&output.stderr).contains("--each"));
 }

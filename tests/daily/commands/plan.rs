@@ -78,7 +78,7 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
 const READ_BY_PEOPLE: &[&str] = &["host/mounts.txt", "host/diskstats-1.txt", "host/diskstats-2.txt", "etcdctl/login.txt"];
 
 /// The files of a host that runs etcd as a systemd unit.
-const UNIT: &[(&str, &str)] = &[
+const SYSTEMD_HOST: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
     (
         "/proc/812/cmdline",
@@ -88,7 +88,7 @@ const UNIT: &[(&str, &str)] = &[
 ];
 
 /// The files of a kubeadm host, where etcd and the API server are static pods.
-const POD: &[(&str, &str)] = &[
+const KUBEADM_HOST: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
     ("proc/812/cmdline", "etcd\0--data-dir=/var/lib/etcd\0"),
     ("proc/812/cgroup", "0::/kubepods/podab/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\n"),
@@ -114,7 +114,7 @@ fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
     let window = Window::between(None, None, jiff::Timestamp::UNIX_EPOCH);
     let time = Duration::from_secs(2);
     let options = Options { window, dial_timeout: time, command_timeout: time, ..Options::default() };
-    let site = Site::look_below(root.path(), None);
+    let site = Site::inspect_root(root.path(), None);
     let mut plan = Plan::new(&site, &options);
     // Add the steps of `--kubectl`, both with a pod and with none found.
     plan.add_pods(&site, &Pods::default().example(), String::new(), &options);
@@ -123,14 +123,14 @@ fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
 }
 
 #[test]
-fn nothing_is_collected_that_no_rule_reads_and_all_that_a_host_can_tell_is() {
+fn the_plan_collects_exactly_the_evidence_that_is_read() {
     let reads: Vec<&str> = RULES.iter().flat_map(|entry| entry.reads.iter().copied()).collect();
     for (words, _) in READ_BY_RULES {
         assert!(reads.iter().any(|read| read.contains(words)), "no rule reads {words}: the rows for it are to go");
     }
     let tools = ["curl", "etcdctl", "crictl", "journalctl", "openssl", "ss", "systemctl", "ps", "date", "chronyc"];
     let mut rows = BTreeSet::new();
-    for (tools, files) in [(&tools[..], POD), (&tools[..], UNIT), (&[][..], &[("var/log/messages", "")][..])] {
+    for (tools, files) in [(&tools[..], KUBEADM_HOST), (&tools[..], SYSTEMD_HOST), (&[][..], &[("var/log/messages", "")][..])] {
         rows.extend(paths_of_plan(tools, files));
     }
     let known: BTreeSet<String> =

@@ -62,7 +62,7 @@ fn start(release: &str) -> String {
 }
 
 /// Returns log lines that show the feature or event `need`.
-fn used(need: &str) -> String {
+fn lines_for_need(need: &str) -> String {
     let msg = |text: &str| line(5, "info", &format!("\"msg\":\"{text}\""));
     match need {
         "auth" => msg("enabled authentication"),
@@ -94,17 +94,17 @@ fn flag(name: &str) -> String {
 }
 
 /// Returns the log line that shows a sign, given as a text or a state.
-fn sign(text: &str) -> String {
-    let said = match text {
+fn sign_line(text: &str) -> String {
+    let fields = match text {
         "(differ)" => "\"msg\":\"found hash mismatch\",\"revision-1\":39,\"hash-1\":1,\"revision-2\":39,\"hash-2\":2".to_owned(),
         "(damage)" => return "panic: page 12 already freed\n".to_owned(),
         "(backwards)" => return "panic: store.keyindex: put with unexpected smaller revision [{4 0} / {5 0}]\n".to_owned(),
         text => format!("\"msg\":\"{}\"", text.replace("{}", "\",\"error\":\"")),
     };
-    line(40, "panic", &said)
+    line(40, "panic", &fields)
 }
 
-const TWICE: &str = "\
+const DUPLICATE_MEMBER_LIST: &str = "\
 8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 91bc3c398fb3c146, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 ";
@@ -119,9 +119,9 @@ $ etcdctl --endpoints=10.0.0.2:2379 member list
 ";
 
 /// Returns the member list that shows `state`, if it is a membership state.
-fn listed(state: &str) -> Option<String> {
+fn member_list_for(state: &str) -> Option<String> {
     let rows = match state {
-        "(doubled)" => TWICE,
+        "(doubled)" => DUPLICATE_MEMBER_LIST,
         "(demoted)" => DEMOTED,
         _ => return None,
     };
@@ -129,36 +129,37 @@ fn listed(state: &str) -> Option<String> {
 }
 
 /// A member list that lacks its last cell. The caller appends whether db-2 is a learner.
-const LEFT: &str = "\
+const UNFINISHED_MEMBER_LIST: &str = "\
 8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, ";
 
-fn judge(files: &[(&str, String)], knowledge: &Arc<Knowledge>) -> Diagnosis {
+fn diagnose(files: &[(&str, String)], knowledge: &Arc<Knowledge>) -> Diagnosis {
     let read = analyze::read_with(&[input_of(files)], &Limits::default(), knowledge).expect("memory can be read");
     analyze::judge(&read, &EN)
 }
 
 /// Diagnoses evidence with a defect's sign on `release`. If `needs_more` is set, the log also meets the defect's `needs`.
-fn shown(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
-    let needs: String = if needs_more { row.needs.iter().map(|need| used(need)).collect() } else { String::new() };
+fn diagnose_sign(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
+    let needs: String = if needs_more { row.needs.iter().map(|need| lines_for_need(need)).collect() } else { String::new() };
     let mut files = vec![];
     if let "(voters-left)" | "(learners-left)" = text {
         let forced = "\"msg\":\"forcing restart member\",\"cluster-id\":\"50006427b7308f\",\"local-member-id\":\"8e9e05c52164694d\",\"commit-index\":16";
-        files.push(("member-list.txt", format!("$ etcdctl member list\n{LEFT}{}\n", text == "(learners-left)")));
+        files
+            .push(("member-list.txt", format!("$ etcdctl member list\n{UNFINISHED_MEMBER_LIST}{}\n", text == "(learners-left)")));
         files.push(("etcd.log", start(release) + &line(12, "info", forced)));
-    } else if let Some(list) = listed(text) {
+    } else if let Some(list) = member_list_for(text) {
         files.push(("member-list.txt", list));
         files.push(("etcd.log", start(release)));
     } else if text.starts_with('[') {
-        files.push(("report.txt", format!("We run etcd {release}. {}\n", told(text))));
+        files.push(("report.txt", format!("We run etcd {release}. {}\n", user_description(text))));
     } else {
-        files.push(("etcd.log", needs + &start(release) + &sign(text)));
+        files.push(("etcd.log", needs + &start(release) + &sign_line(text)));
     }
-    judge(&files, &Knowledge::built_in())
+    diagnose(&files, &Knowledge::built_in())
 }
 
 /// Returns a user's description of a sign that no program prints. A sign that is missing here fails the test of its row.
-fn told(sign: &str) -> &'static str {
+fn user_description(sign: &str) -> &'static str {
     match sign {
         "[removed-return]" => "Since yesterday's reboot the removed members are back in the list, and nothing can be written.",
         "[defrag-crashes]" => "It panics when I run defrag against all members while our clients write.",
@@ -175,13 +176,13 @@ fn told(sign: &str) -> &'static str {
     }
 }
 
-fn accused(diagnosis: &Diagnosis) -> Vec<&str> {
-    let loud = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity >= Severity::Warning);
-    loud.flat_map(|finding| &finding.defects).map(|defect| defect.id.as_str()).collect()
+fn blamed_defects(diagnosis: &Diagnosis) -> Vec<&str> {
+    let warnings = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity >= Severity::Warning);
+    warnings.flat_map(|finding| &finding.defects).map(|defect| defect.id.as_str()).collect()
 }
 
 /// Returns the release that shows the defect. For an upgrade defect, that is the minor release after `release`.
-fn stopped(row: &Row, release: &str) -> String {
+fn failing_release(row: &Row, release: &str) -> String {
     if row.kind != "upgrade" {
         return release.to_owned();
     }
@@ -197,15 +198,20 @@ fn a_defect_with_its_sign_is_the_cause_on_a_release_that_has_it() {
         for (text, needs_more) in &row.signs {
             for release in &row.since {
                 tried += 1;
-                let came = shown(row, text, *needs_more, &stopped(row, release));
+                let diagnosis = diagnose_sign(row, text, *needs_more, &failing_release(row, release));
                 // Two defects can print the same text. Either one is accepted.
                 let alike =
                     |id: &&str| rows.iter().any(|other| other.id == *id && other.signs.iter().any(|(own, _)| own == text));
-                let is_named = accused(&came).iter().any(|id| *id == row.id || alike(id));
+                let is_named = blamed_defects(&diagnosis).iter().any(|id| *id == row.id || alike(id));
                 // The full disk is the cause; the defect only turns it into a crash.
                 let cause = if text.ends_with("no space left on device") { "disk.full" } else { CODE };
-                if came.verdict.primary.map(|code| code.as_str()) != Some(cause) || !is_named {
-                    wrong.push(format!("{} on {release}, {text}: {:?}, {:?}", row.id, came.verdict.primary, accused(&came)));
+                if diagnosis.verdict.primary.map(|code| code.as_str()) != Some(cause) || !is_named {
+                    wrong.push(format!(
+                        "{} on {release}, {text}: {:?}, {:?}",
+                        row.id,
+                        diagnosis.verdict.primary,
+                        blamed_defects(&diagnosis)
+                    ));
                 }
             }
         }
@@ -214,14 +220,14 @@ fn a_defect_with_its_sign_is_the_cause_on_a_release_that_has_it() {
 }
 
 #[test]
-fn a_release_that_is_mended_is_never_accused() {
+fn a_fixed_release_is_never_blamed() {
     let (mut wrong, mut tried) = (Vec::new(), 0);
     for row in rows().iter().filter(|row| row.kind != "upgrade") {
         for (text, needs_more) in &row.signs {
             for release in &row.fixed {
                 tried += 1;
-                let came = shown(row, text, *needs_more, release);
-                if accused(&came).contains(&row.id) {
+                let diagnosis = diagnose_sign(row, text, *needs_more, release);
+                if blamed_defects(&diagnosis).contains(&row.id) {
                     wrong.push(format!("{} on {release}, {text}", row.id));
                 }
             }
@@ -231,32 +237,32 @@ fn a_release_that_is_mended_is_never_accused() {
 }
 
 #[test]
-fn an_upgrade_is_not_put_down_to_an_old_release_that_is_mended() {
+fn a_failed_upgrade_is_not_blamed_on_a_fixed_old_release() {
     for row in rows().iter().filter(|row| row.kind == "upgrade") {
         assert!(!row.signs.is_empty(), "{}: what stops an upgrade has a sign", row.id);
         for (release, (text, _)) in row.fixed.iter().flat_map(|release| row.signs.iter().map(move |sign| (release, sign))) {
             let other = start(release).replace("db-1", "db-2");
-            let list = listed(text);
-            let log = start(&stopped(row, release)) + &if list.is_some() { String::new() } else { sign(text) };
+            let list = member_list_for(text);
+            let log = start(&failing_release(row, release)) + &if list.is_some() { String::new() } else { sign_line(text) };
             let files = [("db-1/etcd.log", log), ("db-2/etcd.log", other), ("db-1/member-list.txt", list.unwrap_or_default())];
-            let came = judge(&files, &Knowledge::built_in());
-            assert!(!accused(&came).contains(&row.id), "{} with {release}", row.id);
+            let diagnosis = diagnose(&files, &Knowledge::built_in());
+            assert!(!blamed_defects(&diagnosis).contains(&row.id), "{} with {release}", row.id);
         }
     }
 }
 
 /// Returns the defect ids in info findings, when `defect` is the only known defect.
-fn noted(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
+fn noted_defects(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
     let mut only = (*Knowledge::built_in()).clone();
     only.defects = vec![defect.clone()].into();
-    let came = judge(files, &Arc::new(only));
-    let notes = came.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity == Severity::Info);
+    let diagnosis = diagnose(files, &Arc::new(only));
+    let notes = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity == Severity::Info);
     notes.flat_map(|note| &note.defects).map(|defect| defect.id.clone()).collect()
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn by_its_release_alone_a_defect_is_a_note_only_where_the_cluster_uses_what_it_needs() {
+fn a_defect_without_a_sign_is_noted_only_if_its_preconditions_are_met() {
     let known = Knowledge::built_in();
     let two = "$ etcdctl member list\n8e9e05c52164694d, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
                91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false\n";
@@ -265,13 +271,18 @@ fn by_its_release_alone_a_defect_is_a_note_only_where_the_cluster_uses_what_it_n
         assert_eq!(row.id, &*defect.id);
         let release = row.since.first().expect("a defect begins somewhere");
         let plain = [("member-list.txt", two.to_owned()), ("etcd.log", start(release))];
-        let needs: String = row.needs.iter().map(|need| used(need)).collect();
+        let needs: String = row.needs.iter().map(|need| lines_for_need(need)).collect();
         let list = if row.needs.contains(&"single") { one.clone() } else { two.to_owned() };
         let using = [("member-list.txt", list), ("etcd.log", needs + &start(release))];
-        let is_anybodys = defect.needs.iter().all(|need| matches!(need, Need::Event(_)));
+        let affects_any_cluster = defect.needs.iter().all(|need| matches!(need, Need::Event(_)));
         let is_hidden = defect.needs.contains(&Need::Rare);
-        assert_eq!(!noted(defect, &plain).is_empty(), is_anybodys, "{}: a cluster that uses nothing in particular", row.id);
-        assert_eq!(!noted(defect, &using).is_empty(), !is_hidden, "{}: a cluster that uses what it needs", row.id);
+        assert_eq!(
+            !noted_defects(defect, &plain).is_empty(),
+            affects_any_cluster,
+            "{}: a cluster that uses nothing in particular",
+            row.id
+        );
+        assert_eq!(!noted_defects(defect, &using).is_empty(), !is_hidden, "{}: a cluster that uses what it needs", row.id);
     }
     assert!(known.defects.iter().any(|defect| defect.harms == Harm::Security));
 }
@@ -281,11 +292,11 @@ fn a_site_adds_a_defect_without_a_compiler() {
     let table = "id\tsince\tfixed\tkind\tneeds\tsigns\thints\tharm\tcure\tsource\n\
                  ours-1\t3.5.9\t3.5.10\tcrash\t\tour own patch gave up\t\tThe patch of our build crashes etcd.\tUse build 7.\tticket 12\n";
     let known = Arc::new(Knowledge::built_in().with("site.tsv", table).expect("the table can be read"));
-    let log = |release: &str| [("etcd.log", start(release) + &sign("our own patch gave up"))];
-    let came = judge(&log("3.5.9"), &known);
-    assert_eq!(accused(&came), ["ours-1"]);
-    assert_eq!(came.verdict.headline, "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd.");
-    assert!(accused(&judge(&log("3.5.10"), &known)).is_empty());
+    let log = |release: &str| [("etcd.log", start(release) + &sign_line("our own patch gave up"))];
+    let diagnosis = diagnose(&log("3.5.9"), &known);
+    assert_eq!(blamed_defects(&diagnosis), ["ours-1"]);
+    assert_eq!(diagnosis.verdict.headline, "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd.");
+    assert!(blamed_defects(&diagnose(&log("3.5.10"), &known)).is_empty());
 }
 
 /// A defect, releases that have it, and releases that do not.
@@ -296,8 +307,8 @@ fn assert_releases(cases: &[Releases<'_>]) {
     let known = Knowledge::built_in();
     for (id, with, without) in cases {
         let defect = known.defects.iter().find(|defect| &*defect.id == *id).expect("the defect is in the table");
-        assert!(with.iter().all(|release| defect.is_in(*release)), "{id} is in {with:?}");
-        assert!(!without.iter().any(|release| defect.is_in(*release)), "{id} is not in {without:?}");
+        assert!(with.iter().all(|release| defect.affects(*release)), "{id} is in {with:?}");
+        assert!(!without.iter().any(|release| defect.affects(*release)), "{id} is not in {without:?}");
     }
 }
 

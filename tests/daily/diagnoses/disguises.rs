@@ -12,7 +12,7 @@ fn index(line: u64) -> usize {
 }
 
 /// Diagnoses `text` and asserts that every quote is on the line it cites.
-fn answer(text: &str) -> Diagnosis {
+fn diagnose(text: &str) -> Diagnosis {
     let diagnosis = diagnose_file("paste.txt", text);
     let grounds = diagnosis.verdict.grounds.iter().flat_map(|ground| &ground.evidence);
     for evidence in diagnosis.findings.iter().flat_map(|finding| &finding.evidence).chain(grounds) {
@@ -26,15 +26,15 @@ fn answer(text: &str) -> Diagnosis {
 }
 
 fn undisguised() -> Diagnosis {
-    answer(PASTE)
+    diagnose(PASTE)
 }
 
 fn codes(diagnosis: &Diagnosis) -> (Option<Code>, Vec<Code>) {
     (diagnosis.verdict.primary, diagnosis.findings.iter().map(|finding| finding.code).collect())
 }
 
-fn same(disguised: &str) {
-    let (got, expected) = (answer(disguised), undisguised());
+fn assert_same_diagnosis(disguised: &str) {
+    let (got, expected) = (diagnose(disguised), undisguised());
     assert_eq!(got.id, expected.id, "{:?} for\n{disguised}", codes(&got));
     assert_eq!(identities(&got), identities(&expected), "{disguised}");
 }
@@ -70,7 +70,7 @@ fn wrapped(text: &str, columns: usize) -> String {
     out
 }
 
-fn in_entities(line: &str) -> String {
+fn escape_html(line: &str) -> String {
     line.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
@@ -86,45 +86,45 @@ fn as_chat() -> String {
 
 #[test]
 fn line_ends_of_another_system_change_nothing() {
-    same(&PASTE.replace('\n', "\r\n"));
+    assert_same_diagnosis(&PASTE.replace('\n', "\r\n"));
 }
 
 #[test]
 fn a_terminals_width_changes_nothing() {
     for columns in [60, 80, 100, 120] {
-        same(&wrapped(PASTE, columns));
+        assert_same_diagnosis(&wrapped(PASTE, columns));
     }
 }
 
 #[test]
 fn mail_that_quotes_changes_nothing() {
-    same(&each_line(|line| format!("> {line}")));
-    same(&each_line(|line| format!(">> {line}").trim_end().to_owned()));
+    assert_same_diagnosis(&each_line(|line| format!("> {line}")));
+    assert_same_diagnosis(&each_line(|line| format!(">> {line}").trim_end().to_owned()));
 }
 
 #[test]
 fn fragments_of_a_chat_change_nothing() {
-    same(&as_chat());
+    assert_same_diagnosis(&as_chat());
 }
 
 #[test]
 fn entities_and_tags_of_a_page_change_nothing() {
-    same(&each_line(in_entities));
-    same(&each_line(|line| in_entities(line).replace(' ', "&nbsp;") + "<br>"));
-    same(&format!("<pre>{}</pre>", each_line(in_entities).replace('\n', "<br/>")));
+    assert_same_diagnosis(&each_line(escape_html));
+    assert_same_diagnosis(&each_line(|line| escape_html(line).replace(' ', "&nbsp;") + "<br>"));
+    assert_same_diagnosis(&format!("<pre>{}</pre>", each_line(escape_html).replace('\n', "<br/>")));
 }
 
 #[test]
 fn numbers_before_the_lines_change_nothing() {
     for sign in [": ", "\t", " | "] {
         let numbered: String = PASTE.lines().zip(8..).map(|(line, n)| format!("{n:>4}{sign}{line}\n")).collect();
-        same(&numbered);
+        assert_same_diagnosis(&numbered);
     }
 }
 
 #[test]
 fn characters_that_an_input_method_and_a_word_processor_swap_change_nothing() {
-    same(&each_line(|line| {
+    assert_same_diagnosis(&each_line(|line| {
         let wide =
             if line.starts_with("member") { line.replace(": got", "：got").replace("://", "：//") } else { line.to_owned() };
         let curly = wide.replace("le=\"", "le=“").replace("\"}", "”}");
@@ -133,8 +133,8 @@ fn characters_that_an_input_method_and_a_word_processor_swap_change_nothing() {
 }
 
 #[test]
-fn disguises_over_one_another_change_nothing() {
-    same(&wrapped(&as_chat(), 80).lines().map(|line| format!("> {line}\r\n")).collect::<String>());
+fn combined_reformatting_changes_nothing() {
+    assert_same_diagnosis(&wrapped(&as_chat(), 80).lines().map(|line| format!("> {line}\r\n")).collect::<String>());
 }
 
 #[test]
@@ -142,11 +142,11 @@ fn a_paste_from_two_hosts_keeps_its_codes() {
     let second = PASTE.find("## 再看磁盘").unwrap();
     let (first, rest) = PASTE.split_at(second);
     let two = format!("{first}{}", rest.replace("cloudos18803", "cloudos18802"));
-    assert_eq!(codes(&answer(&two)), codes(&undisguised()));
+    assert_eq!(codes(&diagnose(&two)), codes(&undisguised()));
 }
 
 #[test]
-fn prompts_of_every_style_change_nothing_that_they_do_not_hide() {
+fn the_prompt_style_affects_only_the_host_name() {
     for prompt in [
         "root@cloudos18803:~# ",
         "root@cloudos18803 ~ $ ",
@@ -154,17 +154,17 @@ fn prompts_of_every_style_change_nothing_that_they_do_not_hide() {
         "(venv) [root@cloudos18803 ~]# ",
         "cloudos18803 wal # ",
     ] {
-        same(&PASTE.replace("[root@cloudos18803 ~]# ", prompt).replace("[root@cloudos18803 ~]#", prompt));
+        assert_same_diagnosis(&PASTE.replace("[root@cloudos18803 ~]# ", prompt).replace("[root@cloudos18803 ~]#", prompt));
     }
     for prompt in ["bash-5.1# ", "sh-4.4$ ", "➜  ~ ", "$ ", "PS C:\\Users\\ops> ", "/ # "] {
         let nameless = PASTE.replace("[root@cloudos18803 ~]# ", prompt).replace("[root@cloudos18803 ~]#", prompt);
-        assert_eq!(codes(&answer(&nameless)), codes(&undisguised()), "{prompt}");
+        assert_eq!(codes(&diagnose(&nameless)), codes(&undisguised()), "{prompt}");
     }
 }
 
 #[test]
 fn a_wrapped_line_is_cited_with_all_its_lines() {
-    let diagnosis = answer(&wrapped(PASTE, 60));
+    let diagnosis = diagnose(&wrapped(PASTE, 60));
     let place = diagnosis.findings[0].evidence[0].quote.citation();
     assert_eq!(place.end_line(), place.line() + 1);
 }
@@ -183,8 +183,8 @@ ops@jump:~$
 "#;
 
 #[test]
-fn the_log_of_a_pod_is_not_of_the_host_at_whose_prompt_it_was_asked_for() {
-    let whole = answer(SESSION);
+fn a_pod_log_is_not_attributed_to_the_host_in_the_prompt() {
+    let whole = diagnose(SESSION);
     let slow = whole.findings.iter().find(|f| f.code == Code::new("disk.slow-fsync")).expect("the slow sync is found");
     assert!(matches!(slow.members.as_slice(), [member] if *member == "etcd-node3"), "{:?}", slow.members);
     assert!(whole.members.iter().all(|member| member.key != "jump"));
@@ -192,12 +192,12 @@ fn the_log_of_a_pod_is_not_of_the_host_at_whose_prompt_it_was_asked_for() {
 
 #[test]
 fn a_session_that_was_wrapped_quoted_and_typeset_gets_the_same_answer() {
-    let expected = answer(SESSION).id;
+    let expected = diagnose(SESSION).id;
     for columns in [80, 100, 120] {
         let narrow = wrapped(SESSION, columns);
-        assert_eq!(answer(&narrow).id, expected, "{narrow}");
+        assert_eq!(diagnose(&narrow).id, expected, "{narrow}");
         let chat: String = narrow.lines().map(|line| format!("> {}\n", line.replace('"', "“"))).collect();
-        assert_eq!(answer(&format!("张三 14:03\n集群有问题\n李四 14:04\n{chat}")).id, expected, "{chat}");
+        assert_eq!(diagnose(&format!("张三 14:03\n集群有问题\n李四 14:04\n{chat}")).id, expected, "{chat}");
     }
 }
 
@@ -206,7 +206,7 @@ proptest! {
 
     #[test]
     #[ignore = "slow: tests/run runs it"]
-    fn nothing_that_is_pasted_stops_it(
+    fn mangled_pastes_do_not_panic(
         columns in 1usize..200,
         marks in prop::collection::vec(prop::sample::select(vec!["> ", "", "- ", "1. ", "张三 14:03\n", "```\n", "&quot;", "{\"", "“", "\u{200b}", "\\\n", "：", "<br>"]), 1..12),
         cut in any::<prop::sample::Index>(),
@@ -214,11 +214,11 @@ proptest! {
         let mut marks = marks.iter().cycle();
         let text: String = wrapped(PASTE, columns).lines().map(|line| format!("{}{line}\n", marks.next().unwrap_or(&""))).collect();
         let at = (0..=cut.index(text.len() + 1)).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
-        answer(&text[..at]);
+        diagnose(&text[..at]);
     }
 
     #[test]
-    fn any_signs_at_all_stop_nothing(lines in prop::collection::vec("[>\\-0-9:. |\"{}(),“”：，&;a-z#$@\\[\\]\\\\~]{0,90}", 0..30)) {
-        answer(&lines.join("\n"));
+    fn arbitrary_characters_do_not_panic(lines in prop::collection::vec("[>\\-0-9:. |\"{}(),“”：，&;a-z#$@\\[\\]\\\\~]{0,90}", 0..30)) {
+        diagnose(&lines.join("\n"));
     }
 }

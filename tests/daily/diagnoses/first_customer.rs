@@ -66,7 +66,7 @@ fn three_members_are_healthy_by_their_ids_and_the_host_may_be_any_of_them() {
 }
 
 #[test]
-fn a_filter_that_printed_nothing_supports_and_proves_nothing() {
+fn an_empty_grep_is_support_but_not_proof() {
     let grounds = pasted().verdict.grounds;
     let silence = grounds.iter().find(|g| g.says.contains("grep unhealthy")).unwrap();
     assert_eq!(silence.weight, Weight::Support);
@@ -75,7 +75,7 @@ fn a_filter_that_printed_nothing_supports_and_proves_nothing() {
 }
 
 #[test]
-fn the_advice_is_to_find_out_why_etcd_was_started_and_what_would_settle_it_is_named() {
+fn the_advice_is_to_investigate_the_restart_and_names_the_missing_evidence() {
     let diagnosis = pasted();
     let finding = &diagnosis.findings[0];
     assert!(finding.means.starts_with("etcd prints this line only when it"));

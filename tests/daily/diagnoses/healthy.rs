@@ -20,13 +20,13 @@ const MEMBERS: &str = "$ etcdctl member list
 3a77b0, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false
 ";
 
-fn one(text: &str) -> Diagnosis {
+fn diagnose(text: &str) -> Diagnosis {
     diagnose_files(&[("input.txt", text.to_owned())])
 }
 
 #[test]
-fn all_voters_answered_and_nothing_speaks_against_it() {
-    let verdict = one(&format!("{MEMBERS}{HEALTHY}")).verdict;
+fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
+    let verdict = diagnose(&format!("{MEMBERS}{HEALTHY}")).verdict;
     assert_eq!(verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"));
     assert!(verdict.headline.starts_with("All 3 members are healthy."), "{verdict:?}");
     // Only a log reveals intermittent problems.
@@ -37,7 +37,7 @@ fn all_voters_answered_and_nothing_speaks_against_it() {
 }
 
 #[test]
-fn the_only_member_is_healthy_that_writes_up_to_the_end_of_its_log() {
+fn a_single_member_that_writes_until_the_end_of_its_log_is_healthy() {
     let log = |last: &str, members: &str| {
         let line = |time: &str, msg: &str| {
             format!("{{\"level\":\"info\",\"ts\":\"2026-10-31T{time}Z\",\"caller\":\"etcdserver/server.go:1\",\"msg\":{msg}}}\n")
@@ -52,10 +52,13 @@ fn the_only_member_is_healthy_that_writes_up_to_the_end_of_its_log() {
     };
     let alone = "\"recovered/added member from store\",\"cluster-id\":\"707225d1b9aaad\",\"local-member-id\":\"b733f0822b44ee75\",\
                  \"recovered-remote-peer-id\":\"b733f0822b44ee75\",\"recovered-remote-peer-urls\":[\"https://10.0.0.1:2380\"]";
-    let of = |last: &str| one(&log(last, alone)).verdict;
-    assert_eq!((of("19:10:20.300000").primary, of("19:10:20.300000").confidence), (Some(Code::HEALTHY), Confidence::Medium));
+    let verdict = |last: &str| diagnose(&log(last, alone)).verdict;
+    assert_eq!(
+        (verdict("19:10:20.300000").primary, verdict("19:10:20.300000").confidence),
+        (Some(Code::HEALTHY), Confidence::Medium)
+    );
     // After a gap of four hours, nothing shows that the member still writes.
-    assert_eq!(of("23:10:20.300000").confidence, Confidence::Low);
+    assert_eq!(verdict("23:10:20.300000").confidence, Confidence::Low);
 }
 
 #[test]
@@ -77,7 +80,7 @@ fn a_member_that_reads_and_cannot_write_is_not_healthy() {
 }
 
 #[test]
-fn free_pages_can_wait_while_the_quota_is_far() {
+fn fragmentation_is_not_urgent_far_below_the_quota() {
     let is_calm = |quota: &str| {
         let sizes = "etcd_mvcc_db_total_size_in_bytes 1.5e+08\netcd_mvcc_db_total_size_in_use_in_bytes 1e+07\n";
         let metrics = format!("{sizes}etcd_server_quota_backend_bytes {quota}\n");
@@ -88,7 +91,7 @@ fn free_pages_can_wait_while_the_quota_is_far() {
 }
 
 #[test]
-fn a_restart_of_all_members_just_before_the_collection_is_told() {
+fn a_restart_of_all_members_just_before_the_collection_is_reported() {
     let journal = |n: u8| {
         let line = |second: u8, words: &str| format!("2026-11-22T15:4{n}:{second}+0000 db-{n} etcd[81{n}]: {words}\n");
         line(34, "received terminated signal, shutting down...")
@@ -111,14 +114,14 @@ fn a_restart_of_all_members_just_before_the_collection_is_told() {
 }
 
 #[test]
-fn a_log_that_is_missing_is_asked_for_where_it_is() {
+fn the_request_for_a_missing_log_names_its_host() {
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n".repeat(2);
     let found = diagnose_files(&[("a.txt", format!("{MEMBERS}{HEALTHY}")), ("journal.txt", log)]);
     assert!(found.undecided.iter().any(|gap| gap.ask.ends_with(" # on db-2")), "{:?}", found.undecided);
 }
 
 #[test]
-fn what_a_sound_host_prints_is_no_trouble() {
+fn normal_host_output_is_not_a_problem() {
     for text in [
         "Filesystem      Size  Used Avail Use% Mounted on\n/dev/vda        252G   34G   58G  37% /var/lib/etcd\n",
         "etcdctl version: 3.5.30\nAPI version: 3.5\n",
@@ -129,14 +132,14 @@ fn what_a_sound_host_prints_is_no_trouble() {
          ├──────────────────┼─────────┼────────┼───────────────────────┼───────────────────────┼────────────┤\n\
          │  5a4d6a3a2515bc2 │ started │ etcd-2 │ http://10.0.0.2:2380  │ http://10.0.0.2:2379  │      false │\n",
     ] {
-        let verdict = one(text).verdict;
+        let verdict = diagnose(text).verdict;
         assert_eq!(verdict.primary, None, "{text}{verdict:?}");
         assert_eq!(verdict.headline, "The evidence is not enough to judge the cluster.", "{text}");
     }
 }
 
 #[test]
-fn whatever_is_left_over_forbids_a_healthy_verdict() {
+fn unexplained_evidence_prevents_a_healthy_verdict() {
     let more: String =
         (4..12).map(|n| format!("{n}c05e4, started, db-{n}, http://10.0.0.{n}:2380, http://10.0.0.{n}:2379, false\n")).collect();
     let twin = "4b88c1, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false\n";
@@ -163,30 +166,32 @@ fn whatever_is_left_over_forbids_a_healthy_verdict() {
             "499 heartbeats",
         ),
     ] {
-        let found = one(&text);
+        let found = diagnose(&text);
         assert_eq!(found.verdict.primary, None, "{what}: {}", found.verdict.headline);
         assert!(found.undecided.iter().any(|gap| gap.why.contains(why)), "{what}: {:?}", found.undecided);
     }
 }
 
 #[test]
-fn a_panic_that_somebody_reports_forbids_it_too() {
-    let found = one(&format!("Since yesterday our etcd logs panic: failed to open database, and restarts.\n\n{HEALTHY}"));
+fn a_panic_reported_by_the_user_prevents_a_healthy_verdict() {
+    let found = diagnose(&format!("Since yesterday our etcd logs panic: failed to open database, and restarts.\n\n{HEALTHY}"));
     assert_eq!((found.verdict.primary, found.verdict.confidence), (Some(Code::new("db.corrupt")), Confidence::Low));
 }
 
 #[test]
-fn lists_of_members_that_contradict_each_other_forbid_it_too() {
+fn conflicting_member_lists_prevent_a_healthy_verdict() {
     let other = MEMBERS.replace("3a77b0, started, db-3", "4b88c1, started, db-4");
     let found = diagnose_files(&[("nodes/db-1/a.txt", format!("{MEMBERS}{HEALTHY}")), ("nodes/db-2/a.txt", other)]);
     assert_eq!(found.verdict.primary, Some(Code::new("member.mismatch")), "{}", found.verdict.headline);
 }
 
 #[test]
-fn a_member_that_runs_again_did_not_stop_for_good() {
-    let found = one("May 01 12:00:00 db-1 etcd[812]: received terminated signal, shutting down...\n\
+fn a_member_that_restarted_after_a_stop_is_healthy() {
+    let found = diagnose(
+        "May 01 12:00:00 db-1 etcd[812]: received terminated signal, shutting down...\n\
          May 01 12:00:05 db-1 etcd[901]: etcd Version: 3.4.23\n\
-         May 01 12:00:06 db-1 etcd[901]: ready to serve client requests\n");
+         May 01 12:00:06 db-1 etcd[901]: ready to serve client requests\n",
+    );
     assert_eq!(found.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"), "{}", found.verdict.headline);
 }
 
@@ -215,7 +220,7 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
             "disconnected",
         ),
     ] {
-        let found = one(&format!("{text}\n"));
+        let found = diagnose(&format!("{text}\n"));
         let verdict = &found.verdict;
         assert_eq!(verdict.headline, "No problem found in the evidence provided.", "{text}: {:?}", found.undecided);
         assert_eq!(verdict.confidence, Confidence::Low, "{text}");
@@ -230,11 +235,11 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
 }
 
 #[test]
-fn a_member_that_asks_a_health_check_for_its_name_serves_and_is_not_called_healthy_for_that() {
+fn an_auth_error_shows_that_a_member_serves_but_gives_no_healthy_verdict() {
     let answer =
         |n: u8| format!("http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: etcdserver: user name is empty\n");
     let answers: String = (1..=3).map(answer).collect();
-    let found = one(&format!("{MEMBERS}$ etcdctl endpoint health --cluster\n{answers}Error: unhealthy cluster\n"));
+    let found = diagnose(&format!("{MEMBERS}$ etcdctl endpoint health --cluster\n{answers}Error: unhealthy cluster\n"));
     assert_ne!(found.verdict.primary, Some(Code::HEALTHY));
     assert!(found.members.iter().all(|member| member.health == Some("healthy")), "{:?}", found.members);
     assert_eq!(found.cluster.and_then(|cluster| cluster.healthy), Some(3));
@@ -253,19 +258,19 @@ fn of_two_answers_the_newer_one_counts() {
         status(5, [true, false, false]),
         status(6, [false, true, false])
     );
-    let found = one(&moved);
+    let found = diagnose(&moved);
     assert_eq!(found.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"), "{:?}", found.undecided);
 }
 
 /// Returns two outputs of `endpoint health`, with the given latencies for db-3.
-fn answers(of_db_3: [&str; 2]) -> [String; 2] {
+fn health_outputs(of_db_3: [&str; 2]) -> [String; 2] {
     of_db_3.map(|took| HEALTHY.replace("2.2ms", took))
 }
 
 const SERVES: &str = "2026-03-04T09:00:00+0000 db-1 etcd[81]: ready to serve client requests\n";
 
 #[test]
-fn one_slow_moment_of_a_member_that_was_asked_often_is_no_trouble() {
+fn a_minority_of_slow_health_checks_is_not_a_problem() {
     let asked = |slow: usize| {
         let took = |n: usize| if n < slow { "1.2s" } else { "4ms" };
         let files: Vec<_> = (0..4).map(|n| (format!("nodes/db-1/health-{n}.txt"), HEALTHY.replace("2.2ms", took(n)))).collect();
@@ -286,7 +291,7 @@ fn a_command_that_does_not_trust_the_certificate_of_etcd_is_no_trouble_of_the_cl
         )
     };
     let serves = "{\"level\":\"info\",\"ts\":\"2026-12-21T02:00:00Z\",\"caller\":\"embed/serve.go:103\",\"msg\":\"ready to serve client requests\"}\n";
-    let is_troubled = |lines: String| one(&format!("{serves}{lines}")).verdict.primary.is_none();
+    let is_troubled = |lines: String| diagnose(&format!("{serves}{lines}")).verdict.primary.is_none();
     for error in ["local error: tls: bad record MAC", "remote error: tls: unknown certificate authority"] {
         assert!(!is_troubled(line(5, error)), "{error}");
         assert!(is_troubled((5..59).map(|minute| line(minute, error)).collect()), "an application: {error}");
@@ -294,7 +299,7 @@ fn a_command_that_does_not_trust_the_certificate_of_etcd_is_no_trouble_of_the_cl
 }
 
 #[test]
-fn what_happened_a_moment_ago_and_is_not_explained_makes_it_less_sure() {
+fn a_recent_unexplained_event_lowers_the_confidence() {
     const ASKED: &str = "file\tcommand\trc\tstart\nmembers.txt\tetcdctl member list\t0\t2026-03-04T09:05:00.000Z\n";
     const LOST: &str = "2026-03-04T09:04:00+0000 db-1 etcd[81]: peer 3a77b0 became inactive (message send to peer failed)\n";
     const BACK: &str = "2026-03-04T09:04:01+0000 db-1 etcd[81]: peer 3a77b0 became active\n";
@@ -304,7 +309,7 @@ fn what_happened_a_moment_ago_and_is_not_explained_makes_it_less_sure() {
         2026-03-04T09:04:00+0000 db-1 etcd[99]: etcd Version: 3.4.23\n\
         2026-03-04T09:04:01+0000 db-1 etcd[99]: ready to serve client requests\n";
     let found = |log: &str, took: [&str; 2]| {
-        let [first, second] = answers(took);
+        let [first, second] = health_outputs(took);
         diagnose_files(&[
             ("nodes/db-1/commands.tsv", ASKED.to_owned()),
             ("nodes/db-1/members.txt", MEMBERS.to_owned()),
@@ -337,7 +342,7 @@ fn what_happened_a_moment_ago_and_is_not_explained_makes_it_less_sure() {
 }
 
 #[test]
-fn a_member_that_is_without_a_leader_again_and_again_is_not_over_it() {
+fn a_member_that_repeatedly_loses_its_leader_has_not_recovered() {
     let lost = |minute: u32| {
         let line = |second: u32, says: &str| format!("2026-03-04T09:0{minute}:{second:02}+0000 db-1 etcd[81]: {says}\n");
         let elections: String = (1..9).map(|n| line(n * 3, &format!("1d05e4 is starting a new election at term {n}"))).collect();
@@ -361,7 +366,7 @@ fn a_member_that_is_without_a_leader_again_and_again_is_not_over_it() {
 }
 
 #[test]
-fn the_answer_that_was_asked_for_settles_it_though_it_names_no_host() {
+fn requested_output_without_a_host_name_is_matched_by_member_id() {
     let log = r#"{"level":"info","ts":"2026-03-04T09:00:00.334Z","caller":"embed/etcd.go:323","msg":"starting an etcd server","etcd-version":"3.5.30","name":"default","initial-cluster":"default=http://localhost:2380"}
 {"level":"info","ts":"2026-03-04T09:00:00.403Z","caller":"etcdserver/raft.go:507","msg":"starting local member","local-member-id":"8e9e05c52164694d","cluster-id":"cdf818194e3a8c32"}
 {"level":"info","ts":"2026-03-04T09:00:00.706Z","caller":"embed/serve.go:125","msg":"ready to serve client requests"}
@@ -384,7 +389,7 @@ fn the_answer_that_was_asked_for_settles_it_though_it_names_no_host() {
 }
 
 #[test]
-fn where_nothing_is_missing_slow_syncs_are_the_reason_why_it_is_not_certain() {
+fn with_complete_evidence_slow_fsyncs_are_named_as_the_reason_for_doubt() {
     let sample = |[fast, all]: [u64; 2]| {
         format!(
             "etcd_disk_wal_fsync_duration_seconds_bucket{{le=\"0.008\"}} {fast}\netcd_disk_wal_fsync_duration_seconds_bucket{{le=\"1.024\"}} {all}\n\
@@ -430,31 +435,31 @@ fn a_member_that_was_removed_is_no_row_of_the_table() {
 }
 
 #[test]
-fn a_copy_that_ends_within_the_answer_to_a_later_command_shows_no_health() {
+fn a_paste_truncated_in_a_later_health_check_gives_no_healthy_verdict() {
     let asked = "$ etcdctl endpoint health --cluster\n";
     let good = "http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 1.6ms\n";
     let cut = "{\"level\":\"warn\",\"ts\":\"2026-03-13T08:47:16.713Z\",\"logger\":\"etcd-client\",\"caller\":\"v3@v3.5.9/retry_interceptor.go:62\",\
         \"msg\":\"retrying of unary invoker failed\",\"target\":\"etcd-endp\n";
-    assert_eq!(one(&[asked, cut, asked, good].concat()).verdict.primary, Some(Code::HEALTHY));
-    assert_eq!(one(&[asked, good, asked, cut].concat()).verdict.primary, None);
+    assert_eq!(diagnose(&[asked, cut, asked, good].concat()).verdict.primary, Some(Code::HEALTHY));
+    assert_eq!(diagnose(&[asked, good, asked, cut].concat()).verdict.primary, None);
 }
 
 #[test]
-fn what_3_6_says_as_it_starts_and_stops_is_no_trouble() {
+fn startup_and_shutdown_messages_of_3_6_are_harmless() {
     for text in [
         r#"{"level":"error","ts":"2026-12-24T04:35:15.327Z","caller":"version/monitor.go:120","msg":"failed to update storage version","cluster-version":"3.6.0","error":"cannot detect storage schema version: missing term information","stacktrace":"go.etcd.io/etcd/server/v3/etcdserver/version.(*Monitor).UpdateStorageVersionIfNeeded"}"#,
         r#"{"level":"info","ts":"2026-12-24T05:29:11.438Z","caller":"membership/cluster.go:605","msg":"Detected member only in v3store but missing in v2store","member":"{ID:3041ceb9197ec5cd RaftAttributes:{PeerURLs:[http://10.0.0.1:2380] IsLearner:false} Attributes:{Name:db-1 ClientURLs:[http://10.0.0.1:2379]}}"}"#,
         // The port number must not be read as an HTTP status.
         r#"{"level":"error","ts":"2026-12-24T04:02:29.610Z","caller":"embed/etcd.go:912","msg":"setting up serving from embedded etcd failed.","error":"accept tcp 127.0.0.1:34042: use of closed network connection","stacktrace":"go.etcd.io/etcd/server/v3/embed.(*Etcd).errHandler"}"#,
     ] {
-        let found = one(&format!("{text}\n"));
+        let found = diagnose(&format!("{text}\n"));
         assert!(found.findings.iter().all(|finding| finding.severity == Severity::Info), "{text}{:?}", found.verdict);
         assert!(found.verdict.headline.starts_with("No problem found"), "{text}{:?}", found.verdict);
     }
 }
 
 /// Diagnoses a bundle in which one command failed with the error `answer`.
-fn refused(command: &str, answer: &str) -> Diagnosis {
+fn diagnose_failed_command(command: &str, answer: &str) -> Diagnosis {
     let row = format!(
         r#"{{"path":"nodes/db-1/etcdctl/{command}","kind":"etcdctl","argv":["etcdctl"],"state":"failed","exit_code":1,"started":"2026-12-24T05:09:36Z","ms":90}}"#
     );
@@ -468,28 +473,28 @@ fn refused(command: &str, answer: &str) -> Diagnosis {
 }
 
 #[test]
-fn what_etcd_refuses_to_the_collection_is_no_clients_trouble() {
+fn errors_returned_to_the_collector_are_not_client_problems() {
     for (command, answer) in [
         ("endpoint-hashkv.json", "Error: etcdserver: mvcc: required revision has been compacted\n"),
         ("endpoint-status.json", "Failed to get the status of endpoint http://10.0.0.1:2379 (etcdserver: permission denied)\n"),
     ] {
-        let found = refused(command, answer);
+        let found = diagnose_failed_command(command, answer);
         assert_eq!(found.verdict.primary, None, "{command}: {:?}", found.verdict);
         assert!(found.findings.is_empty(), "{command}: {:?}", found.findings);
     }
 }
 
 #[test]
-fn a_log_that_ends_with_a_crash_is_no_log_of_a_sound_member() {
+fn a_log_that_ends_with_a_crash_is_not_healthy() {
     let log = "{\"level\":\"info\",\"ts\":\"2026-11-22T16:00:01.929Z\",\"caller\":\"embed/etcd.go:307\",\"msg\":\"starting an etcd server\",\"name\":\"db-1\"}\n\
                {\"level\":\"info\",\"ts\":\"2026-11-22T16:00:02.240Z\",\"caller\":\"embed/serve.go:103\",\"msg\":\"ready to serve client requests\"}\n";
-    let primary = |text: String| one(&text).verdict.primary.map(|code| code.to_string());
+    let primary = |text: String| diagnose(&text).verdict.primary.map(|code| code.to_string());
     assert_eq!(primary(log.to_owned()).as_deref(), Some("healthy"));
     assert_eq!(primary(format!("{log}panic: nobody knows these words\n\ngoroutine 31 [running]:\n")), None);
 }
 
 #[test]
-fn whoever_asks_anew_with_the_right_certificate_finds_the_cluster() {
+fn a_retry_with_the_right_certificate_overrides_the_failed_check() {
     let found_none = "$ etcdctl cluster-health\ncluster may be unhealthy: failed to list members\n\
                       Error:  client: etcd cluster is unavailable or misconfigured\n\
                       error #0: dial tcp 10.0.0.1:2379: getsockopt: connection refused\n\n";
@@ -497,7 +502,7 @@ fn whoever_asks_anew_with_the_right_certificate_finds_the_cluster() {
                    member 1d05e4 is healthy: got healthy result from https://10.0.0.1:2379\n\
                    member 2f1c8a is healthy: got healthy result from https://10.0.0.2:2379\n\
                    member 3a77b0 is healthy: got healthy result from https://10.0.0.3:2379\ncluster is healthy\n\n";
-    let primary = |text: String| one(&text).verdict.primary.map(|code| code.to_string());
+    let primary = |text: String| diagnose(&text).verdict.primary.map(|code| code.to_string());
     assert_eq!(primary(format!("{found_none}{healthy}")).as_deref(), Some("healthy"));
     // The last result counts.
     assert_ne!(primary(format!("{healthy}{found_none}")).as_deref(), Some("healthy"));
@@ -512,25 +517,25 @@ fn a_member_that_has_hundreds_of_entries_to_apply_is_not_called_healthy() {
         let rows = [row(1, "1d05e4", true, 70000), row(2, "2f1c8a", false, applied), row(3, "3a77b0", false, 70000)];
         format!("$ etcdctl endpoint status --cluster\n{}", rows.concat())
     };
-    assert_eq!(one(&table(69_997)).verdict.primary, Some(Code::HEALTHY));
-    let verdict = one(&table(69_100)).verdict;
+    assert_eq!(diagnose(&table(69_997)).verdict.primary, Some(Code::HEALTHY));
+    let verdict = diagnose(&table(69_100)).verdict;
     assert!(verdict.primary.is_none() && verdict.headline.contains("900 entries behind in applying"), "{verdict:?}");
 }
 
 #[test]
-fn what_hurts_no_client_does_not_hide_a_member_that_finds_no_leader() {
+fn a_minor_warning_does_not_hide_a_member_without_a_leader() {
     let warning =
         "2026-03-02 17:32:07.000000 W | etcdserver: 80% of the file descriptor limit is used [used = 898, limit = 1024]\n";
     let election = |term: u32| {
         format!("2026-03-02 17:32:{term}.000000 I | raft: f508e663f151ce09 is starting a new election at term {term}\n")
     };
-    assert_eq!(one(warning).verdict.primary.map(|code| code.as_str()), Some("fd.exhausted"));
-    let verdict = one(&(10..20).map(election).fold(warning.to_owned(), |log, line| log + &line)).verdict;
+    assert_eq!(diagnose(warning).verdict.primary.map(|code| code.as_str()), Some("fd.exhausted"));
+    let verdict = diagnose(&(10..20).map(election).fold(warning.to_owned(), |log, line| log + &line)).verdict;
     assert!(verdict.headline.contains("no leader") || verdict.headline.contains("quorum"), "{verdict:?}");
 }
 
 #[test]
-fn what_is_in_good_order_beside_a_complaint_does_not_answer_it() {
+fn harmless_evidence_does_not_dismiss_a_complaint() {
     const HARMLESS: &str = "2026-03-02 17:32:07.000000 W | auth: simple token is not cryptographically signed\n";
     const TABLE: &str = "https://10.0.0.1:2379, 1d05e4, 3.3.25, 136 MB, false, 9, 70000
 https://10.0.0.2:2379, 2f1c8a, 3.3.25, 136 MB, true, 9, 70000
@@ -541,10 +546,10 @@ https://10.0.0.3:2379, 3a77b0, 3.3.25, 136 MB, false, 9, 70000
     let question = "We have three etcd nodes, and all of them work. This is what I see. Is that normal, or should we worry?\n";
     for beside in [HARMLESS, TABLE] {
         let with = |words: &str| diagnose_files(&[("mail.txt", words.to_owned()), ("more.txt", beside.to_owned())]);
-        let told = with(complaint);
-        let mut causes = told.verdict.primary.into_iter().chain(told.undecided.iter().map(|gap| gap.code));
+        let diagnosis = with(complaint);
+        let mut causes = diagnosis.verdict.primary.into_iter().chain(diagnosis.undecided.iter().map(|gap| gap.code));
         assert!(causes.any(|code| code.as_str() == "data.inconsistent"), "{beside}");
-        assert!(!told.verdict.primary.is_some_and(Code::is_healthy), "{beside}");
+        assert!(!diagnosis.verdict.primary.is_some_and(Code::is_healthy), "{beside}");
         assert_eq!(with(question).verdict.primary, Some(Code::HEALTHY), "{beside}");
     }
     let done = "We renewed the certificates and restarted all of our etcd members. Is the cluster in order now?\n";
@@ -555,13 +560,13 @@ https://10.0.0.3:2379, 3a77b0, 3.3.25, 136 MB, false, 9, 70000
 }
 
 #[test]
-fn a_provider_excuses_alerts_and_nothing_else() {
+fn managed_kubernetes_explains_only_false_alerts() {
     let alerts =
         "We run our cluster on EKS, and there the alert etcdInsufficientMembers is firing since we installed Prometheus.";
-    assert_eq!(one(alerts).verdict.primary, Some(Code::HEALTHY));
+    assert_eq!(diagnose(alerts).verdict.primary, Some(Code::HEALTHY));
     let growth = "Our cluster on GKE was quiet for two weeks. Then the database of etcd began to grow, and our alert says 4 GB.";
     let own = "We run our own etcd on EKS as a StatefulSet. Since this morning the alert etcdInsufficientMembers is firing.";
     for words in [growth, own] {
-        assert_ne!(one(words).verdict.primary, Some(Code::HEALTHY), "{words}");
+        assert_ne!(diagnose(words).verdict.primary, Some(Code::HEALTHY), "{words}");
     }
 }

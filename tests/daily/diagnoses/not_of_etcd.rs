@@ -23,7 +23,7 @@ fn run(words: &[&str], text: &[u8]) -> (String, i32) {
     (String::from_utf8_lossy(&output.stdout).into_owned(), output.status.code().unwrap_or(-1))
 }
 
-const STRANGERS: &[(&str, &str)] = &[
+const UNRELATED_INPUTS: &[(&str, &str)] = &[
     ("an empty file", ""),
     ("blank lines", "\n\n   \n"),
     (
@@ -54,8 +54,8 @@ const STRANGERS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn what_says_nothing_of_etcd_gives_no_verdict_and_a_word_on_what_would_help() {
-    for (name, text) in STRANGERS {
+fn unrelated_input_gives_no_verdict_and_asks_for_evidence() {
+    for (name, text) in UNRELATED_INPUTS {
         let (out, code) = run(&["analyze", "--format", "json"], text.as_bytes());
         let diagnosis: Value = serde_json::from_str(&out).unwrap_or_else(|error| panic!("{name}: {error}: {out}"));
         assert_eq!(code, 3, "{name}: {diagnosis:#}");
@@ -64,24 +64,24 @@ fn what_says_nothing_of_etcd_gives_no_verdict_and_a_word_on_what_would_help() {
         assert_eq!(diagnosis["verdict"]["impact"], "unknown", "{name}");
         let ask = diagnosis["undecided"][0]["ask"].as_str().unwrap_or_default();
         assert!(ask.contains("etcdctl endpoint health --cluster"), "{name}: {ask}");
-        let (told, _) = run(&["analyze"], text.as_bytes());
-        assert!(told.contains("etcdctl endpoint health --cluster") && !told.contains("is healthy"), "{name}: {told}");
+        let (report, _) = run(&["analyze"], text.as_bytes());
+        assert!(report.contains("etcdctl endpoint health --cluster") && !report.contains("is healthy"), "{name}: {report}");
     }
 }
 
 #[test]
-fn what_somebody_supposes_is_a_likely_cause_and_no_more() {
+fn a_users_guess_is_only_a_likely_cause() {
     let letter = "Hello team,\nsince yesterday our cluster behaves strangely. The member etcd-2 is down, we believe, and the disk is full perhaps.\nPlease advise.\n";
     let (out, _) = run(&["analyze", "--format", "json"], letter.as_bytes());
     let diagnosis: Value = serde_json::from_str(&out).expect("JSON");
     assert_eq!(diagnosis["verdict"]["confidence"], "low", "{diagnosis:#}");
     assert_eq!(diagnosis["verdict"]["impact"], "unknown");
-    let (told, _) = run(&["analyze"], letter.as_bytes());
-    assert!(told.starts_with("LIKELY: ") && told.contains("df -h"), "{told}");
+    let (report, _) = run(&["analyze"], letter.as_bytes());
+    assert!(report.starts_with("LIKELY: ") && report.contains("df -h"), "{report}");
 }
 
 #[test]
-fn what_is_no_text_is_named_with_what_to_send_instead() {
+fn binary_input_is_identified_with_advice_on_what_to_send() {
     let docx = [b"PK\x03\x04".as_slice(), &[0; 26], b"[Content_Types].xml"].concat();
     let database = [[0; 16].as_slice(), b"\xed\xda\x0c\xed\x02\0\0\0"].concat();
     for (bytes, what) in [
@@ -139,7 +139,7 @@ fn a_short_date_gets_no_year_from_the_texts_beside_it() {
 
 /// A complete log also contains the errors of other programs, because the user did not select its lines.
 #[test]
-fn others_troubles_in_a_whole_log_are_none_of_etcd() {
+fn errors_of_other_programs_in_a_complete_log_are_ignored() {
     let words = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa", "lambda"];
     let pairs = words.iter().flat_map(|first| words.iter().map(move |second| (first, second)));
     let quiet = pairs.map(|(a, b)| format!("I1130 16:30:00.000000       1 shop.go:21] {a} opened {b}\n")).collect::<String>();
@@ -159,7 +159,7 @@ fn others_troubles_in_a_whole_log_are_none_of_etcd() {
 }
 
 #[test]
-fn a_key_whose_value_says_no_is_no_sign() {
+fn a_key_with_the_value_false_is_not_a_sign() {
     for (value, primary) in [("true", Some("mem.oom")), ("false", None)] {
         let text = format!("docker inspect etcd\n    \"State\": {{\n        \"OOMKilled\": {value},\n    }}\n");
         let (json, _) = run(&["analyze", "--format", "json"], text.as_bytes());
@@ -169,7 +169,7 @@ fn a_key_whose_value_says_no_is_no_sign() {
 }
 
 #[test]
-fn no_heading_stands_above_nothing() {
+fn an_empty_section_has_no_heading() {
     let (report, _) = run(&["analyze"], b"good morning\n");
     assert!(report.starts_with("UNKNOWN") && !report.lines().any(|line| line == EN.text.evidence), "{report}");
 }

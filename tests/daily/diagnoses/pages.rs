@@ -63,7 +63,7 @@ fn never_run(came: &PageCase, rule: &Rule, list: &str) -> String {
 }
 
 /// Returns the reason why a case fails, if it does.
-fn complaint(came: &PageCase) -> Option<String> {
+fn failure(came: &PageCase) -> Option<String> {
     let PageCase { rule, case, .. } = came;
     let active = finding(came, rule).is_some_and(|f| f.state == State::Active);
     let by_kind = match case.kind.as_str() {
@@ -91,7 +91,7 @@ fn every_case_of_every_page_comes_out_as_it_says() {
     let mut complaints = Vec::new();
     for came @ PageCase { rule, case, .. } in page_cases::all() {
         assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
-        if let Some(complaint) = complaint(came) {
+        if let Some(complaint) = failure(came) {
             complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
         }
     }
@@ -102,15 +102,15 @@ fn every_case_of_every_page_comes_out_as_it_says() {
 fn a_wrong_expectation_is_noticed() {
     let rule = RULES.iter().find(|e| e.code.as_str() == "wal.missing").unwrap();
     let mut came = PageCase::new(rule, rule.cases().remove(0));
-    assert_eq!(complaint(&came), None);
+    assert_eq!(failure(&came), None);
     came.case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
-    assert!(complaint(&came).is_some());
+    assert!(failure(&came).is_some());
     came.case.kind = "quiet".into();
-    assert!(complaint(&came).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
+    assert!(failure(&came).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
 }
 
 #[test]
-fn every_finding_of_the_cases_has_words_and_no_hole_in_them() {
+fn every_finding_has_text_without_empty_placeholders() {
     for came @ PageCase { rule, case, .. } in page_cases::all() {
         for finding in &came.diagnosis.findings {
             let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
@@ -127,11 +127,11 @@ fn every_finding_of_the_cases_has_words_and_no_hole_in_them() {
 }
 
 /// Parts of commands that can destroy data.
-const DESTROYING: &[&str] =
+const DESTRUCTIVE_COMMANDS: &[&str] =
     &["member remove", "force-new-cluster", "snapshot restore", "remove-member", "rm -", "mv ", "fsck", "mkfs"];
 
 fn destroys(command: &str) -> bool {
-    DESTROYING.iter().any(|words| command.contains(words))
+    DESTRUCTIVE_COMMANDS.iter().any(|words| command.contains(words))
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn no_step_of_a_report_can_destroy_data() {
 }
 
 #[test]
-fn what_may_be_primary_is_never_a_note_and_what_explains_runs_in_no_circle() {
+fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
     for rule in RULES {
         let reaches_itself = |code| {
             let mut seen = vec![code];
@@ -165,8 +165,8 @@ fn what_may_be_primary_is_never_a_note_and_what_explains_runs_in_no_circle() {
         assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
         for came in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
             let primary = came.diagnosis.verdict.primary;
-            let loud = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
-            assert!(came.diagnosis.findings.iter().find(loud).is_none_or(|f| f.severity >= Severity::Warning));
+            let is_active_primary = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
+            assert!(came.diagnosis.findings.iter().find(is_active_primary).is_none_or(|f| f.severity >= Severity::Warning));
         }
     }
 }

@@ -66,7 +66,7 @@ fn no_wrapper_hides_a_recorded_line() {
 }
 
 #[test]
-fn no_wording_that_a_rule_needs_is_passed_over_for_its_telling_words() {
+fn the_keyword_filter_skips_no_wording_that_a_rule_needs() {
     let is_needed = |id| RULES.iter().any(|entry| entry.messages.contains(&id));
     for message in messages::all().filter(|message| is_needed(message.id)) {
         for wording in message.wordings.iter().filter(|wording| wording.form == messages::Form::Text) {

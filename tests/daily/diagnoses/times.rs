@@ -38,16 +38,16 @@ fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
 }
 
 fn health(down: Option<u32>) -> String {
-    let said = |n: u32| match down {
+    let line = |n: u32| match down {
         Some(gone) if gone == n => {
             format!("http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n")
         }
         _ => format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n"),
     };
-    (1..=3).map(said).collect()
+    (1..=3).map(line).collect()
 }
 
-fn etcd(host: u32) -> String {
+fn etcd_ps_line(host: u32) -> String {
     format!(
         "etcd          81       1 Ssl  Mon Dec 21 09:00:00 2026 43556  0.2 /usr/bin/etcd --name=db-{host} --advertise-client-urls=http://10.0.0.{host}:2379\n"
     )
@@ -58,23 +58,26 @@ fn diagnosis(inputs: &[Input]) -> Diagnosis {
 }
 
 #[test]
-fn a_member_that_was_down_and_is_back_minutes_later_is_over_and_still_told() {
-    let during = || bundle("db-1", 2, &health(Some(3)), &etcd(1));
+fn an_outage_in_an_earlier_bundle_is_reported_as_recovered() {
+    let during = || bundle("db-1", 2, &health(Some(3)), &etcd_ps_line(1));
     let there = || bundle("db-3", 2, "", "");
     assert_eq!(diagnosis(&[during(), there()]).verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
-    let later = bundle("db-3", 9, &health(None), &etcd(3));
+    let later = bundle("db-3", 9, &health(None), &etcd_ps_line(3));
     let both = diagnosis(&[during(), there(), later]);
     assert_eq!(both.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy.transient"), "{:#?}", both.findings);
-    let told = both.findings.iter().find(|finding| finding.code.as_str() == "member.down").expect("the outage stays told");
-    assert_eq!((told.state, told.members.len()), (State::Recovered, 1));
-    assert!(told.says.starts_with("An earlier collection (2026-12-21T10:02:20Z) found: "), "{}", told.says);
+    let outage = both.findings.iter().find(|finding| finding.code.as_str() == "member.down").expect("the outage stays told");
+    assert_eq!((outage.state, outage.members.len()), (State::Recovered, 1));
+    assert!(outage.says.starts_with("An earlier collection (2026-12-21T10:02:20Z) found: "), "{}", outage.says);
 }
 
 #[test]
-fn bundles_that_were_made_one_after_the_other_are_of_one_time() {
-    let inputs =
-        [bundle("db-1", 2, &health(Some(3)), &etcd(1)), bundle("db-2", 4, &health(Some(3)), &etcd(2)), bundle("db-3", 6, "", "")];
-    let told = diagnosis(&inputs);
-    assert_eq!(told.verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
-    assert_eq!(told.findings.len(), 1, "{:#?}", told.findings);
+fn bundles_collected_in_quick_succession_count_as_one_collection() {
+    let inputs = [
+        bundle("db-1", 2, &health(Some(3)), &etcd_ps_line(1)),
+        bundle("db-2", 4, &health(Some(3)), &etcd_ps_line(2)),
+        bundle("db-3", 6, "", ""),
+    ];
+    let result = diagnosis(&inputs);
+    assert_eq!(result.verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
+    assert_eq!(result.findings.len(), 1, "{:#?}", result.findings);
 }

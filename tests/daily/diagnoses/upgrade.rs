@@ -53,19 +53,19 @@ fn no_old_data() -> Vec<(String, String)> {
 }
 
 /// Returns the name and state of each requirement that is not met.
-fn open(upgrade: &Upgrade) -> Vec<(&str, Readiness)> {
+fn unmet(upgrade: &Upgrade) -> Vec<(&str, Readiness)> {
     let open = upgrade.requirements.iter().filter(|requirement| requirement.state != Readiness::Ready);
     open.map(|requirement| (requirement.name, requirement.state)).collect()
 }
 
 #[test]
-fn a_healthy_cluster_of_the_right_release_is_ready_once_somebody_looked_for_old_data() {
+fn a_healthy_cluster_on_the_right_release_is_ready_after_the_v2_data_check() {
     let mut files = cluster(["3.5.33"; 3], "");
     let before = check(&files, "3.6");
-    assert_eq!((before.answer, open(&before)), (Readiness::CannotTell, vec![("v2-data", Readiness::CannotTell)]));
+    assert_eq!((before.answer, unmet(&before)), (Readiness::CannotTell, vec![("v2-data", Readiness::CannotTell)]));
     files.extend(no_old_data());
     let after = check(&files, "3.6");
-    assert_eq!((after.answer, open(&after)), (Readiness::Ready, vec![]), "{after:#?}");
+    assert_eq!((after.answer, unmet(&after)), (Readiness::Ready, vec![]), "{after:#?}");
     assert_eq!(after.headline, "The cluster can be upgraded from 3.5.33 to 3.6.");
 }
 
@@ -74,7 +74,7 @@ fn every_member_needs_its_own_check_for_old_data() {
     let with = |releases, checks: &[(String, String)]| check(&[&cluster(releases, ""), checks].concat(), "3.6");
     let (old, each) = (["3.5.33"; 3], no_old_data());
     let one = with(old, &each[..1]);
-    assert_eq!(open(&one), [("v2-data", Readiness::CannotTell)]);
+    assert_eq!(unmet(&one), [("v2-data", Readiness::CannotTell)]);
     assert!(one.requirements[0].says.contains("for m2, m3."), "{one:#?}");
     assert_eq!(with(["3.6.17", "3.5.33", "3.5.33"], &each[1..]).answer, Readiness::Ready, "m1 has started on 3.6");
     let pasted = |text: String| with(old, &[("v2.txt".to_owned(), text)]).answer;
@@ -85,38 +85,38 @@ fn every_member_needs_its_own_check_for_old_data() {
 }
 
 #[test]
-fn a_check_that_did_not_look_into_the_log_is_repeated() {
+fn a_v2_check_that_skipped_the_wal_must_be_repeated() {
     let answer = |line: &str| {
         let text = format!("$ etcdutl check v2store --data-dir=/tmp/copy\n{line}\n");
         check(&[cluster(["3.5.33"; 3], ""), vec![("v2.txt".to_owned(), text)]].concat(), "3.6")
     };
     let in_part = answer("No custom content found in v2store.");
-    assert_eq!(open(&in_part), [("v2-data", Readiness::CannotTell)]);
+    assert_eq!(unmet(&in_part), [("v2-data", Readiness::CannotTell)]);
     assert!(in_part.requirements[0].says.contains("Repeat the check"), "{in_part:#?}");
     let logged = answer("Error: detected custom v2 content in WAL records");
-    assert_eq!(open(&logged), [("v2-data", Readiness::NotYet)]);
+    assert_eq!(unmet(&logged), [("v2-data", Readiness::NotYet)]);
     assert!(logged.headline.contains("--snapshot-count=1"), "{}", logged.headline);
     assert!(answer("Error: detected custom content in v2store").headline.contains("Migrate or delete"));
 }
 
 #[test]
-fn releases_with_defects_of_the_upgrade_and_skipped_ones_stand_in_the_way() {
+fn upgrade_defects_and_skipped_releases_block_an_upgrade() {
     let old = check(&[cluster(["3.5.33", "3.5.9", "3.5.33"], ""), no_old_data()].concat(), "3.6");
-    assert_eq!(open(&old), [("version", Readiness::NotYet)]);
+    assert_eq!(unmet(&old), [("version", Readiness::NotYet)]);
     assert!(old.headline.contains("from 3.5.9 to 3.5.32 or later"), "{}", old.headline);
-    let version_is_open = |release| open(&check(&cluster([release; 3], ""), "3.6")).contains(&("version", Readiness::NotYet));
+    let version_is_open = |release| unmet(&check(&cluster([release; 3], ""), "3.6")).contains(&("version", Readiness::NotYet));
     assert_eq!(["3.5.26", "3.5.31", "3.5.32"].map(version_is_open), [true, true, false]);
     let skipped = check(&cluster(["3.4.45"; 3], ""), "3.6");
     assert!(skipped.headline.contains("Upgrade to 3.5 first"), "{}", skipped.headline);
     // 3.7.4 does start on data of 3.5, and 3.7.1 does not. And 3.5 would not start with the flags of 3.7.
     let two = check(&cluster(["3.5.33"; 3], "--experimental-corrupt-check-time=1m"), "3.7");
-    assert_eq!(open(&two), [("version", Readiness::NotYet)]);
+    assert_eq!(unmet(&two), [("version", Readiness::NotYet)]);
     assert!(two.headline.contains("does not support skipping"), "{}", two.headline);
     assert_eq!(check(&cluster(["3.6.14"; 3], ""), "3.6").headline, "All members already run 3.6.14.");
 }
 
 #[test]
-fn an_earlier_release_is_a_downgrade_and_the_possible_one_is_told() {
+fn an_older_target_is_a_downgrade_and_the_supported_path_is_reported() {
     let back = |releases: [&str; 3], to: &str| {
         let upgrade = check(&cluster(releases, ""), to);
         assert!(upgrade.downgrade && upgrade.answer == Readiness::NotYet, "{upgrade:#?}");
@@ -177,12 +177,12 @@ fn flags_that_the_new_release_refuses_are_named_with_what_replaces_them() {
     let upgrade = check(&cluster(["3.6.14"; 3], flags), "3.7");
     assert_eq!(upgrade.answer, Readiness::NotYet);
     assert!(upgrade.headline.contains("--experimental-initial-corrupt-check of m1, m2, m3"), "{}", upgrade.headline);
-    assert_eq!(open(&upgrade), [("flags", Readiness::NotYet)]);
+    assert_eq!(unmet(&upgrade), [("flags", Readiness::NotYet)]);
     assert!(upgrade.headline.contains("--feature-gates=InitialCorruptCheck=true"), "{}", upgrade.headline);
 }
 
 #[test]
-fn a_start_that_a_removed_flag_ended_is_told_all_flags_that_have_to_go() {
+fn a_start_failure_on_a_removed_flag_lists_all_removed_flags() {
     let args = r#""args":["etcd","--name=m1","--enable-v2","--v2-deprecation=not-yet","--proxy=off","--log-level=info"]"#;
     let log = format!(
         "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:00:01.929Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",{args}}}\n\
@@ -226,7 +226,7 @@ fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
     assert_eq!(check(&files, "3.6").answer, Readiness::Ready, "it left long ago");
     files.last_mut().unwrap().1 = line("8211f1d0f64f3263");
     let upgrade = check(&files, "3.6");
-    assert_eq!(open(&upgrade), [("v2-data", Readiness::NotYet)]);
+    assert_eq!(unmet(&upgrade), [("v2-data", Readiness::NotYet)]);
     assert!(
         upgrade.headline.contains("Restore the cluster from a snapshot first: its data says that m3"),
         "{}",
@@ -235,7 +235,7 @@ fn members_that_three_five_took_for_removed_ones_stop_an_upgrade() {
 }
 
 #[test]
-fn a_flag_that_was_removed_is_asked_for_no_more() {
+fn the_flags_of_the_running_process_override_those_in_the_log() {
     let mut files = cluster(["3.5.33"; 3], "");
     files.extend(no_old_data());
     let args =
@@ -246,7 +246,7 @@ fn a_flag_that_was_removed_is_asked_for_no_more() {
     files.push(("nodes/m1/etcd.log".to_owned(), line.clone()));
     assert_eq!(check(&files, "3.6").answer, Readiness::Ready);
     files.retain(|(path, _)| !path.ends_with("m1/ps.txt"));
-    assert_eq!(open(&check(&files, "3.6")), [("flags", Readiness::NotYet)], "the log alone tells of it");
+    assert_eq!(unmet(&check(&files, "3.6")), [("flags", Readiness::NotYet)], "the log alone tells of it");
 }
 
 #[test]
@@ -259,7 +259,7 @@ fn a_cluster_in_trouble_is_not_upgraded() {
     );
     let upgrade = check(&files, "3.7");
     assert_ne!(upgrade.answer, Readiness::Ready);
-    assert!(open(&upgrade).iter().any(|(name, _)| *name == "health"), "{upgrade:#?}");
+    assert!(unmet(&upgrade).iter().any(|(name, _)| *name == "health"), "{upgrade:#?}");
 }
 
 #[test]
@@ -267,7 +267,7 @@ fn an_upgrade_that_has_begun_goes_on() {
     let mut files = cluster(["3.6.17", "3.5.33", "3.5.33"], "");
     files.extend(no_old_data());
     let upgrade = check(&files, "3.6");
-    assert_eq!((upgrade.answer, open(&upgrade)), (Readiness::Ready, vec![]), "{upgrade:#?}");
+    assert_eq!((upgrade.answer, unmet(&upgrade)), (Readiness::Ready, vec![]), "{upgrade:#?}");
     let version = upgrade.requirements.iter().find(|requirement| requirement.name == "version").unwrap();
     assert!(version.says.contains("Already on 3.6: m1. Upgrade m2, m3 next."), "{version:?}");
     // The members on 3.5 still cannot skip to 3.7.
@@ -276,9 +276,9 @@ fn an_upgrade_that_has_begun_goes_on() {
 }
 
 #[test]
-fn three_seven_needs_a_snapshot_of_each_member_behind_what_three_five_wrote_or_its_fourth_patch() {
+fn a_target_before_3_7_4_needs_a_snapshot_written_by_3_6_on_each_member() {
     let mut files = cluster(["3.6.14"; 3], "");
-    assert!(open(&check(&files, "3.7.3")).contains(&("snapshot", Readiness::CannotTell)));
+    assert!(unmet(&check(&files, "3.7.3")).contains(&("snapshot", Readiness::CannotTell)));
     assert_eq!(check(&files, "3.7.4").answer, Readiness::Ready);
     let any = check(&files, "3.7");
     assert!(any.answer == Readiness::Ready && any.steps[1].contains("Install 3.7.4 or later"), "{any:#?}");
@@ -292,7 +292,7 @@ fn three_seven_needs_a_snapshot_of_each_member_behind_what_three_five_wrote_or_i
         };
         files.push((format!("nodes/m{n}/etcd.log"), lines.iter().map(line).collect()));
     }
-    assert!(!open(&check(&files, "3.7.3")).iter().any(|(name, _)| *name == "snapshot"));
+    assert!(!unmet(&check(&files, "3.7.3")).iter().any(|(name, _)| *name == "snapshot"));
 }
 
 /// Returns a cluster's evidence with one more file for its first member.
@@ -322,7 +322,7 @@ fn authentication_rules_out_a_rolling_upgrade_to_three_five() {
     assert_eq!(auth("etcd.log", &format!("{on}{off}{on_again}")), Readiness::NotYet);
     assert_eq!(auth("metrics.txt", &auth_revision(1)), Readiness::Ready);
     assert_eq!(auth("metrics.txt", &auth_revision(4)), Readiness::CannotTell);
-    assert_eq!(open(&check(&cluster(["3.4.45"; 3], ""), "3.5")), [("flags", Readiness::CannotTell)]);
+    assert_eq!(unmet(&check(&cluster(["3.4.45"; 3], ""), "3.5")), [("flags", Readiness::CannotTell)]);
     assert_eq!(check(&with_file("3.6.17", "auth.txt", &status(true)), "3.7").answer, Readiness::Ready);
 }
 

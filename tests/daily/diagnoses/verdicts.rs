@@ -7,37 +7,37 @@ use etcd_triage::{
 
 use crate::analysis::{diagnose_file, diagnose_files};
 
-const H3: &str = "https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
+const THREE_HEALTHY: &str = "https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
     https://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.3ms\n\
     https://10.0.0.3:2379 is healthy: successfully committed proposal: took = 3.3ms\n";
 
-fn of(text: &str) -> Diagnosis {
+fn diagnose(text: &str) -> Diagnosis {
     diagnose_file("paste.txt", text)
 }
 
 fn primary(text: &str) -> String {
-    of(text).verdict.primary.map_or_else(|| "none".to_owned(), |code: Code| code.to_string())
+    diagnose(text).verdict.primary.map_or_else(|| "none".to_owned(), |code: Code| code.to_string())
 }
 
 /// Asserts that the verdict is not healthy and the impact is not `Impact::None`.
-fn is_not_healthy(text: &str) {
-    let verdict = of(text).verdict;
+fn assert_not_healthy(text: &str) {
+    let verdict = diagnose(text).verdict;
     assert!(verdict.primary.is_none_or(|code| !code.as_str().starts_with("healthy")), "{text}\n{verdict:?}");
     assert_ne!(verdict.impact, Impact::None, "{text}");
 }
 
 #[test]
 fn three_healthy_endpoints_are_a_healthy_cluster() {
-    assert_eq!(primary(H3), "healthy");
-    assert_eq!(of(H3).verdict.impact, Impact::None);
+    assert_eq!(primary(THREE_HEALTHY), "healthy");
+    assert_eq!(diagnose(THREE_HEALTHY).verdict.impact, Impact::None);
 }
 
 #[test]
-fn where_all_members_were_asked_the_log_of_the_silent_one_is_asked_for_and_not_the_same_again() {
-    let asked = H3.replace("3:2379 is healthy: successfully committed", "3:2379 is unhealthy: failed to commit");
+fn after_a_check_of_all_members_the_unhealthy_members_log_is_requested() {
+    let asked = THREE_HEALTHY.replace("3:2379 is healthy: successfully committed", "3:2379 is unhealthy: failed to commit");
     let runs = "USER       PID  PPID STAT                  STARTED   RSS %CPU COMMAND\n\
         root     12233     1 Ssl  Fri Dec 18 16:42:30 2026 30336  7.8 /usr/bin/etcd --name=c --data-dir=/data --advertise-client-urls=https://10.0.0.3:2379\n";
-    let open = of(&format!(
+    let open = diagnose(&format!(
         "$ etcdctl endpoint health --cluster\n{asked}$ ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args\n{runs}"
     ))
     .undecided;
@@ -46,24 +46,25 @@ fn where_all_members_were_asked_the_log_of_the_silent_one_is_asked_for_and_not_t
 
 #[test]
 fn an_alarm_of_corruption_forbids_a_healthy_verdict() {
-    is_not_healthy(&format!(
-        "$ etcdctl alarm list\nmemberID:10501334649042878790 alarm:CORRUPT\n$ etcdctl endpoint health --cluster\n{H3}"
+    assert_not_healthy(&format!(
+        "$ etcdctl alarm list\nmemberID:10501334649042878790 alarm:CORRUPT\n$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}"
     ));
 }
 
 #[test]
 fn hashes_that_differ_at_one_revision_forbid_a_healthy_verdict() {
     let hashes = r#"[{"Endpoint":"https://10.0.0.1:2379","HashKV":{"header":{"cluster_id":1,"member_id":11,"revision":42,"raft_term":3},"hash":1084519789,"compact_revision":1}},{"Endpoint":"https://10.0.0.2:2379","HashKV":{"header":{"cluster_id":1,"member_id":12,"revision":42,"raft_term":3},"hash":4084519789,"compact_revision":1}}]"#;
-    is_not_healthy(&format!("{H3}{hashes}\n"));
+    assert_not_healthy(&format!("{THREE_HEALTHY}{hashes}\n"));
 }
 
 #[test]
 fn one_endpoint_says_nothing_about_a_cluster() {
-    let healthy =
-        of("[root@db-1 ~]# etcdctl endpoint health\n127.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n");
+    let healthy = diagnose(
+        "[root@db-1 ~]# etcdctl endpoint health\n127.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
+    );
     assert!(healthy.verdict.primary.is_none_or(|_| healthy.verdict.confidence == etcd_triage::diagnosis::Confidence::Low));
     assert!(healthy.findings.is_empty(), "no note on a cluster of one");
-    let refused = of(
+    let refused = diagnose(
         "[root@db-1 ~]# etcdctl endpoint health\n127.0.0.1:2379 is unhealthy: failed to connect: dial tcp 127.0.0.1:2379: connect: connection refused\n",
     );
     assert!(refused.findings.iter().all(|f| f.code.as_str() != "quorum.lost"));
@@ -74,12 +75,12 @@ fn a_later_answer_overrides_an_earlier_one_in_the_same_terminal() {
     let later = "$ etcdctl endpoint health --cluster\nhttps://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
         https://10.0.0.2:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n\
         https://10.0.0.3:2379 is unhealthy: failed to connect: dial tcp 10.0.0.3:2379: connect: connection refused\n";
-    is_not_healthy(&format!("$ etcdctl endpoint health --cluster\n{H3}{later}"));
-    assert_eq!(primary(&format!("{later}$ etcdctl endpoint health --cluster\n{H3}")), "healthy");
+    assert_not_healthy(&format!("$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}{later}"));
+    assert_eq!(primary(&format!("{later}$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}")), "healthy");
 }
 
 #[test]
-fn what_one_host_gets_does_not_replace_what_another_one_got() {
+fn a_health_check_on_one_host_does_not_override_one_on_another() {
     let name = |n: u8| format!("http://db0{n}.etcd.internal:2379");
     let say = |words: &str| (1..=3).map(|n| format!("{} is {words}\n", name(n))).collect::<String>();
     let lookup = "Nov 22 15:56:54 db02 etcd[5273]: {\"level\":\"warn\",\"ts\":\"2026-11-22T15:56:54.712200Z\",\"msg\":\"prober detected unhealthy \
@@ -100,25 +101,25 @@ fn what_one_host_gets_does_not_replace_what_another_one_got() {
 #[test]
 fn a_line_that_proves_a_fault_forbids_a_healthy_verdict_whoever_wrote_it() {
     let serving = "2026-07-15 17:46:50.872609 I | etcdserver: published {Name:a ClientURLs:[http://10.0.0.1:2379]} to cluster cdf818194e3a8c32\n";
-    let told = of(&format!("{serving}log: cannot create log: open /tmp/a.log: no space left on device\n"));
-    assert_eq!((told.verdict.primary, told.undecided[0].code), (None, Code::new("disk.full")));
+    let diagnosis = diagnose(&format!("{serving}log: cannot create log: open /tmp/a.log: no space left on device\n"));
+    assert_eq!((diagnosis.verdict.primary, diagnosis.undecided[0].code), (None, Code::new("disk.full")));
 }
 
 #[test]
 fn healthy_answers_do_not_hide_that_members_differ_in_their_data() {
-    assert_eq!(primary(H3), "healthy");
+    assert_eq!(primary(THREE_HEALTHY), "healthy");
     assert_eq!(
-        primary(&format!("hashkv differs between the endpoints, everything else says healthy:\n\n{H3}")),
+        primary(&format!("hashkv differs between the endpoints, everything else says healthy:\n\n{THREE_HEALTHY}")),
         "data.inconsistent"
     );
 }
 
 #[test]
-fn who_says_that_something_has_no_problem_complains_of_nothing() {
+fn a_statement_that_there_is_no_problem_is_not_a_complaint() {
     for thing in ["证书", "磁盘", "网络", "防火墙", "内存", "时钟", "数据库", "配置"] {
-        let told = of(&format!("etcd 的{thing}没有问题。\n"));
-        assert!(told.findings.is_empty(), "{thing}: {:?}", told.verdict);
-        assert_ne!(told.verdict.headline, EN.nothing, "it speaks of etcd");
+        let diagnosis = diagnose(&format!("etcd 的{thing}没有问题。\n"));
+        assert!(diagnosis.findings.is_empty(), "{thing}: {:?}", diagnosis.verdict);
+        assert_ne!(diagnosis.verdict.headline, EN.nothing, "it speaks of etcd");
     }
 }
 
@@ -135,12 +136,12 @@ fn one_member_that_is_healthy_on_three_hosts_is_three_clusters() {
 
 #[test]
 fn answers_that_take_a_second_and_leaders_that_change_forbid_a_healthy_verdict() {
-    let slow = H3.replace("2.3ms", "1.735s");
+    let slow = THREE_HEALTHY.replace("2.3ms", "1.735s");
     assert_eq!(primary(&slow.replace("2.1ms", "927.1ms")), "none", "two of three");
     let measured = |changes: u8, age: u16| {
         let last = 1_784_000_000 + u32::from(age);
         format!(
-            "{H3}\n# TYPE etcd_server_leader_changes_seen_total counter\netcd_server_leader_changes_seen_total {changes}\n\
+            "{THREE_HEALTHY}\n# TYPE etcd_server_leader_changes_seen_total counter\netcd_server_leader_changes_seen_total {changes}\n\
             go_memstats_last_gc_time_seconds {last}\nprocess_start_time_seconds 1784000000\n"
         )
     };
@@ -149,7 +150,7 @@ fn answers_that_take_a_second_and_leaders_that_change_forbid_a_healthy_verdict()
 }
 
 #[test]
-fn a_voter_that_never_started_is_not_asked_and_is_missed_all_the_same() {
+fn an_unstarted_voter_is_down_although_the_health_check_skips_it() {
     let members = "$ etcdctl member list\n8211f1d0f64f3269, started, a, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
         91bc3c398fb3c146, started, b, http://10.0.0.2:2380, http://10.0.0.2:2379, false\n\
         fd422379fda50e48, unstarted, , http://10.0.0.3:2380, , false\n$ etcdctl endpoint health --cluster\n\
@@ -167,49 +168,51 @@ fn a_voter_that_never_started_is_not_asked_and_is_missed_all_the_same() {
 
 #[test]
 fn a_request_that_the_cluster_failed_forbids_a_healthy_verdict() {
-    is_not_healthy(&format!("{H3}$ etcdctl put a b\nError: etcdserver: request timed out\n"));
+    assert_not_healthy(&format!("{THREE_HEALTHY}$ etcdctl put a b\nError: etcdserver: request timed out\n"));
 }
 
 #[test]
 fn a_member_that_answers_that_it_has_no_leader_is_not_among_the_missing() {
-    let lost = of("$ etcdctl endpoint health --cluster\n\
+    let lost = diagnose(
+        "$ etcdctl endpoint health --cluster\n\
         https://10.0.0.1:2379 is unhealthy: failed to commit proposal: etcdserver: no leader\n\
         https://10.0.0.2:2379 is unhealthy: failed to connect: dial tcp 10.0.0.2:2379: connect: connection refused\n\
-        https://10.0.0.3:2379 is unhealthy: failed to connect: dial tcp 10.0.0.3:2379: connect: connection refused\n");
+        https://10.0.0.3:2379 is unhealthy: failed to connect: dial tcp 10.0.0.3:2379: connect: connection refused\n",
+    );
     assert_eq!(lost.verdict.primary, Some(Code::new("quorum.lost")));
     let named: Vec<_> = lost.findings.iter().flat_map(|f| &f.members).map(|m| m.raw().to_owned()).collect();
     assert!(!named.contains(&"10.0.0.1".to_owned()) && named.contains(&"10.0.0.2".to_owned()), "{named:?}");
 }
 
 #[test]
-fn a_learner_that_refuses_a_read_is_as_it_should_be() {
+fn a_learner_that_refuses_a_read_is_healthy() {
     let table = "+----------------------+------------------+---------+---------+-----------+------------+-----------+------------+--------------------+--------+\n\
         |       ENDPOINT       |        ID        | VERSION | DB SIZE | IS LEADER | IS LEARNER | RAFT TERM | RAFT INDEX | RAFT APPLIED INDEX | ERRORS |\n\
         +----------------------+------------------+---------+---------+-----------+------------+-----------+------------+--------------------+--------+\n\
         | https://10.0.0.4:2379 | f3408237c5cc98ac |  3.5.16 |  111 kB |     false |       true |         2 |        212 |                212 |        |\n\
         +----------------------+------------------+---------+---------+-----------+------------+-----------+------------+--------------------+--------+\n";
     let text = format!(
-        "{table}\n{H3}https://10.0.0.4:2379 is unhealthy: failed to commit proposal: etcdserver: rpc not supported for learner\n"
+        "{table}\n{THREE_HEALTHY}https://10.0.0.4:2379 is unhealthy: failed to commit proposal: etcdserver: rpc not supported for learner\n"
     );
     assert_eq!(primary(&text), "healthy");
 }
 
 #[test]
 fn a_client_that_cannot_reach_etcd_is_not_a_healthy_cluster() {
-    is_not_healthy(
+    assert_not_healthy(
         "Mar 03 10:00:01 m1 kube-apiserver[99]: W0303 10:00:01.123456       1 clientconn.go:1208] grpc: addrConn.createTransport failed to connect to {https://127.0.0.1:2379  <nil> 0 <nil>}. Err :connection error: desc = \"transport: Error while dialing dial tcp 127.0.0.1:2379: connect: connection refused\". Reconnecting...\n",
     );
 }
 
 #[test]
-fn programs_that_are_not_etcd_push_nothing_out() {
+fn many_other_programs_in_a_log_do_not_displace_etcd() {
     let mut log: String = (0..200).map(|n| format!("Mar 03 09:00:00 db-1 prog{n}[1]: hello\n")).collect();
     log.push_str("Mar 03 10:00:01 db-1 etcd[812]: open wal error: wal: file not found\n");
     assert_eq!(primary(&log), "wal.missing");
 }
 
 #[test]
-fn dates_that_cannot_be_compared_are_no_reason_to_fall_over() {
+fn incomparable_dates_do_not_panic() {
     let months = ["Jan", "Sep", "Apr", "Dec", "Jun", "Oct", "Mar", "Aug", "Feb", "Nov", "May", "Jul"];
     let lines = (0..600).map(|n| {
         let date = match n % 3 {
@@ -225,9 +228,9 @@ fn dates_that_cannot_be_compared_are_no_reason_to_fall_over() {
 #[test]
 fn an_alarm_that_was_disarmed_is_over() {
     let text = format!(
-        "$ etcdctl alarm list\nmemberID:10501334649042878790 alarm:NOSPACE\n$ etcdctl alarm disarm\nmemberID:10501334649042878790 alarm:NOSPACE\n$ etcdctl alarm list\n$ etcdctl endpoint health --cluster\n{H3}"
+        "$ etcdctl alarm list\nmemberID:10501334649042878790 alarm:NOSPACE\n$ etcdctl alarm disarm\nmemberID:10501334649042878790 alarm:NOSPACE\n$ etcdctl alarm list\n$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}"
     );
-    let diagnosis = of(&text);
+    let diagnosis = diagnose(&text);
     assert_eq!(diagnosis.verdict.primary, Some(Code::TRANSIENT));
     assert!(diagnosis.findings.iter().all(|f| f.state == State::Recovered));
 }
@@ -240,10 +243,14 @@ fn two_leaders_and_two_clusters_in_one_answer_are_no_healthy_cluster() {
         )
     };
     let two = |cluster, leader| {
-        format!("{H3}[{},{}]\n", status("https://10.0.0.1:2379", 7, 1, 1), status("https://10.0.0.2:2379", cluster, 2, leader))
+        format!(
+            "{THREE_HEALTHY}[{},{}]\n",
+            status("https://10.0.0.1:2379", 7, 1, 1),
+            status("https://10.0.0.2:2379", cluster, 2, leader)
+        )
     };
-    is_not_healthy(&two(7, 2));
-    is_not_healthy(&two(8, 1));
+    assert_not_healthy(&two(7, 2));
+    assert_not_healthy(&two(8, 1));
     assert_eq!(primary(&two(7, 1)), "healthy");
 }
 
@@ -257,7 +264,7 @@ fn a_cluster_on_one_machine_is_told_apart_by_its_ports() {
     assert_eq!(primary(&all), "healthy");
     let refused =
         "http://127.0.0.1:32379 is unhealthy: failed to connect: dial tcp 127.0.0.1:32379: connect: connection refused\n";
-    let one_down = of(&format!("{}{}{refused}{list}", healthy(1), healthy(2)));
+    let one_down = diagnose(&format!("{}{}{refused}{list}", healthy(1), healthy(2)));
     assert_eq!(one_down.verdict.primary, Some(Code::new("member.down")));
     assert_eq!(one_down.findings[0].members, ["c".into()] as [etcd_triage::text::Untrusted; 1]);
 }
@@ -266,7 +273,7 @@ fn a_cluster_on_one_machine_is_told_apart_by_its_ports() {
 fn a_filter_that_lets_nothing_through_is_no_proof_that_there_is_no_alarm() {
     let alarm = "2020-04-07 00:04:00.932220 W | etcdserver: alarm NOSPACE raised by peer 8e9e05c52164694d\n";
     let state = |command: &str| {
-        let diagnosis = of(&format!("{alarm}[root@db-1 ~]# {command}\n[root@db-1 ~]# \n"));
+        let diagnosis = diagnose(&format!("{alarm}[root@db-1 ~]# {command}\n[root@db-1 ~]# \n"));
         diagnosis.findings.iter().find(|f| f.code.as_str() == "db.quota-exceeded").map(|f| f.state)
     };
     assert_eq!(state("etcdctl alarm list"), Some(State::Recovered));
@@ -279,10 +286,10 @@ fn a_filter_that_lets_nothing_through_is_no_proof_that_there_is_no_alarm() {
 fn the_first_members_of_a_list_that_was_cut_are_not_all_members() {
     let list = "77963b585bad0299, started, a, http://10.0.0.1:2380, https://10.0.0.1:2379, false\n\
         2c2b493165507658, started, b, http://10.0.0.2:2380, https://10.0.0.2:2379, false\n";
-    let healthy: String = H3.lines().take(2).map(|line| format!("{line}\n")).collect();
+    let healthy: String = THREE_HEALTHY.lines().take(2).map(|line| format!("{line}\n")).collect();
     let expected = |filter: &str| {
         let text = format!("$ etcdctl member list{filter}\n{list}$ etcdctl endpoint health --cluster{filter}\n{healthy}$ date\n");
-        of(&text).verdict.headline
+        diagnose(&text).verdict.headline
     };
     assert_eq!(expected(""), "All 2 members are healthy.");
     assert_eq!(expected(" | head -2"), "No problem found in the evidence provided.");
@@ -300,12 +307,12 @@ fn a_few_slow_commits_of_some_hundred_forbid_no_healthy_verdict_and_one_in_ten_d
             fast = 160 - slow
         )
     };
-    assert_eq!(primary(&format!("{H3}{}", metrics(3))), "healthy");
-    is_not_healthy(&format!("{H3}{}", metrics(16)));
+    assert_eq!(primary(&format!("{THREE_HEALTHY}{}", metrics(3))), "healthy");
+    assert_not_healthy(&format!("{THREE_HEALTHY}{}", metrics(16)));
 }
 
 #[test]
-fn whom_its_peers_hear_is_not_down_though_it_answers_no_client() {
+fn a_member_that_still_sends_to_its_peers_is_not_down() {
     let verdict = |bytes_later: u32| {
         let answers = "$ etcdctl member list\n\
             1d05e4, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
@@ -315,39 +322,39 @@ fn whom_its_peers_hear_is_not_down_though_it_answers_no_client() {
             http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
             http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.4ms\n\
             http://10.0.0.3:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n";
-        let heard = |bytes: u32| format!("etcd_network_peer_received_bytes_total{{From=\"3a77b0\"}} {bytes}\n");
+        let received_metric = |bytes: u32| format!("etcd_network_peer_received_bytes_total{{From=\"3a77b0\"}} {bytes}\n");
         let files = [
             ("nodes/db-1/answers.txt", answers.to_owned()),
-            ("nodes/db-1/metrics/1.prom", heard(49_011)),
-            ("nodes/db-1/metrics/2.prom", heard(bytes_later)),
+            ("nodes/db-1/metrics/1.prom", received_metric(49_011)),
+            ("nodes/db-1/metrics/2.prom", received_metric(bytes_later)),
         ];
-        let came = diagnose_files(&files);
-        (came.verdict.primary.map(|code| code.to_string()), came.verdict.impact)
+        let diagnosis = diagnose_files(&files);
+        (diagnosis.verdict.primary.map(|code| code.to_string()), diagnosis.verdict.impact)
     };
     assert_eq!(verdict(54_502), (None, Impact::Degraded));
     assert_eq!(verdict(49_011), (Some("member.down".to_owned()), Impact::Degraded));
 }
 
 #[test]
-fn a_log_that_ends_while_etcd_starts_does_not_tell_that_all_is_well() {
+fn a_log_that_ends_during_startup_is_not_healthy() {
     let begins = "2014/12/02 11:36:00 etcdserver: name = infra2\n2014/12/02 11:36:00 etcdserver: data dir = infra2.etcd\n\
         2014/12/02 11:36:00 etcdserver: added member 364843a1b0f40e2d [http://10.0.0.1:2380] to cluster 576a477204773295\n";
-    is_not_healthy(begins);
+    assert_not_healthy(begins);
     let serves =
         "2014/12/02 11:36:02 etcdserver: published {Name:infra2 ClientURLs:[http://10.0.0.3:2379]} to cluster 576a477204773295\n";
     assert_eq!(primary(&format!("{begins}{serves}")), "healthy");
 }
 
 #[test]
-fn where_no_line_proves_a_cause_what_somebody_tells_is_compared_with_earlier_reports_and_a_manual_tells_nothing() {
-    let told = of(
+fn the_classifier_names_a_cause_for_a_complaint_but_not_for_quoted_documentation() {
+    let complaint = diagnose(
         "Service registration uses a lease of ten seconds with keepalive. After a long garbage collection of the program its key has vanished \
         from etcd and nobody finds the service any more.\n",
     );
-    let finding = told.findings.first().expect("a cause is named");
+    let finding = complaint.findings.first().expect("a cause is named");
     assert_eq!((finding.code, finding.confidence), (Code::new("client.lease"), etcd_triage::diagnosis::Confidence::Low));
     assert!(finding.evidence.iter().all(|line| line.is_alike), "{:?}", finding.evidence);
-    let read = of(
+    let read = diagnose(
         "According to the documentation, whoever keeps an entry in etcd under a lease of ten seconds and does not renew it in time loses \
         the entry.\n",
     );
@@ -355,12 +362,12 @@ fn where_no_line_proves_a_cause_what_somebody_tells_is_compared_with_earlier_rep
 }
 
 #[test]
-fn the_name_of_what_is_counted_is_no_trouble_that_somebody_has() {
+fn metric_names_are_not_symptoms() {
     let influx = "etcd_server_has_leader,host=a gauge=1 1781000000000000000\n\
         grpc_server_handled_total,grpc_code=Unauthenticated,grpc_method=Range,host=a counter=0 1781000000000000000\n";
     let zabbix = "Host\tName\tLast check\tLast value\na\tEtcd: Open file descriptors\t26s\t33\na\tEtcd: Maximum open file descriptors\t26s\t20000\n";
     for text in [influx, zabbix] {
-        assert!(of(text).findings.is_empty(), "{text}\n{:?}", of(text).verdict);
+        assert!(diagnose(text).findings.is_empty(), "{text}\n{:?}", diagnose(text).verdict);
     }
     let refused = "Error: etcdserver: authentication failed, invalid user ID or password\n";
     assert_eq!(primary(&format!("{influx}\n{refused}")), primary(refused));

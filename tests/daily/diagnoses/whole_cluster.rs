@@ -27,7 +27,7 @@ const LIST: &str = "1a: name=db-1 peerURLs=http://10.0.0.1:2380 clientURLs=http:
     3c: name=db-3 peerURLs=http://10.0.0.3:2380 clientURLs=http://10.0.0.3:2379 isLeader=false\n";
 
 /// Diagnoses a cluster in which db-2 and db-3 are down, and db-1 runs without a leader at index 212.
-fn two_of_three_gone(journals: Vec<(String, String)>) -> Diagnosis {
+fn two_of_three_down(journals: Vec<(String, String)>) -> Diagnosis {
     let status = "Failed to get the status of endpoint http://10.0.0.2:2379 (context deadline exceeded)\n\
         Failed to get the status of endpoint http://10.0.0.3:2379 (context deadline exceeded)\n\
         +----------------------+------------------+---------+---------+-----------+-----------+------------+-----------------------+\n\
@@ -53,9 +53,9 @@ fn dangerous_step(diagnosis: &Diagnosis) -> String {
 }
 
 #[test]
-fn whose_log_reaches_furthest_is_named_where_the_others_surely_end_before() {
+fn the_member_with_the_newest_log_is_named_if_the_others_are_certainly_behind() {
     // Both exited during that start, so their `newRaft` lines show where their logs end.
-    let gone = two_of_three_gone(vec![journal("db-2", 0x2b, 180, 4, &[NOT_FOUND]), journal("db-3", 0x3c, 311, 4, &[NOT_FOUND])]);
+    let gone = two_of_three_down(vec![journal("db-2", 0x2b, 180, 4, &[NOT_FOUND]), journal("db-3", 0x3c, 311, 4, &[NOT_FOUND])]);
     assert_eq!(cluster(&gone).furthest.as_ref().map(|key| key.raw()), Some("db-3"));
     assert_eq!(cluster(&gone).margin, Some(-2));
     assert!(dangerous_step(&gone).contains("newest data (db-3)"), "{}", dangerous_step(&gone));
@@ -64,7 +64,7 @@ fn whose_log_reaches_furthest_is_named_where_the_others_surely_end_before() {
 #[test]
 fn a_member_that_served_after_its_start_can_be_ahead_and_nobody_is_named() {
     let served = [("2026-11-22T10:00:02", "published {Name:db-2 ClientURLs:[http://10.0.0.2:2379]} to cluster 40633689c6fa9390")];
-    let gone = two_of_three_gone(vec![journal("db-2", 0x2b, 180, 4, &served), journal("db-3", 0x3c, 111, 4, &[NOT_FOUND])]);
+    let gone = two_of_three_down(vec![journal("db-2", 0x2b, 180, 4, &served), journal("db-3", 0x3c, 111, 4, &[NOT_FOUND])]);
     assert_eq!(cluster(&gone).furthest, None);
     assert!(dangerous_step(&gone).contains("the highest RAFT INDEX"), "{}", dangerous_step(&gone));
     let reach: Vec<(&str, u64, bool)> = cluster(&gone).reach.iter().map(|r| (r.member.raw(), r.index, r.is_end)).collect();
@@ -72,24 +72,24 @@ fn a_member_that_served_after_its_start_can_be_ahead_and_nobody_is_named() {
 }
 
 #[test]
-fn of_a_member_that_sent_nothing_it_is_said_that_nothing_is_known() {
-    let gone = two_of_three_gone(vec![journal("db-2", 0x2b, 180, 4, &[])]);
+fn the_log_position_of_a_member_without_evidence_is_unknown() {
+    let gone = two_of_three_down(vec![journal("db-2", 0x2b, 180, 4, &[])]);
     let unknown: Vec<&str> = cluster(&gone).reach_unknown.iter().map(|key| key.raw()).collect();
     assert_eq!((unknown, cluster(&gone).furthest.clone()), (vec!["db-3"], None));
 }
 
 #[test]
-fn names_of_snapshots_tell_how_far_a_log_reaches_and_their_term() {
+fn snapshot_file_names_give_the_index_and_term() {
     let listing = "/var/lib/etcd/member/snap:\ntotal 28\n\
         -rw------- 1 etcd etcd 9243 Nov 22 16:02 0000000000000007-00000000000001f4.snap\n\
         -rw------- 1 etcd etcd 9243 Nov 22 16:04 0000000000000008-00000000000003e8.snap\n";
-    let gone = two_of_three_gone(vec![("nodes/db-3/data-dir.txt".to_owned(), listing.to_owned())]);
+    let gone = two_of_three_down(vec![("nodes/db-3/data-dir.txt".to_owned(), listing.to_owned())]);
     let row = cluster(&gone).reach.iter().find(|row| row.member.raw() == "db-3").expect("its snapshots were listed");
     assert_eq!((row.index, row.last_term, row.told_by, row.is_end), (1000, Some(8), "snapshot name", false));
 }
 
 #[test]
-fn a_link_has_its_sides_its_reasons_and_its_end() {
+fn a_broken_link_reports_its_members_reasons_and_recovery() {
     let health = "WARN: 2026/11/22 the health check could not connect\n";
     let by = |name: &str, id: &str, peer: &str, up: bool| {
         let mut text = format!(
@@ -102,14 +102,14 @@ fn a_link_has_its_sides_its_reasons_and_its_end() {
         }
         text
     };
-    let told = diagnose_files(&[
+    let diagnosis = diagnose_files(&[
         ("members.txt", LIST.to_owned()),
         ("nodes/db-1/journal.txt", by("db-1", "1a", "3c", false)),
         ("nodes/db-2/journal.txt", by("db-2", "2b", "3c", true)),
         ("nodes/db-3/journal.txt", by("db-3", "3c", "1a", false)),
         ("notes.txt", health.to_owned()),
     ]);
-    let links: Vec<_> = cluster(&told)
+    let links: Vec<_> = cluster(&diagnosis)
         .links
         .iter()
         .map(|l| (l.from.raw(), l.to.raw(), l.reasons.clone(), l.count, l.up_again, l.both_ways))
@@ -125,7 +125,7 @@ fn a_link_has_its_sides_its_reasons_and_its_end() {
 }
 
 #[test]
-fn each_term_has_one_leader_by_its_own_log_first() {
+fn each_term_has_one_leader_and_the_leaders_own_log_takes_precedence() {
     let led = |name: &str, id: &str, lines: &[(&str, &str)]| {
         let mut text = format!("2026-11-22T10:00:00.000000+0000 {name} etcd[9]: starting member {id} in cluster 7c\n");
         for (at, words) in lines {
@@ -133,7 +133,7 @@ fn each_term_has_one_leader_by_its_own_log_first() {
         }
         text
     };
-    let told = diagnose_files(&[
+    let diagnosis = diagnose_files(&[
         ("members.txt", LIST.to_owned()),
         (
             "nodes/db-1/journal.txt",
@@ -145,8 +145,11 @@ fn each_term_has_one_leader_by_its_own_log_first() {
         ),
         ("nodes/db-2/journal.txt", led("db-2", "2b", &[("10:09:00", "2b became leader at term 5")])),
     ]);
-    let elections: Vec<_> =
-        cluster(&told).elections.iter().map(|e| (e.term, e.leader.raw(), e.time.as_ref().map(|t| t.raw().to_owned()))).collect();
+    let elections: Vec<_> = cluster(&diagnosis)
+        .elections
+        .iter()
+        .map(|e| (e.term, e.leader.raw(), e.time.as_ref().map(|t| t.raw().to_owned())))
+        .collect();
     assert_eq!(
         elections,
         [(2, "db-1", Some("2026-11-22T10:00:03Z".to_owned())), (5, "db-2", Some("2026-11-22T10:09:00Z".to_owned())),]
@@ -159,10 +162,10 @@ fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
         .iter()
         .map(|id| ("2026-11-22T10:09:00", format!("the clock difference against peer {id} is too high [7m0.0002s > 1s]")))
         .collect();
-    let mut told: Vec<(&str, &str)> = blamed.iter().map(|(time, words)| (*time, words.as_str())).collect();
-    told.push(("2026-11-22T10:10:00", "lost the TCP streaming connection with peer 1a (stream Message reader)"));
+    let mut lines: Vec<(&str, &str)> = blamed.iter().map(|(time, words)| (*time, words.as_str())).collect();
+    lines.push(("2026-11-22T10:10:00", "lost the TCP streaming connection with peer 1a (stream Message reader)"));
     let first = journal("db-1", 0x1a, 200, 4, &[("2026-11-22T10:05:00", "received terminated signal, shutting down...")]);
-    let third = journal("db-3", 0x3c, 200, 4, &told);
+    let third = journal("db-3", 0x3c, 200, 4, &lines);
     let diagnosis = diagnose_files(&[("members.txt", LIST.to_owned()), (&first.0, first.1), (&third.0, third.1)]);
     let ends = ["2026-11-22T10:05:00Z", "2026-11-22T10:10:00Z"];
     let rows = diagnosis.timeline.iter().filter(|event| event.time.as_deref().is_some_and(|time| ends.contains(&time)));
@@ -170,14 +173,14 @@ fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
 }
 
 #[test]
-fn what_a_member_with_a_wrong_clock_tells_stands_where_it_belongs_by_the_others() {
+fn the_timeline_corrects_the_events_of_a_member_with_a_wrong_clock() {
     let order = skewed(&["1a", "2b"]);
     let ahead = Some(420_000_200);
     assert_eq!(order, [("db-3".to_owned(), ahead), ("db-1".to_owned(), None)], "10:10 there is 10:03 here");
 }
 
 #[test]
-fn where_only_one_other_was_measured_nothing_tells_whose_clock_is_wrong_and_times_stay() {
+fn a_clock_difference_to_only_one_peer_corrects_no_times() {
     let order = skewed(&["1a"]);
     assert_eq!(order, [("db-1".to_owned(), None), ("db-3".to_owned(), None)]);
 }
@@ -203,7 +206,7 @@ fn a_line_from_before_the_clock_was_set_stays_where_it_is() {
 const PS: &str = "USER         PID    PPID STAT                  STARTED   RSS %CPU COMMAND\n";
 
 #[test]
-fn a_host_of_operators_on_which_no_etcd_runs_is_no_member_and_a_members_host_is() {
+fn a_jump_host_is_not_a_member_but_a_host_with_etcd_data_is() {
     let keys = |more: &[(&str, &str)]| -> Vec<String> {
         let files: Vec<(&str, String)> =
             [("members.txt", LIST)].iter().chain(more).map(|(path, text)| (*path, (*text).to_owned())).collect();

@@ -101,13 +101,13 @@ fn an_input_beyond_any_limit_is_unknown() {
 }
 
 #[test]
-fn a_remark_on_a_file_that_was_read_to_its_end_leaves_the_cluster_healthy() {
+fn a_warning_about_a_fully_read_file_leaves_the_cluster_healthy() {
     let twice = diagnose(&tar(&[files("etcd.log", healthy()), files("etcd.log", healthy())].concat()), &Limits::default(), &EN);
     assert_eq!((twice.coverage.unread.len(), twice.verdict.impact), (1, Impact::None));
 }
 
 #[test]
-fn every_format_names_the_cut_beside_a_cause() {
+fn every_format_names_the_truncated_file_even_with_a_cause() {
     let fault = b"Aug 28 09:36:01 db-1 etcd[812]: open wal error: wal: file not found\n".to_vec();
     let packed = tar(&files("db-1.log.gz", without_end(gzip(&fault), 4)));
     for (words, label) in [(&EN, "Incomplete or damaged"), (&ZH, "不完整或已损坏")] {

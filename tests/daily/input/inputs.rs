@@ -37,13 +37,13 @@ fn bundles_of_two_clusters_are_refused_with_both_ids() {
     let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (a, b) = (nodes("lab-idle-3.5.1", one.path()), nodes("lab-load-3.4.23", other.path()));
     let output = analyze(&[&a[0], &b[1]]);
-    let told = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(2), "{told}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(2), "{stderr}");
     let id = |folder: &Path| diagnosis(&[folder])["members"][0]["id"].as_str().unwrap_or_default().to_owned();
     assert_ne!(id(&a[0]), id(&b[1]), "the members are others, too");
-    assert!(told.contains("analyse them apart") && told.contains("etcd-triage_etcd-b"), "{told}");
-    let ids: Vec<&str> = told.split_whitespace().filter(|word| word.trim_end_matches([',', ':']).len() >= 15).collect();
-    assert!(ids.iter().filter(|word| word.bytes().take(12).all(|b| b.is_ascii_hexdigit())).count() == 2, "{told}");
+    assert!(stderr.contains("analyse them apart") && stderr.contains("etcd-triage_etcd-b"), "{stderr}");
+    let ids: Vec<&str> = stderr.split_whitespace().filter(|word| word.trim_end_matches([',', ':']).len() >= 15).collect();
+    assert!(ids.iter().filter(|word| word.bytes().take(12).all(|b| b.is_ascii_hexdigit())).count() == 2, "{stderr}");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn where_no_id_proves_it_the_report_says_that_they_were_given_together() {
 }
 
 #[test]
-fn a_saved_mail_says_what_its_attachment_says() {
+fn a_saved_mail_gets_the_diagnosis_of_its_attachment() {
     let home = tempfile::tempdir().unwrap();
     let (log, mail) = (home.path().join("etcd.log"), home.path().join("ticket.eml"));
     fs::write(&log, "Aug 28 09:36:01 db-1 etcd[9]: open wal error: wal: file not found\n").unwrap();

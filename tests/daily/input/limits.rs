@@ -22,16 +22,16 @@ use zip::CompressionMethod;
 use crate::archives::{Files, folder, gzip, tar, zip};
 
 /// The size of each test log.
-const LOG: usize = 60_000;
-const ENTRY: u64 = 50_000;
-const TOTAL: u64 = 100_000;
+const LOG_BYTES: usize = 60_000;
+const MAX_ENTRY_BYTES: u64 = 50_000;
+const MAX_TOTAL_BYTES: u64 = 100_000;
 
 /// The paths that were not read in full, with the reasons.
 type Unread = Vec<(String, String)>;
 
 fn log() -> Vec<u8> {
     let line = |n: usize| format!("2026-11-22 15:46:38.{n:06} I | mvcc: store.index: compact {}\n", n * 7919 % 100_003);
-    let mut text: Vec<u8> = (0..).flat_map(|n| line(n).into_bytes()).take(LOG - 1).collect();
+    let mut text: Vec<u8> = (0..).flat_map(|n| line(n).into_bytes()).take(LOG_BYTES - 1).collect();
     text.push(b'\n');
     text
 }
@@ -40,12 +40,12 @@ fn logs() -> Files {
     [1, 2, 3].map(|n| (format!("db-{n}/etcd.log"), log())).into()
 }
 
-fn of_entries() -> Limits {
-    Limits { entry_bytes: ENTRY, ..Limits::default() }
+fn entry_limit() -> Limits {
+    Limits { entry_bytes: MAX_ENTRY_BYTES, ..Limits::default() }
 }
 
-fn of_all() -> Limits {
-    Limits { total_bytes: TOTAL, ..Limits::default() }
+fn total_limit() -> Limits {
+    Limits { total_bytes: MAX_TOTAL_BYTES, ..Limits::default() }
 }
 
 fn unread(input: Input, limits: &Limits) -> Unread {
@@ -54,7 +54,7 @@ fn unread(input: Input, limits: &Limits) -> Unread {
 }
 
 /// Returns the same logs in every kind of input except standard input, each with a label and the prefix of its paths.
-fn doors(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
+fn input_kinds(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
     let files = logs();
     let written = |name: &str, bytes: Vec<u8>| -> PathBuf {
         let path = at.path().join(name);
@@ -80,25 +80,25 @@ fn doors(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
 #[ignore = "slow: tests/run runs it"]
 fn an_entry_that_is_too_long_is_read_up_to_the_limit_and_named() {
     let at = TempDir::new().expect("a folder");
-    for (door, input, before) in doors(&at) {
-        let unread = unread(input, &of_entries());
+    for (kind, input, before) in input_kinds(&at) {
+        let unread = unread(input, &entry_limit());
         for n in 1..=3 {
             let path = format!("{before}db-{n}/etcd.log");
             let why = unread.iter().find(|(named, _)| *named == path).map(|(_, why)| why.as_str());
-            let is_told = why.is_some_and(|why| why.contains("it is longer than 50000 bytes"));
-            assert!(is_told, "{door}: {path} is not told to be cut off: {unread:?}");
+            let is_reported = why.is_some_and(|why| why.contains("it is longer than 50000 bytes"));
+            assert!(is_reported, "{kind}: {path} is not told to be cut off: {unread:?}");
         }
-        assert_eq!(unread.len(), 3, "{door}: {unread:?}");
+        assert_eq!(unread.len(), 3, "{kind}: {unread:?}");
     }
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn beyond_what_comes_out_of_an_input_the_entry_that_was_cut_off_is_named_and_the_rest_is_not_read() {
+fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
     let at = TempDir::new().expect("a folder");
-    for (door, input, before) in doors(&at) {
+    for (kind, input, before) in input_kinds(&at) {
         for threads in [1, 2] {
-            let unread = unread(input.clone(), &Limits { threads, ..of_all() });
+            let unread = unread(input.clone(), &Limits { threads, ..total_limit() });
             // A nested archive is truncated together with its entry.
             let cut: Vec<&str> = unread
                 .iter()
@@ -106,9 +106,9 @@ fn beyond_what_comes_out_of_an_input_the_entry_that_was_cut_off_is_named_and_the
                 .map(|(path, _)| path.as_str())
                 .collect();
             let logs = ["db-1", "db-2"].map(|node| format!("{before}{node}/etcd.log"));
-            assert!(cut.len() == 1 && logs.iter().any(|log| cut == [log]), "{door}, {threads} threads: {unread:?}");
-            let is_rest_told = unread.iter().any(|(_, why)| why.ends_with("come out of the input: the rest was not read"));
-            assert!(is_rest_told, "{door}, {threads} threads: {unread:?}");
+            assert!(cut.len() == 1 && logs.iter().any(|log| cut == [log]), "{kind}, {threads} threads: {unread:?}");
+            let is_rest_reported = unread.iter().any(|(_, why)| why.ends_with("come out of the input: the rest was not read"));
+            assert!(is_rest_reported, "{kind}, {threads} threads: {unread:?}");
         }
     }
 }
@@ -116,34 +116,34 @@ fn beyond_what_comes_out_of_an_input_the_entry_that_was_cut_off_is_named_and_the
 #[test]
 fn within_the_limits_nothing_is_cut_off() {
     let at = TempDir::new().expect("a folder");
-    let wide = Limits { entry_bytes: LOG as u64, total_bytes: 5 * LOG as u64, ..Limits::default() };
-    for (door, input, _) in doors(&at) {
+    let wide = Limits { entry_bytes: LOG_BYTES as u64, total_bytes: 5 * LOG_BYTES as u64, ..Limits::default() };
+    for (kind, input, _) in input_kinds(&at) {
         let unread = unread(input, &wide);
-        assert!(unread.is_empty(), "{door}: {unread:?}");
+        assert!(unread.is_empty(), "{kind}: {unread:?}");
     }
 }
 
 /// The environment variable that names the file to which the child process writes its unread entries.
-const ANSWER: &str = "ETCD_TRIAGE_ANSWER";
-const LIMIT: &str = "ETCD_TRIAGE_LIMIT";
+const RESULT_FILE_VAR: &str = "ETCD_TRIAGE_ANSWER";
+const LIMIT_VAR: &str = "ETCD_TRIAGE_LIMIT";
 
 #[test]
 #[ignore = "it reads standard input, for the test below"]
 fn standard_input_is_read_under_a_limit() {
-    let Some(answer) = env::var_os(ANSWER) else { return };
-    let limits = if env::var_os(LIMIT).is_some_and(|limit| limit == "entry") { of_entries() } else { of_all() };
+    let Some(answer) = env::var_os(RESULT_FILE_VAR) else { return };
+    let limits = if env::var_os(LIMIT_VAR).is_some_and(|limit| limit == "entry") { entry_limit() } else { total_limit() };
     let said: String = unread(Input::Stdin, &limits).into_iter().map(|(path, why)| format!("{path}: {why}\n")).collect();
     fs::write(answer, said).expect("the answer can be written");
 }
 
 /// Pipes `bytes` into a child process and returns its list of unread entries.
-fn of_stdin(bytes: &[u8], limit: &str) -> String {
+fn unread_from_stdin(bytes: &[u8], limit: &str) -> String {
     let at = TempDir::new().expect("a folder");
     let answer = at.path().join("answer");
     let mut reader = Command::new(env::current_exe().expect("this test is a program"))
         .args(["--exact", "input::limits::standard_input_is_read_under_a_limit", "--ignored"])
-        .env(ANSWER, &answer)
-        .env(LIMIT, limit)
+        .env(RESULT_FILE_VAR, &answer)
+        .env(LIMIT_VAR, limit)
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
         .spawn()
@@ -156,25 +156,26 @@ fn of_stdin(bytes: &[u8], limit: &str) -> String {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn what_comes_on_standard_input_is_cut_off_in_the_same_way() {
+fn the_limits_apply_to_standard_input() {
     let archive = gzip(&tar(&logs()));
-    let said = of_stdin(&archive, "entry");
+    let said = unread_from_stdin(&archive, "entry");
     for n in 1..=3 {
-        let is_told = |line: &str| line.starts_with(&format!("db-{n}/etcd.log: ")) && line.contains("longer than 50000 bytes");
-        assert!(said.lines().any(is_told), "{said}");
+        let is_reported =
+            |line: &str| line.starts_with(&format!("db-{n}/etcd.log: ")) && line.contains("longer than 50000 bytes");
+        assert!(said.lines().any(is_reported), "{said}");
     }
-    let said = of_stdin(&archive, "all");
-    let is_told = |line: &str| line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out");
-    assert!(said.lines().any(is_told) && said.contains("the rest was not read"), "{said}");
+    let said = unread_from_stdin(&archive, "all");
+    let is_reported = |line: &str| line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out");
+    assert!(said.lines().any(is_reported) && said.contains("the rest was not read"), "{said}");
     // Plain text on standard input has no file name.
-    let said = of_stdin(&log(), "entry");
+    let said = unread_from_stdin(&log(), "entry");
     assert!(said.starts_with("input: ") && said.contains("longer than 50000 bytes"), "{said}");
-    let said = of_stdin(&log().repeat(2), "all");
+    let said = unread_from_stdin(&log().repeat(2), "all");
     assert!(said.contains("input: ") && said.contains("more than 100000 bytes come out"), "{said}");
 }
 
 #[test]
-fn the_limits_that_count_are_those_of_the_documents() {
+fn the_default_limits_match_the_documentation() {
     let page = fs::read_to_string("docs/hostile-input.md").expect("the page");
     let Limits {
         entries,
@@ -189,25 +190,25 @@ fn the_limits_that_count_are_those_of_the_documents() {
         held_bytes,
         ..
     } = Limits::default();
-    let told = |bytes: u64| {
+    let format_size = |bytes: u64| {
         let (unit, name) = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")]
             .into_iter()
             .find(|(unit, _)| bytes.is_multiple_of(*unit))
             .expect("a round number");
         format!("{} {name}", bytes / unit)
     };
-    let small = |bytes: usize| told(bytes as u64);
+    let small = |bytes: usize| format_size(bytes as u64);
     assert_eq!(entries, 100_000);
     for row in [
         "| entries of one input | 100 000 |".to_owned(),
         format!("| all paths together | {} |", small(paths_bytes)),
         format!("| a path | {} (", small(path_bytes)),
-        format!("| a long name or PAX records of an entry | {} |", told(header_bytes)),
-        format!("| an entry, unpacked | {} |", told(entry_bytes)),
-        format!("| an input, unpacked | {} |", told(total_bytes)),
-        format!("| growth of an input by unpacking, from {} on | {ratio} times |", told(free_bytes)),
+        format!("| a long name or PAX records of an entry | {} |", format_size(header_bytes)),
+        format!("| an entry, unpacked | {} |", format_size(entry_bytes)),
+        format!("| an input, unpacked | {} |", format_size(total_bytes)),
+        format!("| growth of an input by unpacking, from {} on | {ratio} times |", format_size(free_bytes)),
         format!("| a line | {} |", small(line_bytes)),
-        format!("| a zip archive in an archive, held in memory | {} for", told(held_bytes)),
+        format!("| a zip archive in an archive, held in memory | {} for", format_size(held_bytes)),
     ] {
         assert!(page.contains(&row), "docs/hostile-input.md has no row that begins with: {row}");
     }

@@ -15,17 +15,17 @@ use flate2::{Compression, write::GzEncoder};
 use crate::analysis::diagnose_file;
 
 /// A line count that is several times larger than the part of a log that is scanned in full.
-const LONG: usize = 8000;
+const LONG_LOG_LINES: usize = 8000;
 
 /// Formats a log line from a time of day and a message.
-type Form = fn(&str, &str) -> String;
+type LineFormat = fn(&str, &str) -> String;
 
-const ZAP: Form = |time, words| {
+const ZAP: LineFormat = |time, words| {
     format!(r#"{{"level":"info","ts":"2026-03-02T{time}.123456Z","caller":"etcdserver/server.go:1","msg":"{words}"}}"#)
 };
-const CAPNSLOG: Form = |time, words| format!("2026-03-02 {time}.123456 I | etcdserver: {words}");
-const JOURNAL: Form = |time, words| format!("Mar 02 {time} db-1 etcd[812]: {words}");
-const CRI: Form = |time, words| format!("2026-03-02T{time}.123456789Z stderr F {}", ZAP(time, words));
+const CAPNSLOG: LineFormat = |time, words| format!("2026-03-02 {time}.123456 I | etcdserver: {words}");
+const JOURNAL: LineFormat = |time, words| format!("Mar 02 {time} db-1 etcd[812]: {words}");
+const CRI: LineFormat = |time, words| format!("2026-03-02T{time}.123456789Z stderr F {}", ZAP(time, words));
 
 const UNLISTED: &str = "failed to find member 8e9e05c52164694d in cluster cdf818194e3a8c32";
 
@@ -35,39 +35,40 @@ fn time(at: usize) -> String {
 }
 
 /// Diagnoses a log with `routine` routine lines before each of `messages`, at twenty lines per second.
-fn diagnosis(form: Form, routine: usize, told: &[&str]) -> Diagnosis {
+fn diagnosis(form: LineFormat, routine: usize, messages: &[&str]) -> Diagnosis {
     let before = |words: &&str| (0..routine).map(|at| format!("store.index: compact {at}")).chain([(*words).to_owned()]);
-    let log: String = told.iter().flat_map(before).enumerate().map(|(at, words)| form(&time(at / 20), &words) + "\n").collect();
+    let log: String =
+        messages.iter().flat_map(before).enumerate().map(|(at, words)| form(&time(at / 20), &words) + "\n").collect();
     diagnose_file("etcd.log", log)
 }
 
 /// Whether `cause` is the primary cause or, without one, the first undecided candidate.
-fn tells_of(diagnosis: &Diagnosis, cause: &str) -> bool {
+fn names_cause(diagnosis: &Diagnosis, cause: &str) -> bool {
     let first = diagnosis.verdict.primary.or_else(|| Some(diagnosis.undecided.first()?.code));
     first.is_some_and(|code| code.as_str() == cause)
 }
 
 #[test]
-fn a_fault_that_no_rule_reads_is_heard_at_the_end_of_a_long_log() {
+fn a_fault_that_no_rule_reads_is_found_at_the_end_of_a_long_log() {
     for form in [ZAP, CAPNSLOG, JOURNAL, CRI] {
-        for routine in [3, LONG] {
+        for routine in [3, LONG_LOG_LINES] {
             let diagnosis = diagnosis(form, routine, &["ready to serve client requests", "page 7 above high water mark"]);
-            assert!(tells_of(&diagnosis, "db.corrupt"), "{routine} lines before {}", form("10:00:00", "it"));
+            assert!(names_cause(&diagnosis, "db.corrupt"), "{routine} lines before {}", form("10:00:00", "it"));
         }
     }
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn what_ends_a_fault_is_heard_though_its_like_stood_at_the_beginning() {
+fn a_recovery_line_counts_even_if_it_repeats_an_earlier_line() {
     const SERVES: &str = "ready to serve client requests";
     const FAULT: &str = "db file is flocked by another process, or taking too long";
     for form in [ZAP, CAPNSLOG, JOURNAL, CRI] {
-        for (told, is_named) in [([SERVES, FAULT, SERVES].as_slice(), false), (&[SERVES, FAULT, SERVES, FAULT], true)] {
-            for routine in [3, LONG] {
-                let diagnosis = diagnosis(form, routine, told);
+        for (messages, is_named) in [([SERVES, FAULT, SERVES].as_slice(), false), (&[SERVES, FAULT, SERVES, FAULT], true)] {
+            for routine in [3, LONG_LOG_LINES] {
+                let diagnosis = diagnosis(form, routine, messages);
                 assert_eq!(
-                    tells_of(&diagnosis, "config.data-dir-locked"),
+                    names_cause(&diagnosis, "config.data-dir-locked"),
                     is_named,
                     "{routine} lines before {}",
                     form("10:00:00", "it")
@@ -79,11 +80,11 @@ fn what_ends_a_fault_is_heard_though_its_like_stood_at_the_beginning() {
 
 #[test]
 fn a_complaint_is_over_when_the_log_goes_on_for_long_without_it() {
-    for routine in [200, LONG] {
+    for routine in [200, LONG_LOG_LINES] {
         let is_open = |apart: usize| {
             let complaints = (0..30).map(|at| JOURNAL(&time(at), UNLISTED));
             let later = (0..routine).map(|at| JOURNAL(&time(30 + at * apart / routine), &format!("store.index: compact {at}")));
-            let diagnosis = of_file(complaints.chain(later).map(|line| line + "\n").collect::<String>().into_bytes());
+            let diagnosis = diagnose_syslog(complaints.chain(later).map(|line| line + "\n").collect::<String>().into_bytes());
 
             diagnosis.verdict.primary.is_none_or(|code| !code.as_str().starts_with("healthy"))
         };
@@ -103,13 +104,16 @@ fn the_lines_between_the_first_and_the_last_of_a_kind_count_too() {
     const NO_ROUTE: &str = "Get https://10.0.0.2:2379/version: dial tcp 10.0.0.2:2379: connect: no route to host";
     let later =
         |from: usize| (0..70).map(|at| JOURNAL(&time(from + at * 100), "saved snapshot at index 7") + "\n").collect::<String>();
-    for routine in [50, LONG] {
+    for routine in [50, LONG_LOG_LINES] {
         let going_on = complaining(routine, UNLISTED, 300);
-        assert!(tells_of(&of_file(going_on.clone().into_bytes()), "member.mismatch"), "{routine}");
+        assert!(names_cause(&diagnose_syslog(going_on.clone().into_bytes()), "member.mismatch"), "{routine}");
         let beside_another = format!("==> a <==\n{going_on}==> b <==\n{}", later(0));
-        assert!(tells_of(&of_file(beside_another.into_bytes()), "member.mismatch"), "{routine}");
+        assert!(names_cause(&diagnose_syslog(beside_another.into_bytes()), "member.mismatch"), "{routine}");
         let over = complaining(routine, NO_ROUTE, 3600) + &later(4200);
-        assert!(of_file(over.into_bytes()).verdict.primary.is_some_and(|code| code.as_str().starts_with("healthy")), "{routine}");
+        assert!(
+            diagnose_syslog(over.into_bytes()).verdict.primary.is_some_and(|code| code.as_str().starts_with("healthy")),
+            "{routine}"
+        );
     }
 }
 
@@ -120,29 +124,36 @@ fn journal(month: &str, last: &str) -> String {
     lines.map(|line| format!("{month} 22 16:04:50 etcd-1 {line}\n")).collect()
 }
 
-fn of_file(bytes: Vec<u8>) -> Diagnosis {
+fn diagnose_syslog(bytes: Vec<u8>) -> Diagnosis {
     diagnose_file("messages", bytes)
 }
 
 #[test]
-fn what_another_program_of_the_host_says_of_itself_is_no_fault_of_etcd() {
-    let well = of_file(journal("Nov", "cron[7]: nothing").into_bytes());
+fn errors_of_other_programs_on_the_host_are_not_etcd_faults() {
+    let healthy = diagnose_syslog(journal("Nov", "cron[7]: nothing").into_bytes());
     for (words, cause) in [
         ("listen tcp :8080: bind: address already in use", "config.port-in-use"),
         ("flag provided but not defined: -colour", "config.invalid"),
         ("open /etc/shop/key.pem: permission denied", "config.permission"),
     ] {
         for month in ["Nov", "11月", "ноя"] {
-            assert_eq!(of_file(journal(month, &format!("shop[78]: {words}")).into_bytes()).id, well.id, "{month} {words}");
-            assert!(tells_of(&of_file(journal(month, &format!("etcd[813]: {words}")).into_bytes()), cause), "{month} {words}");
+            assert_eq!(
+                diagnose_syslog(journal(month, &format!("shop[78]: {words}")).into_bytes()).id,
+                healthy.id,
+                "{month} {words}"
+            );
+            assert!(
+                names_cause(&diagnose_syslog(journal(month, &format!("etcd[813]: {words}")).into_bytes()), cause),
+                "{month} {words}"
+            );
         }
     }
     let pull = r#"containerd[7]: time="2026-11-22T16:04:50Z" level=error msg="PullImage failed" error="Head: x509: certificate has expired or is not yet valid""#;
-    assert_eq!(of_file(journal("Nov", pull).into_bytes()).id, well.id);
+    assert_eq!(diagnose_syslog(journal("Nov", pull).into_bytes()).id, healthy.id);
 }
 
 #[test]
-fn etcd_is_heard_under_any_name_in_a_journal() {
+fn etcd_is_recognized_under_any_name_in_a_journal() {
     let fatal = ZAP("10:00:00", "walpb: crc mismatch").replace("info", "fatal").replace("etcdserver/", "wal/");
     for (words, cause) in [
         ("open wal error: wal: file not found", "wal.missing"),
@@ -151,12 +162,12 @@ fn etcd_is_heard_under_any_name_in_a_journal() {
     ] {
         let log = JOURNAL(&time(0), "etcd Version: 3.4.23") + "\n" + &complaining(120, words, 1);
         let log = log.replace(" etcd[812]:", " 3f2a9c1b7d4e[812]:");
-        assert!(tells_of(&of_file(log.into_bytes()), cause), "{words}");
+        assert!(names_cause(&diagnose_syslog(log.into_bytes()), cause), "{words}");
     }
 }
 
 #[test]
-fn a_log_is_read_behind_the_hole_that_its_rotation_left() {
+fn a_log_is_read_past_the_nul_bytes_left_by_rotation() {
     let log = journal("Nov", "etcd[813]: open wal error: wal: file not found").into_bytes();
     let folder = tempfile::tempdir().unwrap();
     for hole in [0, 64, 1024, 300_001] {
@@ -167,7 +178,7 @@ fn a_log_is_read_behind_the_hole_that_its_rotation_left() {
             let path = folder.path().join("etcd.log");
             std::fs::write(&path, &bytes).unwrap();
             let alone = analyze::analyze(&[Input::Path(path)], &Limits::default(), &EN).unwrap();
-            assert!(tells_of(&alone, "wal.missing") && tells_of(&of_file(bytes), "wal.missing"), "{hole}");
+            assert!(names_cause(&alone, "wal.missing") && names_cause(&diagnose_syslog(bytes), "wal.missing"), "{hole}");
         }
     }
 }

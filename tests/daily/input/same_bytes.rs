@@ -76,7 +76,7 @@ fn analysed(input: &Path, format: &str, environment: &[(&str, &str)]) -> (String
 
 #[test]
 #[ignore = "needs xz, zstd and bzip2: tests/run runs it"]
-fn a_folder_and_each_archive_of_it_say_the_same() {
+fn a_folder_and_its_archives_give_the_same_output() {
     let at = TempDir::new().unwrap();
     let expected = analysed(&evidence(), "json", &[]);
     assert!(expected.0.contains("\"schema\": \"etcd-triage/diagnosis/1\""), "{}", expected.0);
@@ -135,7 +135,7 @@ fn shuffled(mut files: Files, number: usize) -> Files {
 
 #[test]
 #[ignore = "needs xz: tests/run runs it"]
-fn a_recorded_bundle_says_the_same_in_any_order_of_its_entries_and_in_any_form() {
+fn entry_order_and_archive_format_do_not_change_the_output() {
     let at = TempDir::new().unwrap();
     let files = recorded();
     let expected = analysed(&folder(&at.path().join("folder"), &files), "json", &[]);
@@ -165,7 +165,7 @@ fn ticket(files: &Files) -> Files {
 
 #[test]
 #[ignore = "needs xz and zstd: tests/run runs it"]
-fn archives_within_say_the_same_in_any_form_and_order_of_what_is_around_them() {
+fn the_outer_format_and_order_of_nested_archives_do_not_change_the_output() {
     let at = TempDir::new().unwrap();
     let files = ticket(&recorded());
     let expected = analysed(&folder(&at.path().join("folder"), &files), "json", &[]);
@@ -185,7 +185,7 @@ fn archives_within_say_the_same_in_any_form_and_order_of_what_is_around_them() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn however_many_threads_read_archives_within_it_says_the_same() {
+fn the_thread_count_does_not_change_the_output_for_nested_archives() {
     let at = TempDir::new().unwrap();
     let recorded = recorded();
     let files = ticket(&recorded);
@@ -230,7 +230,7 @@ fn diagnosed(input: &Path, limits: &Limits) -> String {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn however_many_threads_read_it_says_the_same() {
+fn the_thread_count_does_not_change_the_output() {
     let at = TempDir::new().unwrap();
     let files = recorded();
     let inputs = [
@@ -303,12 +303,12 @@ fn zone_locale_width_and_colours_change_nothing_but_the_language_of_what_people_
 }
 
 #[test]
-fn a_second_run_says_the_same() {
+fn a_second_run_gives_the_same_output() {
     assert_eq!(analysed(&evidence(), "json", &[]), analysed(&evidence(), "json", &[]));
 }
 
 #[test]
-fn other_evidence_says_something_else() {
+fn different_evidence_gives_different_output() {
     let at = TempDir::new().unwrap();
     let mut changed = files();
     changed[0].1.extend_from_slice(b"one more line\n");

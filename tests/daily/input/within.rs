@@ -34,9 +34,9 @@ fn nodes(fixture: &str) -> Vec<(String, Files)> {
 }
 
 /// An archive format: its file extension and its packing function.
-type Form = (&'static str, fn(&Files) -> Vec<u8>);
+type ArchiveFormat = (&'static str, fn(&Files) -> Vec<u8>);
 
-const FORMS: [Form; 4] = [
+const ARCHIVE_FORMATS: [ArchiveFormat; 4] = [
     ("tar.gz", |files| gzip(&tar(files))),
     ("zip", |files| zip(files, CompressionMethod::Deflated)),
     ("tar", tar),
@@ -45,7 +45,7 @@ const FORMS: [Form; 4] = [
 
 /// Packs each node's bundle in a different format.
 fn packed(nodes: &[(String, Files)]) -> Files {
-    let forms = FORMS.iter().cycle();
+    let forms = ARCHIVE_FORMATS.iter().cycle();
     nodes.iter().zip(forms).map(|((name, files), (ending, pack))| (format!("{name}.{ending}"), pack(files))).collect()
 }
 
@@ -66,7 +66,7 @@ fn diagnosed(inputs: &[PathBuf], limits: &Limits) -> Value {
     serde_json::from_slice(&out).unwrap()
 }
 
-fn plain(inputs: &[PathBuf]) -> Value {
+fn diagnose_with_defaults(inputs: &[PathBuf]) -> Value {
     diagnosed(inputs, &Limits::default())
 }
 
@@ -113,12 +113,12 @@ fn inspected(input: &Path) -> String {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn a_ticket_says_what_its_archives_say_side_by_side() {
+fn a_ticket_gets_the_same_diagnosis_as_its_separate_archives() {
     for fixture in ["lab-partition-3.5.30", "lab-disk-full-3.3.25", "lab-client-refused-3.5.30", "lab-data-older-3.3.25"] {
         let archives = packed(&nodes(fixture));
         assert_eq!(archives.len(), 3, "{fixture}");
         let beside = TempDir::new().unwrap();
-        let apart = plain(&write(&beside, &archives));
+        let apart = diagnose_with_defaults(&write(&beside, &archives));
         assert!(apart["findings"].as_array().is_some_and(|findings| !findings.is_empty()), "{fixture}");
         let at = TempDir::new().unwrap();
         let inside = below("ticket 4711/", &archives);
@@ -133,7 +133,7 @@ fn a_ticket_says_what_its_archives_say_side_by_side() {
             ],
         );
         for form in ["folder", "ticket.zip", "stored.zip", "ticket.tar", "ticket.tgz"] {
-            let together = plain(&[at.path().join(form)]);
+            let together = diagnose_with_defaults(&[at.path().join(form)]);
             let cited = paths(&together);
             assert!(
                 cited.iter().all(|path| archives.iter().any(|(name, _)| path.starts_with(&format!("{name}/nodes/")))),
@@ -146,10 +146,10 @@ fn a_ticket_says_what_its_archives_say_side_by_side() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn a_ticket_in_a_ticket_says_the_same_and_one_in_that_is_named_as_not_read() {
+fn a_nested_ticket_is_read_and_deeper_archives_are_reported_as_unread() {
     let archives = packed(&nodes("lab-disk-full-3.3.25"));
     let (beside, at) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let apart = plain(&write(&beside, &archives));
+    let apart = diagnose_with_defaults(&write(&beside, &archives));
     let call = ("calls/monday.txt".to_owned(), b"hallo\n".to_vec());
     for (name, ticket) in [
         ("a.tar", tar(&archives)),
@@ -157,35 +157,35 @@ fn a_ticket_in_a_ticket_says_the_same_and_one_in_that_is_named_as_not_read() {
         ("c.zip", zip(&archives, CompressionMethod::Stored)),
         ("d.tgz", gzip(&tar(&archives))),
     ] {
-        for (outer, pack) in FORMS {
+        for (outer, pack) in ARCHIVE_FORMATS {
             let outer =
                 &write(&at, &vec![(format!("{name}-in.{outer}"), pack(&vec![(format!("mails/{name}"), ticket.clone())]))])[0];
-            let together = plain(std::slice::from_ref(outer));
+            let together = diagnose_with_defaults(std::slice::from_ref(outer));
             let cited = paths(&together);
             assert!(!cited.is_empty() && cited.iter().all(|path| path.starts_with(&format!("{name}/"))), "{cited:?}");
             assert_eq!(without_paths(together), without_paths(apart.clone()), "{outer:?}");
         }
         let deep = tar(&vec![("2.tar".to_owned(), tar(&vec![(name.to_owned(), ticket), call.clone()])), call.clone()]);
-        let told = plain(&write(&at, &vec![("deep.tar".into(), deep)]))["coverage"]["unread"].clone();
+        let unread_entries = diagnose_with_defaults(&write(&at, &vec![("deep.tar".into(), deep)]))["coverage"]["unread"].clone();
         for (archive, _) in &archives {
             let path = format!("2.tar/{name}/{archive}");
-            let is_its = |unread: &&Value| unread["path"] == path.as_str();
-            let why = told.as_array().unwrap().iter().find(is_its).unwrap()["why"].as_str().unwrap();
+            let has_path = |unread: &&Value| unread["path"] == path.as_str();
+            let why = unread_entries.as_array().unwrap().iter().find(has_path).unwrap()["why"].as_str().unwrap();
             assert!(why.contains("below 2 archives of the input") && why.ends_with("give it as an input of its own"), "{why}");
         }
     }
 }
 
 #[test]
-fn a_ticket_among_several_inputs_has_their_number_in_front() {
+fn paths_in_a_ticket_among_several_inputs_begin_with_the_input_number() {
     let archives = packed(&nodes("lab-partition-3.5.30"));
     let (beside, at) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let apart = plain(&write(&beside, &archives));
+    let apart = diagnose_with_defaults(&write(&beside, &archives));
     let ticket = zip(&archives[..2].to_vec(), CompressionMethod::Deflated);
     let inputs = write(&at, &vec![("ticket.zip".into(), ticket), archives[2].clone()]);
     let turned = [inputs[1].clone(), inputs[0].clone()];
-    let together = plain(&inputs);
-    assert_eq!(together, plain(&turned));
+    let together = diagnose_with_defaults(&inputs);
+    assert_eq!(together, diagnose_with_defaults(&turned));
     assert_eq!(together["id"], apart["id"]);
     let cited = paths(&together);
     let is_numbered = |path: &String| {
@@ -209,40 +209,40 @@ fn each_archive_keeps_its_form_its_top_folder_and_its_manifest() {
     ];
     archives.push(("sos.tar.gz".into(), gzip(&tar(&report))));
     let at = TempDir::new().unwrap();
-    let told = inspected(&write(&at, &vec![("ticket.zip".into(), zip(&archives, CompressionMethod::Deflated))])[0]);
+    let listing = inspected(&write(&at, &vec![("ticket.zip".into(), zip(&archives, CompressionMethod::Deflated))])[0]);
     let (first, second) = (&archives[0].0, &archives[1].0);
-    assert!(told.contains(&format!("  {first}: layout bundle, ")), "{told}");
-    assert!(told.contains(&format!("  {second}: layout bundle, ")), "{told}");
-    assert!(told.contains("  sos.tar.gz: layout sosreport 4.7.2, 2 entries\n"), "{told}");
-    assert!(told.contains(&format!("  {second}/{MANIFEST}\n")) && told.contains("  sos.tar.gz/version.txt\n"), "{told}");
-    let flat = told.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(listing.contains(&format!("  {first}: layout bundle, ")), "{listing}");
+    assert!(listing.contains(&format!("  {second}: layout bundle, ")), "{listing}");
+    assert!(listing.contains("  sos.tar.gz: layout sosreport 4.7.2, 2 entries\n"), "{listing}");
+    assert!(listing.contains(&format!("  {second}/{MANIFEST}\n")) && listing.contains("  sos.tar.gz/version.txt\n"), "{listing}");
+    let flat = listing.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         flat.contains(&format!("{first}/nodes/etcd-a/journal/etcd.log: in the manifest, and not in what was sent")),
-        "{told}"
+        "{listing}"
     );
-    assert!(!flat.contains(&format!("{second}/nodes/etcd-b/journal/etcd.log: in the manifest")), "{told}");
+    assert!(!flat.contains(&format!("{second}/nodes/etcd-b/journal/etcd.log: in the manifest")), "{listing}");
 }
 
 #[test]
-fn a_pasted_text_beside_an_archive_counts_as_it_does_beside_it() {
+fn a_paste_inside_a_ticket_counts_like_a_separate_input() {
     let archives = packed(&nodes("lab-partition-3.5.30"));
     let paste = fs::read("fixtures/cloudos-wal-not-found/input.txt").unwrap();
     let all = [archives, vec![("paste.txt".into(), paste)]].concat();
     let (beside, at) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let apart = plain(&write(&beside, &all));
-    let together = plain(&write(&at, &vec![("ticket.tar".into(), tar(&all))]));
+    let apart = diagnose_with_defaults(&write(&beside, &all));
+    let together = diagnose_with_defaults(&write(&at, &vec![("ticket.tar".into(), tar(&all))]));
     assert_eq!(together["id"], apart["id"]);
     assert_eq!(together["verdict"], apart["verdict"]);
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn a_zip_too_large_to_be_held_says_the_same_and_where_only_its_directory_knows_the_report_says_so() {
+fn a_nested_zip_too_large_for_memory_is_streamed_and_directory_problems_are_reported() {
     let mut archives = packed(&nodes("lab-partition-3.5.30"));
     let at = TempDir::new().unwrap();
     let small = Limits { held_bytes: 1000, ..Limits::default() };
     let input = write(&at, &vec![("ticket.tar".into(), tar(&archives))]);
-    assert_eq!(diagnosed(&input, &small), plain(&input));
+    assert_eq!(diagnosed(&input, &small), diagnose_with_defaults(&input));
     let zipped = archives.iter_mut().find(|(name, _)| name.ends_with(".zip")).unwrap();
     let listed = zipped.1.windows(4).position(|four| four == b"PK\x01\x02").unwrap();
     // Corrupt the first entry's size in the central directory.
@@ -278,37 +278,38 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
     write(&at, &below("unpacked/", &archives));
     for ticket in [ticket[0].clone(), at.path().join("unpacked")] {
         let output = Command::new(program::program()).arg("analyze").arg(&ticket).output().unwrap();
-        let told = String::from_utf8_lossy(&output.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
-        assert_eq!(output.status.code(), Some(2), "{told}");
+        let stderr = String::from_utf8_lossy(&output.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(output.status.code(), Some(2), "{stderr}");
         // The message lists each cluster's id and its archives.
-        let clusters: Vec<&str> = told.split("cluster ").skip(1).collect();
+        let clusters: Vec<&str> = stderr.split("cluster ").skip(1).collect();
         let names = |files: &Files| {
             let names: Vec<String> = files.iter().map(|(name, _)| format!("{}/{name}", ticket.display())).collect();
             format!(": {}", names.join(", "))
         };
         for files in [&one, &other] {
-            let its: Vec<_> = clusters.iter().filter(|told| told.contains(&names(files))).collect();
-            assert_eq!(its.len(), 1, "{told}");
-            let id = its[0].split(':').next().unwrap();
-            assert!(u64::from_str_radix(id, 16).is_ok(), "{id} in {told}");
+            let matching: Vec<_> = clusters.iter().filter(|told| told.contains(&names(files))).collect();
+            assert_eq!(matching.len(), 1, "{stderr}");
+            let id = matching[0].split(':').next().unwrap();
+            assert!(u64::from_str_radix(id, 16).is_ok(), "{id} in {stderr}");
         }
-        assert!(told.contains("of none that shows: ") && told.contains("/call.tar "), "{told}");
+        assert!(stderr.contains("of none that shows: ") && stderr.contains("/call.tar "), "{stderr}");
         assert!(
-            told.contains("give those of one cluster in one call, or all of them with --each; what lies in an archive"),
-            "{told}"
+            stderr.contains("give those of one cluster in one call, or all of them with --each; what lies in an archive"),
+            "{stderr}"
         );
-        listed_by_cluster(&ticket, &[&one, &other]);
+        assert_listed_by_cluster(&ticket, &[&one, &other]);
     }
     // Follow the advice: analyze each cluster's archives in a separate call.
     for files in [one, other] {
-        let apart = plain(&files.iter().map(|(name, _)| at.path().join("unpacked").join(name)).collect::<Vec<_>>());
+        let apart =
+            diagnose_with_defaults(&files.iter().map(|(name, _)| at.path().join("unpacked").join(name)).collect::<Vec<_>>());
         assert_eq!(apart["coverage"]["members_expected"], 3);
     }
 }
 
 /// Asserts that `inspect` still lists the ticket's contents, grouped by cluster.
 #[expect(clippy::indexing_slicing, reason = "a test may panic")]
-fn listed_by_cluster(ticket: &Path, clusters: &[&Files]) {
+fn assert_listed_by_cluster(ticket: &Path, clusters: &[&Files]) {
     let output = Command::new(program::program()).arg("inspect").arg(ticket).output().unwrap();
     let shown = String::from_utf8_lossy(&output.stdout);
     assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stderr));
@@ -316,12 +317,12 @@ fn listed_by_cluster(ticket: &Path, clusters: &[&Files]) {
     let parts = [parts[0].split("2 of 3: ").next().unwrap(), parts[1].split("3 of 3: ").next().unwrap(), parts[2]];
     assert!(parts[2].starts_with("unknown cluster") && parts[2].contains("call.txt"), "{shown}");
     for files in clusters {
-        let its: Vec<&&str> = parts.iter().filter(|part| part.contains(&files[0].0)).collect();
-        assert_eq!(its.len(), 1, "{shown}");
+        let matching: Vec<&&str> = parts.iter().filter(|part| part.contains(&files[0].0)).collect();
+        assert_eq!(matching.len(), 1, "{shown}");
         let others = clusters.iter().filter(|other| other[0].0 != files[0].0).flat_map(|other| other.iter());
-        assert!(its[0].starts_with("cluster ") && its[0].contains("members and hosts"), "{shown}");
-        assert!(files.iter().all(|(name, _)| its[0].contains(name.as_str())), "{shown}");
-        assert!(others.into_iter().all(|(name, _)| !its[0].contains(name.as_str())), "{shown}");
+        assert!(matching[0].starts_with("cluster ") && matching[0].contains("members and hosts"), "{shown}");
+        assert!(files.iter().all(|(name, _)| matching[0].contains(name.as_str())), "{shown}");
+        assert!(others.into_iter().all(|(name, _)| !matching[0].contains(name.as_str())), "{shown}");
     }
 }
 
@@ -335,7 +336,7 @@ fn each_gives_a_line_for_an_input_and_none_for_the_archives_in_it() {
     let lines: Vec<Value> =
         String::from_utf8_lossy(&output.stdout).lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert_eq!(lines.len(), 2);
-    assert_eq!(lines[1]["diagnosis"], plain(std::slice::from_ref(ticket)));
+    assert_eq!(lines[1]["diagnosis"], diagnose_with_defaults(std::slice::from_ref(ticket)));
 }
 
 #[test]
@@ -345,7 +346,7 @@ fn a_bundle_twice_under_two_names_counts_once() {
     let twice: Files = archives.iter().cloned().chain(archives.iter().map(name)).collect();
     let at = TempDir::new().unwrap();
     let inputs = write(&at, &vec![("once.tar".into(), tar(&archives)), ("twice.tar".into(), tar(&twice))]);
-    let (once, again) = (plain(&inputs[..1]), plain(&inputs[1..]));
+    let (once, again) = (diagnose_with_defaults(&inputs[..1]), diagnose_with_defaults(&inputs[1..]));
     assert_eq!((&once["id"], &once["input"]["digest"]), (&again["id"], &again["input"]["digest"]));
     assert_eq!(once["coverage"]["artifacts"], again["coverage"]["artifacts"]);
     let unread = again["coverage"]["unread"].to_string();
@@ -353,7 +354,7 @@ fn a_bundle_twice_under_two_names_counts_once() {
 }
 
 #[test]
-fn what_a_ticket_lacks_is_told_once_and_with_paths_that_lead_there() {
+fn gaps_in_a_ticket_are_reported_once_with_full_paths() {
     let (_, bundle) = &nodes("lab-snap-corrupt-3.5.1")[0];
     let without = |end: &str| -> Files { bundle.iter().filter(|(path, _)| !path.ends_with(end)).cloned().collect() };
     let archives: Files = vec![
@@ -363,8 +364,8 @@ fn what_a_ticket_lacks_is_told_once_and_with_paths_that_lead_there() {
     ];
     let at = TempDir::new().unwrap();
     let ticket = write(&at, &vec![("ticket.zip".into(), zip(&archives, CompressionMethod::Deflated))]);
-    let told = &plain(&ticket)["coverage"];
-    let gaps: Vec<&str> = told["gaps"].as_array().unwrap().iter().map(|gap| gap.as_str().unwrap()).collect();
+    let coverage = &diagnose_with_defaults(&ticket)["coverage"];
+    let gaps: Vec<&str> = coverage["gaps"].as_array().unwrap().iter().map(|gap| gap.as_str().unwrap()).collect();
     assert!(gaps.iter().any(|gap| gap.contains("b.tar/notes.txt") && gap.contains(" call.txt")), "{gaps:?}");
     let mut once = gaps.clone();
     once.sort_unstable();

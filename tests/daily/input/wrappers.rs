@@ -15,26 +15,26 @@ use jiff::Timestamp;
 use crate::recorded;
 
 /// A line of etcd, as the lab recorded it with `-o short-iso`.
-struct Said {
+struct LogLine {
     at: Timestamp,
     host: String,
     pid: String,
     message: String,
 }
 
-impl Said {
+impl LogLine {
     fn date(&self, format: &str) -> String {
         self.at.strftime(format).to_string()
     }
 
     /// Formats the line as etcd writes it without journald: JSON and raft lines unchanged, others with a capnslog header.
-    fn own(&self) -> String {
-        let has_own = self.message.starts_with('{') || self.message.starts_with("raft20");
+    fn native(&self) -> String {
+        let has_header = self.message.starts_with('{') || self.message.starts_with("raft20");
         let date = self.date("%Y-%m-%d %H:%M:%S.000000");
-        if has_own { self.message.clone() } else { format!("{date} I | etcdserver: {}", self.message) }
+        if has_header { self.message.clone() } else { format!("{date} I | etcdserver: {}", self.message) }
     }
 
-    fn spoken(&self, date: &str) -> String {
+    fn syslog(&self, date: &str) -> String {
         format!("{date} {} etcd[{}]: {}\n", self.host, self.pid, self.message)
     }
 
@@ -80,7 +80,7 @@ impl Said {
 
     /// Splits the line as a container runtime does, and marks the last piece. Real runtimes split at 16 KiB; this splits at 100 bytes.
     fn pieces(&self) -> Vec<(String, bool)> {
-        let own = self.own();
+        let own = self.native();
         let pieces: Vec<_> =
             own.as_bytes().chunks(100).map(|piece| String::from_utf8(piece.to_vec()).expect("the fixtures are ASCII")).collect();
         let last = pieces.len() - 1;
@@ -101,7 +101,7 @@ impl Said {
         let date = self.date("%Y-%m-%dT%H:%M:%S.000Z");
         format!(
             "{}\n",
-            serde_json::json!({ time: date, field: self.own(), "kubernetes": { "pod_name": "etcd-a", "labels": { "app": "etcd" } } })
+            serde_json::json!({ time: date, field: self.native(), "kubernetes": { "pod_name": "etcd-a", "labels": { "app": "etcd" } } })
         )
     }
 
@@ -113,19 +113,19 @@ impl Said {
 }
 
 /// A wrapper: its name, its formatting function, and whether it keeps the timestamp.
-type Form = (&'static str, fn(&Said) -> String, bool);
+type Wrapper = (&'static str, fn(&LogLine) -> String, bool);
 
-const FORMS: &[Form] = &[
-    ("short", |s| s.spoken(&s.date("%b %e %H:%M:%S")), true),
-    ("short in Chinese", |s| s.spoken(&s.date("%m月 %d %H:%M:%S")), true),
-    ("short-precise", |s| s.spoken(&s.date("%b %d %H:%M:%S.000000")), true),
-    ("short-iso-precise", |s| s.spoken(&s.date("%Y-%m-%dT%H:%M:%S.000000+0000")), true),
-    ("short-full", |s| s.spoken(&s.date("%a %Y-%m-%d %H:%M:%S UTC")), true),
-    ("with-unit", |s| s.spoken(&s.date("%a %Y-%m-%d %H:%M:%S UTC")).replacen(" etcd[", " etcd.service[", 1), true),
-    ("short-unix", |s| s.spoken(&s.date("%s.000000")), true),
+const WRAPPERS: &[Wrapper] = &[
+    ("short", |s| s.syslog(&s.date("%b %e %H:%M:%S")), true),
+    ("short in Chinese", |s| s.syslog(&s.date("%m月 %d %H:%M:%S")), true),
+    ("short-precise", |s| s.syslog(&s.date("%b %d %H:%M:%S.000000")), true),
+    ("short-iso-precise", |s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S.000000+0000")), true),
+    ("short-full", |s| s.syslog(&s.date("%a %Y-%m-%d %H:%M:%S UTC")), true),
+    ("with-unit", |s| s.syslog(&s.date("%a %Y-%m-%d %H:%M:%S UTC")).replacen(" etcd[", " etcd.service[", 1), true),
+    ("short-unix", |s| s.syslog(&s.date("%s.000000")), true),
     // Seconds since boot are not a date.
-    ("short-monotonic", |s| s.spoken("[    0.001023]"), false),
-    ("verbose", Said::verbose, true),
+    ("short-monotonic", |s| s.syslog("[    0.001023]"), false),
+    ("verbose", LogLine::verbose, true),
     ("export", |s| s.export(&format!("MESSAGE={}", s.message)), true),
     ("export with bytes", |s| s.export(&format!("MESSAGE\nE\0\0\0\0\0\0\0{}", s.message)), true),
     ("json", |s| format!("{}\n", s.json(&s.message.clone().into())), true),
@@ -135,10 +135,10 @@ const FORMS: &[Form] = &[
     ("json-pretty with bytes", |s| s.pretty(&s.bytes()), true),
     // The bare message has no host or process. In 3.4, only raft's lines have a timestamp.
     ("cat", |s| format!("{}\n", s.message), false),
-    ("rsyslog with ISO dates", |s| s.spoken(&s.date("%Y-%m-%dT%H:%M:%S.000000+00:00")), true),
+    ("rsyslog with ISO dates", |s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S.000000+00:00")), true),
     (
         "rsyslog with doubled headers",
-        |s| s.spoken(&s.date("%b %d %H:%M:%S")).replace(" etcd[", &s.date(" etcd[1]: %b %d %H:%M:%S h etcd[")),
+        |s| s.syslog(&s.date("%b %d %H:%M:%S")).replace(" etcd[", &s.date(" etcd[1]: %b %d %H:%M:%S h etcd[")),
         true,
     ),
     (
@@ -146,8 +146,8 @@ const FORMS: &[Form] = &[
         |s| format!("<30>1 {} {} etcd {} - - {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000+00:00"), s.host, s.pid, s.message),
         true,
     ),
-    ("docker's json-file", Said::docker, true),
-    ("CRI", Said::cri, true),
+    ("docker's json-file", LogLine::docker, true),
+    ("CRI", LogLine::cri, true),
     ("fluent-bit", |s| s.shipped("log", "date"), true),
     ("Elastic", |s| s.shipped("message", "@timestamp"), true),
     (
@@ -158,14 +158,18 @@ const FORMS: &[Form] = &[
     ("a cloud's console", |s| s.shipped("textPayload", "timestamp"), true),
     ("Loki", |s| s.shipped("line", "timestamp"), true),
     ("Splunk", |s| format!("{{\"preview\":false,\"result\":{}}}\n", s.shipped("_raw", "_time").trim_end()), true),
-    ("etcd's own", |s| s.own() + "\n", true),
-    ("kubectl --timestamps", |s| format!("{} {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000001Z"), s.own()), true),
-    ("compose", |s| format!("etcd-1  | {}\n", s.own()), true),
-    ("compose in colour", |s| format!("\u{1b}[33metcd-1  | \u{1b}[0m{}\n", s.own()), true),
-    ("a service of Windows", |s| format!("{} {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.own()), true),
-    ("NSSM", |s| format!("{}: {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.own()), true),
-    ("a recorded console", |s| format!("copying 10%\rcopying 20%\r{}\r\r\n", s.own()), true),
-    ("klog around it", |s| format!("{}W{}       1 a.go:12] other words\n", s.own() + "\n", s.date("%m%d %H:%M:%S.000000")), true),
+    ("etcd's own", |s| s.native() + "\n", true),
+    ("kubectl --timestamps", |s| format!("{} {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000001Z"), s.native()), true),
+    ("compose", |s| format!("etcd-1  | {}\n", s.native()), true),
+    ("compose in colour", |s| format!("\u{1b}[33metcd-1  | \u{1b}[0m{}\n", s.native()), true),
+    ("a service of Windows", |s| format!("{} {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.native()), true),
+    ("NSSM", |s| format!("{}: {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.native()), true),
+    ("a recorded console", |s| format!("copying 10%\rcopying 20%\r{}\r\r\n", s.native()), true),
+    (
+        "klog around it",
+        |s| format!("{}W{}       1 a.go:12] other words\n", s.native() + "\n", s.date("%m%d %H:%M:%S.000000")),
+        true,
+    ),
 ];
 
 /// Non-ASCII text to put before the log, so that the encodings differ.
@@ -184,22 +188,22 @@ const ENCODINGS: &[(&str, Encode)] = &[
 ];
 
 /// Returns etcd's lines from the journal of a fixture's first member.
-fn log_of(fixture: &str) -> Vec<Said> {
+fn log_of(fixture: &str) -> Vec<LogLine> {
     let mut files = recorded::files_of(format!("fixtures/{fixture}")).into_iter();
     let (_, text) = files.find(|(path, _)| path.ends_with("journal/etcd.log")).expect("the fixture has a journal");
     let text = String::from_utf8(text).expect("a journal is text");
-    let said = |line: &str| {
+    let parse = |line: &str| {
         let mut words = line.splitn(4, ' ');
         let at = words.next()?.parse().ok()?;
         let host = words.next()?.to_owned();
         let pid = words.next()?.strip_prefix("etcd[")?.strip_suffix("]:")?.to_owned();
-        Some(Said { at, host, pid, message: words.next()?.to_owned() })
+        Some(LogLine { at, host, pid, message: words.next()?.to_owned() })
     };
-    text.lines().filter_map(said).collect()
+    text.lines().filter_map(parse).collect()
 }
 
 #[derive(Debug, PartialEq, Eq)]
-struct Seen {
+struct SightingSummary {
     count: u64,
     first: Option<String>,
     last: Option<String>,
@@ -210,7 +214,7 @@ fn input(name: &str, bytes: Vec<u8>) -> Input {
 }
 
 /// Parses a log. Returns the sightings by message id and peer, and the number of unrecognized warnings.
-fn seen(bytes: Vec<u8>) -> (BTreeMap<(String, String), Seen>, u64) {
+fn summarize(bytes: Vec<u8>) -> (BTreeMap<(String, String), SightingSummary>, u64) {
     let evidence = analyze::read(&[input("nodes/a/etcd.log", bytes)], &Limits::default()).expect("memory can always be read");
     assert_eq!(evidence.unread, []);
     // Compare to the second, because the wrappers have less precise timestamps than etcd.
@@ -219,33 +223,34 @@ fn seen(bytes: Vec<u8>) -> (BTreeMap<(String, String), Seen>, u64) {
     for log in &evidence.facts.logs {
         for s in log.log.sightings() {
             let key = (s.message.id.as_str().to_owned(), s.peer.as_ref().map(|p| p.raw().to_owned()).unwrap_or_default());
-            let seen = Seen { count: s.count, first: shown(s.first.when), last: shown(s.last.when) };
+            let seen = SightingSummary { count: s.count, first: shown(s.first.when), last: shown(s.last.when) };
             assert!(all.insert(key.clone(), seen).is_none(), "{key:?} is told by two writers");
         }
     }
     (all, evidence.facts.logs.iter().map(|log| log.log.unknown_count).sum())
 }
 
-fn says_the_same_in_every_form(fixture: &str) {
+fn assert_same_in_every_wrapper(fixture: &str) {
     let log = log_of(fixture);
-    let as_recorded: String = log.iter().map(|s| s.spoken(&s.date("%Y-%m-%dT%H:%M:%S+0000"))).collect();
-    let (expected, unknown) = seen(as_recorded.into_bytes());
+    let as_recorded: String = log.iter().map(|s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S+0000"))).collect();
+    let (expected, unknown) = summarize(as_recorded.into_bytes());
     assert!(expected.len() > 5, "{expected:?}");
     let mut wrong = Vec::new();
-    for (form, wrap, holds_time) in FORMS {
+    for (form, wrap, holds_time) in WRAPPERS {
         let text: String = std::iter::once(PROSE.to_owned()).chain(log.iter().map(wrap)).collect();
         for (encoding, encode) in ENCODINGS {
-            let (mut found, strange) = seen(encode(&text));
+            let (mut found, unrecognized) = summarize(encode(&text));
             for (key, want) in &expected {
                 let got = found.remove(key);
                 let is_same = |got: &Option<String>, want: &Option<String>| got == want || (got.is_none() && !holds_time);
-                let agrees = |s: &Seen| s.count == want.count && is_same(&s.first, &want.first) && is_same(&s.last, &want.last);
+                let agrees =
+                    |s: &SightingSummary| s.count == want.count && is_same(&s.first, &want.first) && is_same(&s.last, &want.last);
                 if !got.as_ref().is_some_and(agrees) {
                     wrong.push(format!("{form} in {encoding}: {key:?} is {got:?}, not {want:?}"));
                 }
             }
-            if strange > unknown {
-                wrong.push(format!("{form} in {encoding}: {strange} warnings that nobody knows, not {unknown}"));
+            if unrecognized > unknown {
+                wrong.push(format!("{form} in {encoding}: {unrecognized} warnings that nobody knows, not {unknown}"));
             }
             wrong.extend(found.keys().map(|key| format!("{form} in {encoding}: {key:?} was never said")));
         }
@@ -255,23 +260,23 @@ fn says_the_same_in_every_form(fixture: &str) {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn a_log_of_text_says_the_same_in_every_form_and_encoding() {
-    says_the_same_in_every_form("lab-member-killed-3.4.23");
+fn a_text_log_parses_the_same_in_every_wrapper_and_encoding() {
+    assert_same_in_every_wrapper("lab-member-killed-3.4.23");
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn a_log_of_json_says_the_same_in_every_form_and_encoding() {
-    says_the_same_in_every_form("lab-member-killed-3.5.1");
+fn a_json_log_parses_the_same_in_every_wrapper_and_encoding() {
+    assert_same_in_every_wrapper("lab-member-killed-3.5.1");
 }
 
 #[test]
 fn a_log_that_runs_backwards_has_the_same_counts_and_the_same_ends() {
     for fixture in ["lab-member-killed-3.4.23", "lab-member-killed-3.5.1"] {
         let log = log_of(fixture);
-        let lines = || log.iter().map(|s| s.spoken(&s.date("%Y-%m-%dT%H:%M:%S+0000")));
-        let (forwards, _) = seen(lines().collect::<String>().into_bytes());
-        let (backwards, _) = seen(lines().rev().collect::<String>().into_bytes());
+        let lines = || log.iter().map(|s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S+0000")));
+        let (forwards, _) = summarize(lines().collect::<String>().into_bytes());
+        let (backwards, _) = summarize(lines().rev().collect::<String>().into_bytes());
         assert_eq!(forwards, backwards);
     }
 }
@@ -294,10 +299,10 @@ fn a_panic_with_its_stack_counts_once_forwards_and_backwards() {
     for text in
         [CRASH.to_owned(), backwards.clone(), in_journal(CRASH), in_journal(&backwards), in_cri(CRASH), in_cri(&backwards)]
     {
-        let (found, unknown) = seen(text.clone().into_bytes());
+        let (found, unknown) = summarize(text.clone().into_bytes());
         assert_eq!((found.values().map(|s| s.count).collect::<Vec<_>>(), unknown), (vec![1], 0), "{text}");
     }
-    let twice = seen(CRASH.repeat(2).into_bytes()).0;
+    let twice = summarize(CRASH.repeat(2).into_bytes()).0;
     assert_eq!(twice.values().map(|s| s.count).sum::<u64>(), 2, "two crashes are two");
 }
 
@@ -309,7 +314,7 @@ fn every_line_of_a_stack_is_understood() {
 
 #[test]
 fn a_rotated_log_gives_the_same_findings_packed_or_not_alone_or_in_a_folder() {
-    let text: String = log_of("lab-member-killed-3.4.23").iter().map(|s| s.own() + "\n").chain([CRASH.to_owned()]).collect();
+    let text: String = log_of("lab-member-killed-3.4.23").iter().map(|s| s.native() + "\n").chain([CRASH.to_owned()]).collect();
     let mut packed = GzEncoder::new(Vec::new(), Compression::default());
     packed.write_all(text.as_bytes()).unwrap();
     let (packed, folder) = (packed.finish().unwrap(), tempfile::tempdir().unwrap());

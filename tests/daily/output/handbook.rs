@@ -23,7 +23,7 @@ const PAGES: [&str; 13] = [
 ];
 
 /// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual would not be read.
-const MOST_WORDS: usize = 13_500;
+const MAX_WORDS: usize = 13_500;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -43,7 +43,7 @@ fn help(command: &str) -> String {
 fn the_manual_stays_short() {
     let others = ["README.md", "CONTRIBUTING.md"].map(|name| fs::read_to_string(root().join(name)).expect("the page is there"));
     let words: usize = PAGES.iter().map(|name| page(name)).chain(others).map(|text| text.split_whitespace().count()).sum();
-    assert!(words <= MOST_WORDS, "{words} words: shorten what is outdated, and say each thing once");
+    assert!(words <= MAX_WORDS, "{words} words: shorten what is outdated, and say each thing once");
 }
 
 #[test]

@@ -11,20 +11,20 @@ use etcd_triage::{
     text::Untrusted,
 };
 
-const SHORT: &str = "1. \u{1b}[31m\u{9b}2J\u{202e}\u{200b}<script>alert(1)</script><b-evil onclick=\"x\">\"'&amp;</title></style></svg></pre>--> \
+const PAYLOAD: &str = "1. \u{1b}[31m\u{9b}2J\u{202e}\u{200b}<script>alert(1)</script><b-evil onclick=\"x\">\"'&amp;</title></style></svg></pre>--> \
                  ![a](http://evil.example/b) *x* _y_ ~~z~~ $a$ |b|\n| - | - |\n# head\r\n```\n`````` `code` <img src=x onerror=y> https://evil.example";
 
 /// Returns text with escape sequences, C1 controls, bidi overrides, closing tags and quotes, markup, tables and fences. It is longer than any report keeps of a line.
-fn words() -> String {
-    format!("{SHORT}{}", "x".repeat(Limits::default().line_bytes / 16))
+fn hostile_text() -> String {
+    format!("{PAYLOAD}{}", "x".repeat(Limits::default().line_bytes / 16))
 }
 
 fn untrusted() -> Untrusted {
-    words().into()
+    hostile_text().into()
 }
 
 /// Puts hostile text into every field. The fields are destructured by name, so a new one causes a compile error here.
-pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
+pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
     let Diagnosis {
         schema,
         id,
@@ -63,12 +63,12 @@ pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
             confidence,
             is_slowed,
             is_calm,
-            headline: words(),
+            headline: hostile_text(),
             because,
             compare,
             grounds: grounds
                 .into_iter()
-                .map(|g| Ground { says: words(), weight: g.weight, evidence: vec![evidence()], is_excuse: g.is_excuse })
+                .map(|g| Ground { says: hostile_text(), weight: g.weight, evidence: vec![evidence()], is_excuse: g.is_excuse })
                 .collect(),
             signs: vec![evidence()],
         },
@@ -84,8 +84,8 @@ pub(crate) fn everywhere(diagnosis: Diagnosis) -> Diagnosis {
         coverage: Coverage {
             from: Some(untrusted()),
             to: Some(untrusted()),
-            gaps: vec![words(), words()],
-            unread: vec![Unreadable { path: untrusted(), why: words(), is_lost: true, is_cut: true }],
+            gaps: vec![hostile_text(), hostile_text()],
+            unread: vec![Unreadable { path: untrusted(), why: hostile_text(), is_lost: true, is_cut: true }],
             ..coverage
         },
     }
@@ -101,19 +101,19 @@ fn moment() -> Moment {
 }
 
 fn evidence() -> Evidence {
-    Evidence { when: Some(moment()), member: Some(untrusted()), note: Some(words()), ..read().clone() }
+    Evidence { when: Some(moment()), member: Some(untrusted()), note: Some(hostile_text()), ..hostile_evidence().clone() }
 }
 
 /// Returns evidence with a hostile line from a file with a hostile name. A `Quote` can only be created by reading input.
-fn read() -> &'static Evidence {
+fn hostile_evidence() -> &'static Evidence {
     static READ: OnceLock<Evidence> = OnceLock::new();
     READ.get_or_init(|| {
-        let (short, long) = (SHORT.replace('\n', " "), "x".repeat(Limits::default().line_bytes));
+        let (short, long) = (PAYLOAD.replace('\n', " "), "x".repeat(Limits::default().line_bytes));
         let line = format!("2026-11-22 16:05:01.123456 W | wal: sync duration of 3.2s, expected less than 1s {short} {long}");
-        let path = format!("logs/{}/etcd.log", SHORT.replace(['/', '\n'], " "));
+        let path = format!("logs/{}/etcd.log", PAYLOAD.replace(['/', '\n'], " "));
         let diagnosis = crate::analysis::diagnose_file(&path, line);
-        let told = format!("the line is no finding: {:?}", diagnosis.coverage);
-        let finding = diagnosis.findings.into_iter().next().expect(&told);
+        let message = format!("the line is no finding: {:?}", diagnosis.coverage);
+        let finding = diagnosis.findings.into_iter().next().expect(&message);
         let read = finding.evidence.into_iter().next().expect("a finding has evidence");
         let place = read.quote.citation().path();
         assert!(place.contains("<script>") && read.quote.excerpt().raw().contains("<script>"), "not hostile: {read:?}");
@@ -123,8 +123,8 @@ fn read() -> &'static Evidence {
 
 fn finding(finding: Finding) -> Finding {
     let steps = finding.steps.into_iter().map(|step| Step {
-        step: words(),
-        command: step.command.map(|_| words()),
+        step: hostile_text(),
+        command: step.command.map(|_| hostile_text()),
         risk: step.risk,
         is_setup: false,
     });
@@ -133,9 +133,9 @@ fn finding(finding: Finding) -> Finding {
         seen_by: vec![untrusted()],
         links: vec![Link { from: untrusted(), to: untrusted() }],
         clients: vec![untrusted()],
-        says: format!("{} ", words()),
-        means: words(),
-        confirm: vec![words()],
+        says: format!("{} ", hostile_text()),
+        means: hostile_text(),
+        confirm: vec![hostile_text()],
         steps: steps.collect(),
         first_seen: Some(moment()),
         last_seen: Some(moment()),
@@ -145,14 +145,14 @@ fn finding(finding: Finding) -> Finding {
 }
 
 fn gap(gap: Gap) -> Gap {
-    Gap { why: words(), missing: vec!["log"], ask: words(), ..gap }
+    Gap { why: hostile_text(), missing: vec!["log"], ask: hostile_text(), ..gap }
 }
 
 fn member(row: MemberRow) -> MemberRow {
     MemberRow {
         key: untrusted(),
         name: Some(untrusted()),
-        id: Some(words()),
+        id: Some(hostile_text()),
         host: Some(untrusted()),
         addresses: vec![untrusted()],
         endpoints: vec![untrusted()],
@@ -163,7 +163,7 @@ fn member(row: MemberRow) -> MemberRow {
 }
 
 fn cluster(row: ClusterRow) -> ClusterRow {
-    let election = |row: ElectionRow| ElectionRow { leader: untrusted(), time: Some(untrusted()), path: words(), ..row };
+    let election = |row: ElectionRow| ElectionRow { leader: untrusted(), time: Some(untrusted()), path: hostile_text(), ..row };
     let link = LinkRow {
         from: untrusted(),
         to: untrusted(),
@@ -173,14 +173,14 @@ fn cluster(row: ClusterRow) -> ClusterRow {
         last: Some(untrusted()),
         up_again: false,
         both_ways: false,
-        path: words(),
+        path: hostile_text(),
         line: 1,
     };
     ClusterRow {
         elections: row.elections.into_iter().map(election).collect(),
         links: vec![link],
-        clocks: vec![ClockRow { by: untrusted(), behind: untrusted(), most_us: 1, path: words(), line: 1 }],
-        reach: row.reach.into_iter().map(|reach| ReachRow { member: untrusted(), path: words(), ..reach }).collect(),
+        clocks: vec![ClockRow { by: untrusted(), behind: untrusted(), most_us: 1, path: hostile_text(), line: 1 }],
+        reach: row.reach.into_iter().map(|reach| ReachRow { member: untrusted(), path: hostile_text(), ..reach }).collect(),
         reach_unknown: vec![untrusted()],
         furthest: Some(untrusted()),
         ..row
@@ -188,5 +188,12 @@ fn cluster(row: ClusterRow) -> ClusterRow {
 }
 
 fn event(event: Event) -> Event {
-    Event { time_as_read: Some(untrusted()), time: None, member: Some(untrusted()), what: words(), path: words(), ..event }
+    Event {
+        time_as_read: Some(untrusted()),
+        time: None,
+        member: Some(untrusted()),
+        what: hostile_text(),
+        path: hostile_text(),
+        ..event
+    }
 }

@@ -14,7 +14,7 @@ use etcd_triage::{
     words::{EN, LANGUAGES, Words},
 };
 
-fn others() -> impl Iterator<Item = &'static Words> {
+fn translations() -> impl Iterator<Item = &'static Words> {
     LANGUAGES.iter().map(|(_, words)| *words).filter(|words| words.name != EN.name)
 }
 
@@ -70,7 +70,7 @@ fn differences(english: (&str, &Page), other: (&str, &Page)) -> Vec<String> {
 #[test]
 fn every_page_is_there_in_every_language_and_has_the_same_parts() {
     let mut wrong = Vec::new();
-    for words in others() {
+    for words in translations() {
         for entry in RULES {
             let file = format!("src/rules/pages/{}.{}.md", entry.code, words.name);
             let (english, text) = (entry.words(), entry.words_in(words));
@@ -161,12 +161,12 @@ const TERMS: &[&str] = &[
 ];
 
 /// Returns all text that a report may repeat untranslated.
-fn held(diagnosis: &Diagnosis) -> String {
+fn verbatim_text(diagnosis: &Diagnosis) -> String {
     let findings = || diagnosis.findings.iter();
     let mut held: Vec<String> = findings().flat_map(|f| &f.steps).filter_map(|step| step.command.clone()).collect();
     // A sentence can end with a command that prints a value.
-    let told = findings().flat_map(|f| &f.steps).filter_map(|step| step.step.rsplit('：').next());
-    held.extend(told.filter(|told| told.is_ascii()).map(str::to_owned));
+    let endings = findings().flat_map(|f| &f.steps).filter_map(|step| step.step.rsplit('：').next());
+    held.extend(endings.filter(|told| told.is_ascii()).map(str::to_owned));
     held.extend(findings().flat_map(|f| &f.confirm).filter_map(|line| Some(line.split_once(": ")?.0.to_owned())));
     held.extend(findings().map(|f| f.code.to_string()));
     let others = diagnosis.why.iter().flat_map(|why| &why.others);
@@ -188,12 +188,12 @@ fn held(diagnosis: &Diagnosis) -> String {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn in_another_language_a_report_comes_to_the_same_and_no_english_is_left() {
-    for words in others() {
+fn a_translated_report_has_the_same_conclusion_and_no_english() {
+    for words in translations() {
         for name in FIXTURES {
             let (english, diagnosis) = (fixture(name, &EN), fixture(name, words));
             assert_eq!(english.id, diagnosis.id, "{name}");
-            let held = held(&diagnosis);
+            let held = verbatim_text(&diagnosis);
             let mut out = anstream::StripStream::new(Vec::new());
             render::text::write(&diagnosis, words, 100, &mut out).expect("memory takes all");
             render::text::write_all(&diagnosis, words, 100, &mut out).expect("memory takes all");
@@ -213,11 +213,11 @@ fn in_another_language_a_report_comes_to_the_same_and_no_english_is_left() {
 }
 
 #[test]
-fn every_defect_of_etcd_is_told_in_every_language() {
+fn every_defect_is_translated() {
     let known = Knowledge::built_in();
-    for words in others() {
-        let told = known.defects.iter().flat_map(|defect| [&*defect.harm, &*defect.cure]);
-        let english: Vec<&str> = told.filter(|sentences| words.value(sentences) == **sentences).collect();
+    for words in translations() {
+        let texts = known.defects.iter().flat_map(|defect| [&*defect.harm, &*defect.cure]);
+        let english: Vec<&str> = texts.filter(|sentences| words.value(sentences) == **sentences).collect();
         assert!(
             english.is_empty(),
             "src/words/{}.tsv lacks a sentence of these below `[defects]` (there, `{{}}` stands for versions):\n{}",
@@ -229,17 +229,17 @@ fn every_defect_of_etcd_is_told_in_every_language() {
 }
 
 #[test]
-fn why_a_line_may_be_ignored_is_told_in_every_language() {
+fn every_reason_to_ignore_a_line_is_translated() {
     let known = Knowledge::built_in();
-    for words in others() {
-        let told = known.kinds.iter().map(|kind| &*kind.why).filter(|why| !why.is_empty());
-        let english: Vec<&str> = told.filter(|why| words.value(why) == **why).collect();
+    for words in translations() {
+        let reasons = known.kinds.iter().map(|kind| &*kind.why).filter(|why| !why.is_empty());
+        let english: Vec<&str> = reasons.filter(|why| words.value(why) == **why).collect();
         assert!(english.is_empty(), "`why` of these signs has no {} value:\n{}", words.name, english.join("\n"));
     }
 }
 
 /// The source folders and files that contain English messages inline.
-const SAYING: &[&str] = &[
+const SOURCES_WITH_MESSAGES: &[&str] = &[
     "src/analyze/parts.rs",
     "src/analyze/manifest_check.rs",
     "src/bundle",
@@ -259,7 +259,7 @@ const SAYING: &[&str] = &[
 const ENGLISH_ONLY: &[&str] = &["src/cli/epilog.rs", "src/cli/inspect.rs", "src/cli/verify.rs"];
 
 /// Strings that need no translation: output of other programs, and text stored only in a manifest.
-const UNSAID: &[&str] = &[
+const UNTRANSLATED: &[&str] = &[
     "7: answered by ssh as 7, with 7",
     "gathered by 7 7, packed again by this",
     "… [7 more bytes of this line were not kept]",
@@ -297,10 +297,10 @@ const UNSAID: &[&str] = &[
 /// Returns the string literals in a source file that have three lowercase words in a row. Placeholders are replaced by `7`.
 fn sentences(source: &str) -> Vec<String> {
     let own = source.split("#[cfg(test)]").next().unwrap_or_default();
-    let is_said = |line: &&str| {
+    let may_have_message = |line: &&str| {
         !line.trim_start().starts_with("//") && !["reason =", "help_heading", "assert"].iter().any(|no| line.contains(no))
     };
-    let code = own.lines().filter(is_said).collect::<Vec<_>>().join("\n").replace("'\"'", "").replace("\\\"", "\u{1f}");
+    let code = own.lines().filter(may_have_message).collect::<Vec<_>>().join("\n").replace("'\"'", "").replace("\\\"", "\u{1f}");
     let filled = |text: &str| {
         let mut parts = text.split('{');
         let first = parts.next().unwrap_or_default().to_owned();
@@ -314,10 +314,10 @@ fn sentences(source: &str) -> Vec<String> {
 }
 
 #[test]
-fn what_the_program_says_beside_its_reports_is_there_in_every_language() {
+fn messages_outside_reports_are_translated() {
     let top = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut missing = Vec::new();
-    for folder in SAYING {
+    for folder in SOURCES_WITH_MESSAGES {
         let at = top.join(folder);
         let mut files: Vec<_> = match at.is_dir() {
             true => std::fs::read_dir(at).expect("the folder is there").map(|entry| entry.expect("an entry").path()).collect(),
@@ -328,14 +328,16 @@ fn what_the_program_says_beside_its_reports_is_there_in_every_language() {
         for path in files {
             let name = path.strip_prefix(top).expect("it is below").display().to_string();
             let source = std::fs::read_to_string(&path).expect("a source file");
-            let is_told = |said: &String| !ENGLISH_ONLY.contains(&name.as_str()) && !UNSAID.contains(&said.as_str());
-            for said in sentences(&source).into_iter().filter(is_told) {
-                for words in others() {
-                    let told = [words.elsewhere(&said), words.found(&said), words.refused(&said)];
+            let needs_translation =
+                |said: &String| !ENGLISH_ONLY.contains(&name.as_str()) && !UNTRANSLATED.contains(&said.as_str());
+            for message in sentences(&source).into_iter().filter(needs_translation) {
+                for words in translations() {
+                    let translated =
+                        [words.translate(&message), words.translate_discovery(&message), words.translate_flag_error(&message)];
                     // Some messages follow a path.
-                    let behind = format!("7 {said}");
-                    if told.iter().all(|told| *told == said) && words.elsewhere(&behind) == behind {
-                        missing.push(format!("{}: {name}: {said}", words.name));
+                    let behind = format!("7 {message}");
+                    if translated.iter().all(|text| *text == message) && words.translate(&behind) == behind {
+                        missing.push(format!("{}: {name}: {message}", words.name));
                     }
                 }
             }

@@ -10,7 +10,7 @@ use etcd_triage::{
     facts::{Facts, Known},
     platform::{Platform, platforms},
     rules::{
-        RULES, Read,
+        PageEvidence, RULES,
         page::{Mark, Planned},
         procedures::{PROCEDURES, PlannedStep, Procedure},
     },
@@ -67,7 +67,7 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 }
 
 /// Parts of commands that delete data, take it out of use, or change the membership.
-const DESTROYING: &[&str] = &[
+const DESTRUCTIVE_COMMANDS: &[&str] = &[
     "member remove",
     "remove-member",
     "etcd leave",
@@ -126,7 +126,7 @@ fn violations(steps: &[PlannedStep]) -> Vec<String> {
     for (at, (planned, text)) in steps.iter().zip(&texts).enumerate() {
         let (before, from_here) = (steps.get(..at).unwrap_or_default(), texts.get(at..).unwrap_or_default().concat());
         let mut require = |holds: bool, rule: &str| found.extend((!holds).then(|| format!("step {}: {rule}: {text}", at + 1)));
-        if DESTROYING.iter().any(|words| command(planned).contains(words)) {
+        if DESTRUCTIVE_COMMANDS.iter().any(|words| command(planned).contains(words)) {
             require(planned.step.risk != Risk::None, "it can destroy data and has no mark");
             require(before.iter().any(|step| step.is_check && step.step.command.is_some()), "no check comes before it");
         }
@@ -151,7 +151,7 @@ fn all_plans() -> Vec<(String, Vec<PlannedStep>)> {
         for (evidence, facts, members) in [("no evidence", &Facts::default(), &[][..]), ("evidence", known, &[member][..])] {
             let quote = known.membership.clone().expect("the evidence has a member list");
             let facts = Facts { platform: Some(Known { value: platform, quote }), ..facts.clone() };
-            let plan = procedure.plan(Read { facts: &facts, members, is_outage: false }, &EN);
+            let plan = procedure.plan(PageEvidence { facts: &facts, members, is_outage: false }, &EN);
             let label = format!("{} on {} with {evidence}", procedure.name, platform.id);
             let destroys = plan.steps.iter().any(|planned| planned.step.risk != Risk::None);
             assert!(plan.source.is_some() || !destroys, "{label} changes something and names no source");
@@ -301,7 +301,7 @@ fn the_only_member_and_a_member_without_a_majority_are_not_replaced() {
     ] {
         for platform in platforms() {
             let page = printed("replace-member", &evidence, Some(member), Some(platform.id));
-            assert!(page.contains(instead) && !DESTROYING.iter().any(|words| page.contains(words)), "{page}");
+            assert!(page.contains(instead) && !DESTRUCTIVE_COMMANDS.iter().any(|words| page.contains(words)), "{page}");
         }
         let diagnosis = analyze::judge(&evidence, &EN);
         let commands: String =
@@ -460,7 +460,7 @@ fn a_failed_guard_stops_the_whole_command_that_swaps_the_data() {
 }
 
 #[test]
-fn a_member_that_the_evidence_lacks_is_refused_with_those_that_it_has() {
+fn an_unknown_member_is_refused_with_a_list_of_the_known_ones() {
     let choice = Choice { member: Some("db-9"), platform: None };
     let error = analyze::procedure(&PROCEDURES[0], Some(&cluster(3, 1, "3.5.30")), choice, &EN).expect_err("there is no db-9");
     assert_eq!(error.to_string(), "the evidence has no member db-9; its members: db-1, db-2 and db-3");

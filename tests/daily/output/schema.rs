@@ -14,8 +14,8 @@ use crate::{
 };
 
 /// A JSON diagnosis and the label of its case.
-struct Told {
-    of: String,
+struct LabeledDiagnosis {
+    label: String,
     json: Value,
 }
 
@@ -29,21 +29,21 @@ fn validator() -> Validator {
     jsonschema::validator_for(&schema()).expect("docs/diagnosis.schema.json is a schema")
 }
 
-fn told(of: &str, files: &[(String, String)]) -> Told {
+fn diagnose(label: &str, files: &[(String, String)]) -> LabeledDiagnosis {
     let evidence = read_files(files);
     let mut diagnosis = analyze::judge(&evidence, &EN);
     diagnosis.why = Some(analyze::why(&evidence, &diagnosis, &EN));
-    as_json(of, &diagnosis)
+    as_json(label, &diagnosis)
 }
 
-fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> Told {
+fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> LabeledDiagnosis {
     let mut out = Vec::new();
     render::json::write(diagnosis, &mut out).expect("a buffer can be written");
-    Told { of: of.to_owned(), json: serde_json::from_slice(&out).expect("the output is JSON") }
+    LabeledDiagnosis { label: of.to_owned(), json: serde_json::from_slice(&out).expect("the output is JSON") }
 }
 
 /// The diagnoses of all cases on all pages.
-fn of_all_cases() -> Vec<Told> {
+fn diagnose_all_cases() -> Vec<LabeledDiagnosis> {
     let told = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
         let mut diagnosis = diagnosis.clone();
         diagnosis.why = Some(why.clone());
@@ -52,12 +52,12 @@ fn of_all_cases() -> Vec<Told> {
     page_cases::all().iter().map(told).collect()
 }
 
-fn complaints(validator: &Validator, told: &Told) -> Vec<String> {
-    let say = |e: jsonschema::ValidationError<'_>| format!("{}: at {}: {e}", told.of, e.instance_path());
-    validator.iter_errors(&told.json).map(say).collect()
+fn complaints(validator: &Validator, diagnosis: &LabeledDiagnosis) -> Vec<String> {
+    let describe = |e: jsonschema::ValidationError<'_>| format!("{}: at {}: {e}", diagnosis.label, e.instance_path());
+    validator.iter_errors(&diagnosis.json).map(describe).collect()
 }
 
-fn nothing_to_say(complaints: &[String]) {
+fn assert_no_complaints(complaints: &[String]) {
     assert!(
         complaints.is_empty(),
         "\n- {}\n(what is new goes into docs/diagnosis.schema.json as an addition, and into docs/contracts.md)\n",
@@ -66,7 +66,7 @@ fn nothing_to_say(complaints: &[String]) {
 }
 
 /// Adds an unknown field to each object in turn. Returns each object's JSON pointer with the changed document.
-fn with_a_surprise(whole: &Value) -> Vec<(String, Value)> {
+fn with_unknown_field(whole: &Value) -> Vec<(String, Value)> {
     let mut out = Vec::new();
     let mut open = vec![String::new()];
     while let Some(place) = open.pop() {
@@ -99,19 +99,22 @@ fn the_schema_is_a_schema() {
 #[ignore = "slow: tests/run runs it"]
 fn every_case_of_every_page_follows_the_schema() {
     let validator = validator();
-    let all = of_all_cases();
+    let all = diagnose_all_cases();
     assert!(all.len() >= 3 * RULES.len(), "only {} cases were found", all.len());
-    nothing_to_say(&all.iter().flat_map(|told| complaints(&validator, told)).collect::<Vec<_>>());
+    assert_no_complaints(&all.iter().flat_map(|diagnosis| complaints(&validator, diagnosis)).collect::<Vec<_>>());
 }
 
 #[test]
 fn the_diagnosis_of_nothing_follows_the_schema() {
     let validator = validator();
-    let nothing = told("nothing", &[]);
-    nothing_to_say(&complaints(&validator, &nothing));
+    let nothing = diagnose("nothing", &[]);
+    assert_no_complaints(&complaints(&validator, &nothing));
     assert_eq!(nothing.json["verdict"]["primary"], Value::Null);
-    nothing_to_say(&complaints(&validator, &told("an empty file", &[("etcd.log".into(), String::new())])));
-    nothing_to_say(&complaints(&validator, &told("no words of etcd", &[("a\u{1b}\u{202e}.log".into(), "\u{9b}2J\n".into())])));
+    assert_no_complaints(&complaints(&validator, &diagnose("an empty file", &[("etcd.log".into(), String::new())])));
+    assert_no_complaints(&complaints(
+        &validator,
+        &diagnose("no words of etcd", &[("a\u{1b}\u{202e}.log".into(), "\u{9b}2J\n".into())]),
+    ));
 }
 
 #[test]
@@ -119,11 +122,15 @@ fn the_diagnosis_of_nothing_follows_the_schema() {
 fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
     let validator = validator();
     let mut kinds = 0;
-    for told in of_all_cases() {
-        for (place, json) in with_a_surprise(&told.json) {
+    for diagnosis in diagnose_all_cases() {
+        for (place, json) in with_unknown_field(&diagnosis.json) {
             kinds += 1;
-            let said = complaints(&validator, &Told { of: told.of.clone(), json });
-            assert!(said.iter().any(|s| s.contains("surprise")), "{}: a new field at `{place}` is not seen: {said:?}", told.of);
+            let errors = complaints(&validator, &LabeledDiagnosis { label: diagnosis.label.clone(), json });
+            assert!(
+                errors.iter().any(|s| s.contains("surprise")),
+                "{}: a new field at `{place}` is not seen: {errors:?}",
+                diagnosis.label
+            );
         }
     }
     assert!(kinds > 100, "only {kinds} objects were tried");
@@ -133,8 +140,8 @@ fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
 #[ignore = "slow: tests/run runs it"]
 fn a_value_out_of_its_scale_and_a_finding_without_evidence_are_seen() {
     let validator = validator();
-    let all = of_all_cases();
-    let with_finding = all.iter().find(|told| told.json.pointer("/findings/0").is_some()).unwrap();
+    let all = diagnose_all_cases();
+    let with_finding = all.iter().find(|diagnosis| diagnosis.json.pointer("/findings/0").is_some()).unwrap();
     for (place, value) in [
         ("/schema", json!("etcd-triage/diagnosis/2")),
         ("/id", json!("ABCDEF012345")),
@@ -150,7 +157,7 @@ fn a_value_out_of_its_scale_and_a_finding_without_evidence_are_seen() {
     ] {
         let mut json = with_finding.json.clone();
         *json.pointer_mut(place).unwrap() = value;
-        let said = complaints(&validator, &Told { of: with_finding.of.clone(), json });
-        assert!(!said.is_empty(), "a wrong value at {place} is not seen");
+        let errors = complaints(&validator, &LabeledDiagnosis { label: with_finding.label.clone(), json });
+        assert!(!errors.is_empty(), "a wrong value at {place} is not seen");
     }
 }

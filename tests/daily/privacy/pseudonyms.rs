@@ -11,7 +11,7 @@ use std::{
 
 use etcd_triage::{
     bundle::Manifest,
-    redact::{Hide, Masks, recognise},
+    redact::{Hide, Masks, detect_secret},
     render,
     words::EN,
 };
@@ -27,7 +27,7 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 /// Learns the names in all files before any is masked, as `collect --redact` does.
-fn learnt(files: &Files) -> Masks {
+fn learn_masks(files: &Files) -> Masks {
     let mut masks = Masks::new([Hide::Addresses, Hide::Hosts, Hide::Names]);
     for (path, bytes) in files {
         masks.learn(path.as_bytes());
@@ -37,7 +37,7 @@ fn learnt(files: &Files) -> Masks {
             masks.learn_host(&manifest.host);
         }
     }
-    masks.settle();
+    masks.assign_pseudonyms();
     masks
 }
 
@@ -87,7 +87,7 @@ fn unmasked(masks: &Masks, text: &str) -> String {
 }
 
 /// Normalizes the differences that masking may cause: checksums of the raw bytes, the point where a long quote is cut, and the order of members when only some are named after their hosts.
-fn without_sums(value: &mut Value) {
+fn normalize(value: &mut Value) {
     match value {
         Value::Object(object) => {
             for name in ["id", "digest"] {
@@ -104,12 +104,12 @@ fn without_sums(value: &mut Value) {
             if let Some(Value::Array(trips)) = object.get_mut("round_trips") {
                 trips.sort_by_key(|trip| ["from", "to", "window"].map(|end| trip[end].as_str().map(str::to_owned)));
             }
-            object.values_mut().for_each(without_sums);
+            object.values_mut().for_each(normalize);
         }
         Value::Array(list) if !list.is_empty() && list.iter().all(Value::is_string) => {
             list.sort_by_key(|name| name.as_str().map(str::to_owned))
         }
-        Value::Array(list) => list.iter_mut().for_each(without_sums),
+        Value::Array(list) => list.iter_mut().for_each(normalize),
         _ => {}
     }
 }
@@ -117,33 +117,33 @@ fn without_sums(value: &mut Value) {
 /// Lists all failures for one recording.
 fn complaints(fixture: &Path) -> Vec<String> {
     let files = files_of(fixture);
-    let masks = learnt(&files);
+    let masks = learn_masks(&files);
     let shared = masked(&masks, &files);
-    let mut said = Vec::new();
+    let mut failures = Vec::new();
     for (path, bytes) in &shared {
         for (at, line) in lines(bytes).enumerate() {
-            if let Some(detector) = recognise(line) {
-                said.push(format!("{path}:{}: {detector}: {}", at + 1, String::from_utf8_lossy(line)));
+            if let Some(detector) = detect_secret(line) {
+                failures.push(format!("{path}:{}: {detector}: {}", at + 1, String::from_utf8_lossy(line)));
             }
         }
     }
     if masked(&masks, &shared) != shared {
-        said.push("a second pass changes something".to_owned());
+        failures.push("a second pass changes something".to_owned());
     }
     let (_, mut plain) = report(files.clone());
     let (_, hidden) = report(shared);
     let mut back: Value = serde_json::from_str(&unmasked(&masks, &hidden.to_string())).unwrap();
-    without_sums(&mut plain);
-    without_sums(&mut back);
+    normalize(&mut plain);
+    normalize(&mut back);
     if plain != back {
         let (plain, back) = (format!("{plain:#}"), format!("{back:#}"));
         let differs = plain.lines().zip(back.lines()).filter(|(a, b)| a != b).take(3);
-        said.extend(differs.map(|(a, b)| format!("\n    {a}\n    {b}")));
-        if said.is_empty() {
-            said.push("the reports differ".to_owned());
+        failures.extend(differs.map(|(a, b)| format!("\n    {a}\n    {b}")));
+        if failures.is_empty() {
+            failures.push("the reports differ".to_owned());
         }
     }
-    said
+    failures
 }
 
 fn recordings() -> Vec<PathBuf> {
@@ -154,15 +154,16 @@ fn recordings() -> Vec<PathBuf> {
 }
 
 /// Checks the recordings on all CPUs, because each is analysed twice.
-fn hold(recordings: &[PathBuf]) {
+fn assert_same_reports(recordings: &[PathBuf]) {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let part = |n: usize| recordings.iter().skip(n).step_by(threads);
-    let of = |path: &PathBuf| complaints(path).into_iter().map(|said| format!("{}: {said}", path.display())).collect::<Vec<_>>();
-    let told: Vec<String> = std::thread::scope(|scope| {
-        let started: Vec<_> = (0..threads).map(|n| scope.spawn(move || part(n).flat_map(of).collect::<Vec<_>>())).collect();
+    let check =
+        |path: &PathBuf| complaints(path).into_iter().map(|failure| format!("{}: {failure}", path.display())).collect::<Vec<_>>();
+    let failures: Vec<String> = std::thread::scope(|scope| {
+        let started: Vec<_> = (0..threads).map(|n| scope.spawn(move || part(n).flat_map(check).collect::<Vec<_>>())).collect();
         started.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
     });
-    assert!(told.is_empty(), "\n{}\n", told.join("\n"));
+    assert!(failures.is_empty(), "\n{}\n", failures.join("\n"));
 }
 
 /// Fixtures whose members are identified only by file names. Pseudonyms change those names, so answers can no longer be attributed.
@@ -174,7 +175,7 @@ fn recordings_of_all_kinds_have_the_same_report_with_pseudonyms() {
     let mut all = recordings();
     all.retain(|path| !BY_FILE_NAMES.iter().any(|name| path.ends_with(name)));
     assert!(all.len() > 100);
-    hold(&all);
+    assert_same_reports(&all);
 }
 
 #[test]
@@ -190,5 +191,5 @@ fn some_recordings_have_the_same_report_with_pseudonyms() {
         "clock-behind-3.3.25",
     ];
     let some: Vec<PathBuf> = some.iter().map(|name| PathBuf::from(format!("fixtures/lab-{name}"))).collect();
-    hold(&some);
+    assert_same_reports(&some);
 }

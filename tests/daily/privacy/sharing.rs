@@ -24,7 +24,7 @@ const JOURNAL: &str = r#"2026-11-22T10:00:00+0000 db-1 etcd[9]: {"level":"info",
 
 const NAMES: [&str; 8] = ["db-1", "db-2", "berlin", "hamburg", "corp.example.com", "10.0.0.1", "10.0.0.53", "10.0.0.9"];
 
-fn noisy() -> Site {
+fn site_with_names() -> Site {
     let site = Site::healthy();
     site.answer("journal", JOURNAL);
     site.tool("journalctl", "case \"$*\" in *-r*etcd*|*etcd*-r*) exec tac \"$ANSWERS/journal\";; *etcd*) exec cat \"$ANSWERS/journal\";; *) echo '-- No entries --';; esac");
@@ -42,7 +42,7 @@ fn noisy() -> Site {
     site
 }
 
-fn out(site: &Site, ending: &str) -> PathBuf {
+fn output_file(site: &Site, ending: &str) -> PathBuf {
     let entries = fs::read_dir(site.out()).unwrap().map(|entry| entry.unwrap().path());
     let found: Vec<PathBuf> = entries.filter(|path| path.to_string_lossy().ends_with(ending)).collect();
     assert_eq!(found.len(), 1, "{ending}: {found:?}");
@@ -61,11 +61,11 @@ fn codes(diagnosis: &Value) -> Vec<String> {
 
 #[test]
 fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_the_same() {
-    let plain = noisy();
+    let plain = site_with_names();
     assert_eq!(plain.collect(&["--interval", "0s"]).code, 0);
-    let site = noisy();
+    let site = site_with_names();
     let run = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names"]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     let whole = site.whole_text();
     let whole = whole.lines().filter(|line| !line.contains("/unpacked")).collect::<Vec<_>>().join("\n");
     for name in NAMES {
@@ -95,18 +95,18 @@ fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_
 
 #[test]
 fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
-    let plain = noisy();
+    let plain = site_with_names();
     plain.collect(&["--interval", "0s"]);
-    let site = noisy();
-    let told = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names"]);
-    let map = out(&site, ".map.json");
+    let site = site_with_names();
+    let collection = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names"]);
+    let map = output_file(&site, ".map.json");
     assert_eq!(fs::metadata(&map).unwrap().permissions().mode() & 0o777, 0o600);
-    assert!(told.stdout.contains(&*map.to_string_lossy()) && told.stdout.contains("unmask"), "{}", told.stdout);
+    assert!(collection.stdout.contains(&*map.to_string_lossy()) && collection.stdout.contains("unmask"), "{}", collection.stdout);
     assert!(!site::names_in(&site.bundle()).concat().contains("map"), "it is not in the bundle");
     let report = site.out().join("report");
     fs::write(&report, site::run_analyze(&site.bundle()).stdout).unwrap();
     let back = run(&["unmask", &report.to_string_lossy(), "--map", &map.to_string_lossy()]);
-    assert_eq!(back.code, 0, "{}", back.told());
+    assert_eq!(back.code, 0, "{}", back.describe());
     let (back, real): (Value, Value) = (serde_json::from_str(&back.stdout).unwrap(), analyze(&plain.bundle()));
     for key in ["findings", "members", "verdict"] {
         let text = |value: &Value| {
@@ -129,7 +129,7 @@ fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
 
 #[test]
 fn a_second_bundle_with_the_same_map_has_the_same_pseudonyms() {
-    let site = noisy();
+    let site = site_with_names();
     let map = site.out().join("site.map.json");
     let with = |name: &str| {
         let (map, to) = (map.to_string_lossy().into_owned(), site.out().join(name).to_string_lossy().into_owned());
@@ -152,11 +152,11 @@ fn a_second_bundle_with_the_same_map_has_the_same_pseudonyms() {
 
 #[test]
 fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
-    let site = noisy();
+    let site = site_with_names();
     let [first, second] = ["first.tar.gz", "second.tar.gz"].map(|name| site.out().join(name).to_string_lossy().into_owned());
     site.collect(&["--interval", "0s", "-o", &first]);
     let again = run(&["collect", "--from", &first, "--redact", "ips,hosts,names", "-o", &second]);
-    assert!(matches!(again.code, 0 | 3), "{}", again.told());
+    assert!(matches!(again.code, 0 | 3), "{}", again.describe());
     let whole = site::names_in(Path::new(&second)).concat()
         + &fs::read_to_string(site::find(&site.unpack(Path::new(&second)), "second/manifest.json")).unwrap();
     for name in NAMES {
@@ -168,18 +168,23 @@ fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
 
 #[test]
 fn the_commands_for_an_administrator_have_the_real_names() {
-    let site = noisy();
+    let site = site_with_names();
     site.tool("journalctl", "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2");
-    let told = site.collect_at("https://db-7:2379", &["--interval", "0s", "--redact", "ips,hosts,names", "--unit", "etcd-db-7"]);
-    assert!(told.stdout.contains("sudo journalctl") && told.stdout.contains("etcd-db-7"), "{}", told.told());
+    let collection =
+        site.collect_at("https://db-7:2379", &["--interval", "0s", "--redact", "ips,hosts,names", "--unit", "etcd-db-7"]);
+    assert!(
+        collection.stdout.contains("sudo journalctl") && collection.stdout.contains("etcd-db-7"),
+        "{}",
+        collection.describe()
+    );
     assert!(!site.manifest().to_string().contains("db-7"));
 }
 
 #[test]
-fn what_the_operator_drops_is_not_in_the_bundle_and_the_manifest_says_who_dropped_it() {
-    let site = noisy();
+fn dropped_files_are_omitted_and_recorded_in_the_manifest() {
+    let site = site_with_names();
     let run = site.collect(&["--interval", "0s", "--drop", "journal/*", "--drop", "mounts.txt"]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     let names = site::names_in(&site.bundle()).join("\n");
     assert!(!names.contains("/journal/") && !names.contains("mounts.txt"), "{names}");
     let row = state_of(&site.manifest(), "journal/etcd.log");
@@ -191,9 +196,9 @@ fn what_the_operator_drops_is_not_in_the_bundle_and_the_manifest_says_who_droppe
 
 #[test]
 fn a_preview_lists_what_would_be_shared_and_waits_for_nobody_where_there_is_no_terminal() {
-    let site = noisy();
+    let site = site_with_names();
     let run = site.collect(&["--interval", "0s", "--preview"]);
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     for name in site::names_in(&site.bundle()) {
         let path = name.split_once('/').unwrap().1;
         assert!(run.stderr.contains(path), "{path} is not listed: {}", run.stderr);
@@ -220,17 +225,17 @@ fn on_terminal(site: &Site, typed: &str) -> Run {
 #[test]
 #[ignore = "needs script: tests/run runs it"]
 fn on_a_terminal_a_file_can_be_dropped_by_its_number_and_nothing_is_shared_without_consent() {
-    let site = noisy();
+    let site = site_with_names();
     let listed = on_terminal(&site, "q\n");
-    assert_eq!((listed.code, site.entries_in_out()), (4, 0), "{}", listed.told());
+    assert_eq!((listed.code, site.entries_in_out()), (4, 0), "{}", listed.describe());
     let number = |path: &str| {
         let line =
-            listed.stdout.lines().find(|line| line.trim_end().ends_with(path)).unwrap_or_else(|| panic!("{}", listed.told()));
+            listed.stdout.lines().find(|line| line.trim_end().ends_with(path)).unwrap_or_else(|| panic!("{}", listed.describe()));
         line.split_whitespace().next().unwrap().to_owned()
     };
     let number = number("/journal/etcd.log");
     let run = on_terminal(&site, &format!("what?\n1\n{number}\n\n"));
-    assert_eq!(run.code, 0, "{}", run.told());
+    assert_eq!(run.code, 0, "{}", run.describe());
     assert!(
         run.stdout.contains("enter numbers from the list") && run.stdout.contains("the manifest cannot be left out"),
         "{}",
@@ -243,15 +248,15 @@ fn on_a_terminal_a_file_can_be_dropped_by_its_number_and_nothing_is_shared_witho
 
 #[test]
 fn a_file_in_which_a_secret_is_recognised_is_withheld_and_the_others_are_shared() {
-    let site = noisy();
+    let site = site_with_names();
     // The redactor misses this form: the body of a key without its header.
     let key = "2026-11-22T10:00:00+0000 db-1 backup[3]: PuTTY-User-Key-File-3: ssh-ed25519\n2026-11-22T10:00:00+0000 db-1 backup[3]: Private-Lines: s99-putty\n";
     site.answer("journal", &format!("{JOURNAL}{key}"));
     site.tool("etcdctl", "echo 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIB' >&2; exit 1");
     let run = site.collect(&["--interval", "0s"]);
-    let (bundle, told) = (site.whole_text(), run.told());
+    let (bundle, output) = (site.whole_text(), run.describe());
     for secret in ["s99-putty", "PuTTY-User", "MIIEvQIBADAN"] {
-        assert!(!bundle.contains(secret) && !told.contains(secret), "{secret}: {told}");
+        assert!(!bundle.contains(secret) && !output.contains(secret), "{secret}: {output}");
     }
     let row = state_of(&site.manifest(), "journal/etcd.log");
     assert_eq!(row["state"], "withheld");
@@ -263,8 +268,8 @@ fn a_file_in_which_a_secret_is_recognised_is_withheld_and_the_others_are_shared(
 }
 
 #[test]
-fn wrong_use_is_told_before_anything_runs() {
-    let site = noisy();
+fn usage_errors_are_reported_before_anything_runs() {
+    let site = site_with_names();
     let other = site.out().join("other.json");
     fs::write(&other, "{}").unwrap();
     let map = other.to_string_lossy().into_owned();
@@ -276,11 +281,11 @@ fn wrong_use_is_told_before_anything_runs() {
         (vec!["--redact", "ips", "-o", "-"], "--map FILE"),
     ] {
         let run = site.collect(&flags);
-        assert_eq!(run.code, 2, "{flags:?}: {}", run.told());
+        assert_eq!(run.code, 2, "{flags:?}: {}", run.describe());
         assert!(run.stderr.contains(words), "{flags:?}: {}", run.stderr);
     }
     assert!(!site.was_run());
     let run = run(&["unmask", &map, "--map", &map]);
-    assert_eq!(run.code, 2, "{}", run.told());
+    assert_eq!(run.code, 2, "{}", run.describe());
     assert!(Path::new(&map).exists());
 }

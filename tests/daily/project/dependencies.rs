@@ -107,7 +107,7 @@ const REFUSED: &[(&str, &[&str])] = &[
 ];
 
 /// The first release of tar with no known way to make it list different entries than other programs do (docs/dependencies.md).
-const TAR: [u64; 3] = [0, 4, 46];
+const MIN_TAR_VERSION: [u64; 3] = [0, 4, 46];
 
 /// Maps each crate's name and version to its dependencies, each given as a name or as a name and a version.
 type Lock = BTreeMap<(String, String), Vec<String>>;
@@ -131,7 +131,7 @@ fn lock(text: &str) -> Lock {
 }
 
 /// Returns the crates in the manifest's tables of the given `kinds`, including target-specific ones.
-fn asked_for(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
+fn direct_dependencies(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
     let targets =
         manifest.get("target").and_then(Value::as_table).into_iter().flat_map(Table::values).filter_map(Value::as_table);
     let tables = std::iter::once(manifest).chain(targets);
@@ -141,14 +141,14 @@ fn asked_for(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
 }
 
 /// Returns every crate in the program with a dependency chain that leads to it. Dev-dependencies are excluded.
-fn made_of(manifest: &Table, lock: &Lock) -> BTreeMap<(String, String), String> {
-    let direct = asked_for(manifest, &["dependencies", "build-dependencies"]);
+fn linked_crates(manifest: &Table, lock: &Lock) -> BTreeMap<(String, String), String> {
+    let direct = direct_dependencies(manifest, &["dependencies", "build-dependencies"]);
     let own = lock.iter().find(|((name, _), _)| name == "etcd-triage").map(|(_, needs)| needs.as_slice()).unwrap_or_default();
     let is_direct = |need: &&String| direct.contains(need.split(' ').next().unwrap_or_default());
     let mut open: Vec<(String, String)> = own.iter().filter(is_direct).map(|need| (need.clone(), "etcd-triage".into())).collect();
     let mut out = BTreeMap::new();
     while let Some((need, way)) = open.pop() {
-        for (key, needs) in lock.iter().filter(|((name, version), _)| is_meant(&need, name, version)) {
+        for (key, needs) in lock.iter().filter(|((name, version), _)| refers_to(&need, name, version)) {
             let way = format!("{way} → {}", key.0);
             if out.insert(key.clone(), way.clone()).is_none() {
                 open.extend(needs.iter().map(|need| (need.clone(), way.clone())));
@@ -159,27 +159,28 @@ fn made_of(manifest: &Table, lock: &Lock) -> BTreeMap<(String, String), String> 
 }
 
 /// Whether `name`, `name version` or `name version (source)` means this crate.
-fn is_meant(need: &str, name: &str, version: &str) -> bool {
+fn refers_to(need: &str, name: &str, version: &str) -> bool {
     let mut words = need.split(' ');
     words.next() == Some(name) && words.next().is_none_or(|v| v == version)
 }
 
-fn is_like(pattern: &str, name: &str) -> bool {
+fn matches_pattern(pattern: &str, name: &str) -> bool {
     pattern.strip_suffix('*').map_or(pattern == name, |start| name.starts_with(start))
 }
 
 /// Lists the refused crates that the program depends on.
 fn refused(manifest: &Table, lock: &Lock) -> Vec<String> {
-    let why =
-        |name: &str| REFUSED.iter().find(|(_, names)| names.iter().any(|pattern| is_like(pattern, name))).map(|(why, _)| why);
-    let said = |((name, version), way): ((String, String), String)| {
+    let why = |name: &str| {
+        REFUSED.iter().find(|(_, names)| names.iter().any(|pattern| matches_pattern(pattern, name))).map(|(why, _)| why)
+    };
+    let describe = |((name, version), way): ((String, String), String)| {
         let why = why(&name)?;
         Some(format!(
             "{name} {version} {why} and is linked by {way}: \
 choose other features there, or another crate; there are no exceptions"
         ))
     };
-    made_of(manifest, lock).into_iter().filter_map(said).collect()
+    linked_crates(manifest, lock).into_iter().filter_map(describe).collect()
 }
 
 /// Headings of crates below a heading of `docs/dependencies.md`.
@@ -190,14 +191,14 @@ fn headings(page: &str, section: &str) -> BTreeSet<String> {
 
 /// Dependencies without a reason, and reasons without a dependency.
 fn unexplained(asked: &BTreeSet<String>, page: &str, section: &str) -> Vec<String> {
-    let told = headings(page, section);
-    let missing = asked.difference(&told).map(|name| {
+    let documented = headings(page, section);
+    let missing = asked.difference(&documented).map(|name| {
         format!(
             "{name} has no heading: write `### {name}` below `## {section}` \
 in docs/dependencies.md, with why it and which rivals were weighed"
         )
     });
-    let stale = told.difference(asked).map(|name| {
+    let stale = documented.difference(asked).map(|name| {
         format!(
             "docs/dependencies.md explains {name} below `## {section}`, \
 and Cargo.toml does not ask for it there: take the heading out"
@@ -211,7 +212,7 @@ fn old_tar(lock: &Lock) -> Vec<String> {
     let number = |version: &str| version.split(['.', '-', '+']).filter_map(|n| n.parse::<u64>().ok()).take(3).collect::<Vec<_>>();
     let versions = lock.keys().filter(|(name, _)| name == "tar").map(|(_, version)| version);
     versions
-        .filter(|version| number(version).as_slice() < TAR.as_slice())
+        .filter(|version| number(version).as_slice() < MIN_TAR_VERSION.as_slice())
         .map(|version| format!("tar {version} is older than 0.4.46: run `cargo update -p tar`; docs/dependencies.md says why"))
         .collect()
 }
@@ -219,56 +220,60 @@ fn old_tar(lock: &Lock) -> Vec<String> {
 /// Complains if `serde_json` keeps insertion order. Dev-dependencies count, because Cargo unifies features in test builds.
 fn unsorted_json(lock: &Lock) -> Vec<String> {
     let is_unsorted = |((name, _), needs): &(&(String, String), &Vec<String>)| {
-        name == "serde_json" && needs.iter().any(|need| is_like("indexmap*", need))
+        name == "serde_json" && needs.iter().any(|need| matches_pattern("indexmap*", need))
     };
-    let say = |_| {
+    let describe = |_| {
         "serde_json is built with `preserve_order`, and the id of a diagnosis rests on sorted keys: \
 find the crate that asks for it with `cargo tree -e features -i serde_json`"
             .to_owned()
     };
-    lock.iter().filter(is_unsorted).map(say).collect()
+    lock.iter().filter(is_unsorted).map(describe).collect()
 }
 
-fn nothing_to_say(complaints: &[String]) {
+fn assert_no_complaints(complaints: &[String]) {
     assert!(complaints.is_empty(), "\n- {}\n", complaints.join("\n- "));
 }
 
 #[test]
 fn the_program_is_made_of_nothing_that_opens_sockets_or_builds_c() {
     let (manifest, lock) = (table(&text("Cargo.toml")), lock(&text("Cargo.lock")));
-    let all = made_of(&manifest, &lock);
-    let direct = asked_for(&manifest, &["dependencies"]);
+    let all = linked_crates(&manifest, &lock);
+    let direct = direct_dependencies(&manifest, &["dependencies"]);
     assert!(
         direct.iter().all(|name| all.keys().any(|(n, _)| n == name)),
         "Cargo.lock is not of this Cargo.toml: run `cargo build`"
     );
-    nothing_to_say(&refused(&manifest, &lock));
+    assert_no_complaints(&refused(&manifest, &lock));
 }
 
 #[test]
 fn each_dependency_has_its_reason() {
     let (manifest, page) = (table(&text("Cargo.toml")), text("docs/dependencies.md"));
-    nothing_to_say(&unexplained(&asked_for(&manifest, &["dependencies", "build-dependencies"]), &page, "In the program"));
-    nothing_to_say(&unexplained(&asked_for(&manifest, &["dev-dependencies"]), &page, "In the tests"));
+    assert_no_complaints(&unexplained(
+        &direct_dependencies(&manifest, &["dependencies", "build-dependencies"]),
+        &page,
+        "In the program",
+    ));
+    assert_no_complaints(&unexplained(&direct_dependencies(&manifest, &["dev-dependencies"]), &page, "In the tests"));
 }
 
 #[test]
 fn tar_sees_the_entries_that_other_programs_see() {
     let lock = lock(&text("Cargo.lock"));
     assert!(lock.keys().any(|(name, _)| name == "tar"), "tar is not in Cargo.lock: is this test still needed?");
-    nothing_to_say(&old_tar(&lock));
+    assert_no_complaints(&old_tar(&lock));
 }
 
 #[test]
 fn keys_of_json_are_sorted() {
-    nothing_to_say(&unsorted_json(&lock(&text("Cargo.lock"))));
+    assert_no_complaints(&unsorted_json(&lock(&text("Cargo.lock"))));
 }
 
 // Tests of the checks themselves: each must detect a made-up fault.
 
 const MANIFEST: &str = "[dependencies]\na = \"1\"\n[dev-dependencies]\nt = \"1\"\n";
 
-fn made_up(needs_of_b: &str) -> Lock {
+fn sample_lock(needs_of_b: &str) -> Lock {
     lock(&format!(
         "[[package]]\nname = \"etcd-triage\"\nversion = \"0.1.0\"\ndependencies = [\"a\", \"t\"]\n\
          [[package]]\nname = \"a\"\nversion = \"1.0.0\"\ndependencies = [\"b 2.0.0\"]\n\
@@ -282,21 +287,24 @@ fn made_up(needs_of_b: &str) -> Lock {
 }
 
 #[test]
-fn a_refused_crate_is_found_however_deep_and_told_with_the_way_to_it() {
+fn a_refused_crate_is_reported_at_any_depth_with_its_dependency_chain() {
     for (needs, name, why) in [
         ("\"tokio\"", "tokio", "async runtime"),
         ("\"hickory-proto\"", "hickory-proto", "sockets"),
         ("\"cc\"", "cc", "builds or binds C"),
     ] {
-        let said = refused(&table(MANIFEST), &made_up(needs));
-        assert_eq!(said.len(), 1, "{said:?}");
-        assert!(said[0].starts_with(name) && said[0].contains(why) && said[0].contains("etcd-triage → a → b → "), "{said:?}");
+        let errors = refused(&table(MANIFEST), &sample_lock(needs));
+        assert_eq!(errors.len(), 1, "{errors:?}");
+        assert!(
+            errors[0].starts_with(name) && errors[0].contains(why) && errors[0].contains("etcd-triage → a → b → "),
+            "{errors:?}"
+        );
     }
 }
 
 #[test]
 fn crates_of_tests_and_other_versions_do_not_count() {
-    assert_eq!(refused(&table(MANIFEST), &made_up("")), Vec::<String>::new());
+    assert_eq!(refused(&table(MANIFEST), &sample_lock("")), Vec::<String>::new());
 }
 
 #[test]
@@ -306,28 +314,28 @@ fn crates_for_one_platform_for_building_and_under_another_name_count() {
         "[build-dependencies]\nt = \"1\"",
         "[dependencies]\nother = { package = \"t\", version = \"1\" }",
     ] {
-        assert_eq!(refused(&table(manifest), &made_up("")).len(), 1, "{manifest}");
+        assert_eq!(refused(&table(manifest), &sample_lock("")).len(), 1, "{manifest}");
     }
 }
 
 #[test]
-fn a_dependency_without_a_reason_and_a_reason_without_a_dependency_are_told() {
+fn undocumented_dependencies_and_stale_reasons_are_reported() {
     let asked = BTreeSet::from(["a".to_owned(), "b".to_owned()]);
     let page = "# X\n\n## In the program\n\n### a\n\nWhy.\n\n### c\n\nWhy.\n\n## In the tests\n\n### b\n";
-    let said = unexplained(&asked, page, "In the program");
-    assert_eq!(said.len(), 2, "{said:?}");
-    assert!(said[0].starts_with("b has no heading") && said[1].contains("explains c"), "{said:?}");
+    let errors = unexplained(&asked, page, "In the program");
+    assert_eq!(errors.len(), 2, "{errors:?}");
+    assert!(errors[0].starts_with("b has no heading") && errors[1].contains("explains c"), "{errors:?}");
 }
 
 #[test]
-fn an_old_tar_is_told() {
-    let of = |version: &str| old_tar(&Lock::from([(("tar".to_owned(), version.to_owned()), vec![])]));
-    assert_eq!((of("0.4.45").len(), of("0.3.99").len()), (1, 1));
-    assert_eq!((of("0.4.46").len(), of("0.5.0").len(), of("1.0.0").len()), (0, 0, 0));
+fn an_old_tar_is_reported() {
+    let check = |version: &str| old_tar(&Lock::from([(("tar".to_owned(), version.to_owned()), vec![])]));
+    assert_eq!((check("0.4.45").len(), check("0.3.99").len()), (1, 1));
+    assert_eq!((check("0.4.46").len(), check("0.5.0").len(), check("1.0.0").len()), (0, 0, 0));
 }
 
 #[test]
-fn json_in_the_order_of_insertion_is_told() {
-    let of = |need: &str| unsorted_json(&Lock::from([(("serde_json".to_owned(), "1.0.0".to_owned()), vec![need.to_owned()])]));
-    assert_eq!((of("indexmap").len(), of("indexmap 2.0.0").len(), of("itoa").len()), (1, 1, 0));
+fn json_with_preserve_order_is_reported() {
+    let check = |need: &str| unsorted_json(&Lock::from([(("serde_json".to_owned(), "1.0.0".to_owned()), vec![need.to_owned()])]));
+    assert_eq!((check("indexmap").len(), check("indexmap 2.0.0").len(), check("itoa").len()), (1, 1, 0));
 }

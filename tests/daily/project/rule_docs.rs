@@ -92,7 +92,7 @@ fn the_pages_in_docs_are_those_of_the_rules() {
 }
 
 /// Replaces the number before `words` with `number`, if `text` contains `words`.
-fn counted(text: &str, words: &str, number: usize) -> String {
+fn with_count(text: &str, words: &str, number: usize) -> String {
     let Some((before, behind)) = text.split_once(words) else { return text.to_owned() };
     format!("{}{number}{words}{behind}", before.trim_end_matches(|c: char| c.is_ascii_digit()))
 }
@@ -107,8 +107,8 @@ fn the_readme_and_the_changelog_count_what_there_is() {
     let (newest, earlier) = changes.split_at(newest);
     let defects = Knowledge::built_in().defects.len();
     let wanted = [
-        ("README.md", counted(&read("README.md"), " causes](docs/rules/README.md)", RULES.len())),
-        ("CHANGELOG.md", counted(newest, " published defects of etcd", defects) + earlier),
+        ("README.md", with_count(&read("README.md"), " causes](docs/rules/README.md)", RULES.len())),
+        ("CHANGELOG.md", with_count(newest, " published defects of etcd", defects) + earlier),
     ];
     for (name, text) in wanted {
         if env::var_os("ETCD_TRIAGE_WRITE").is_some() {
@@ -124,8 +124,8 @@ fn the_readme_and_the_changelog_count_what_there_is() {
 #[test]
 fn a_wrong_number_is_corrected_and_no_other() {
     assert_eq!(
-        counted("- 12 tools.\n- 9 known defects, 3 of them new.", " known defects", 10),
+        with_count("- 12 tools.\n- 9 known defects, 3 of them new.", " known defects", 10),
         "- 12 tools.\n- 10 known defects, 3 of them new."
     );
-    assert_eq!(counted("- 12 tools.", " known defects", 10), "- 12 tools.");
+    assert_eq!(with_count("- 12 tools.", " known defects", 10), "- 12 tools.");
 }

@@ -2,7 +2,7 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
-use crate::{cluster::Cluster, faults::Lasting, faults::member::etcdctl, task::Task};
+use crate::{cluster::Cluster, faults::FaultGuard, faults::member::etcdctl, task::Task};
 
 /// The path of a request to the gateway.
 fn gateway(cluster: &Cluster, path: &str) -> String {
@@ -11,7 +11,7 @@ fn gateway(cluster: &Cluster, path: &str) -> String {
 }
 
 /// Runs a shell command in a loop on a member's node, until the result is dropped.
-fn again(cluster: &Cluster, from: usize, command: &str) -> Lasting {
+fn run_in_loop(cluster: &Cluster, from: usize, command: &str) -> FaultGuard {
     let environment = [("ETCDCTL_API", "3"), ("ETCDCTL_ENDPOINTS", "http://127.0.0.1:2379")];
     let environment: Vec<_> = environment.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let script = format!("while :; do {command}; done >/dev/null 2>&1");
@@ -63,8 +63,8 @@ pub(crate) fn write_entries(cluster: &Cluster, from: usize, entries: usize) -> S
 }
 
 /// Several clients list all keys with their values, without a pause.
-pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (String, Vec<Lasting>) {
-    let lasting = (0..clients).map(|_| again(cluster, from, "etcdctl get '' --prefix")).collect();
+pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (String, Vec<FaultGuard>) {
+    let lasting = (0..clients).map(|_| run_in_loop(cluster, from, "etcdctl get '' --prefix")).collect();
     (
         format!(
             "{clients} clients listed all keys and values of {}, without a pause, from here on",
@@ -78,35 +78,35 @@ pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (Strin
 const GRANTERS: usize = 4;
 
 /// Clients grant leases as fast as they can, and keep none alive.
-pub(crate) fn grant_leases(cluster: &Cluster, from: usize, seconds: u64) -> (String, Vec<Lasting>) {
+pub(crate) fn grant_leases(cluster: &Cluster, from: usize, seconds: u64) -> (String, Vec<FaultGuard>) {
     let bodies: Vec<String> = (0..200).map(|_| format!("{{\"TTL\":\"{seconds}\"}}")).collect();
     let node = &cluster.members[from].node;
     node.write("/tmp/leases", requests(cluster, from, "/lease/grant", &bodies).as_bytes());
     let told = format!("{GRANTERS} clients at {} granted leases of {seconds} s as fast as they could, from here on", node.name());
-    (told, (0..GRANTERS).map(|_| again(cluster, from, "curl -s -K /tmp/leases")).collect())
+    (told, (0..GRANTERS).map(|_| run_in_loop(cluster, from, "curl -s -K /tmp/leases")).collect())
 }
 
 /// Starts a client that writes values above etcd's request size limit.
-pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, Lasting) {
+pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, FaultGuard) {
     let node = &cluster.members[from].node;
     node.write("/tmp/large", &vec![b'v'; 1_800_000]);
     node.write("/tmp/larger", &vec![b'v'; 3_000_000]);
     let command = "etcdctl put large </tmp/large; etcdctl put larger </tmp/larger; sleep 0.5";
     let told = format!("a client at {} tried to write values of 1.8 MB and 3 MB again and again, from here on", node.name());
-    (told, again(cluster, from, command))
+    (told, run_in_loop(cluster, from, command))
 }
 
 /// Starts a client that reads and watches from a compacted revision.
-pub(crate) fn ask_for_the_past(cluster: &Cluster, from: usize) -> (String, Lasting) {
+pub(crate) fn read_compacted_revision(cluster: &Cluster, from: usize) -> (String, FaultGuard) {
     let told = format!(
         "a client at {} asked for revision 2, and watched from it on, again and again",
         cluster.members[from].node.name()
     );
-    (told, again(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
+    (told, run_in_loop(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
 }
 
 /// Enables authentication and starts three failing clients: without a user, with a wrong password, and without permission.
-pub(crate) fn refuse(cluster: &Cluster, from: usize) -> (String, Lasting) {
+pub(crate) fn fail_authentication(cluster: &Cluster, from: usize) -> (String, FaultGuard) {
     for arguments in [
         &["user", "add", "root:secret"][..],
         &["user", "grant-role", "root", "root"],
@@ -124,11 +124,11 @@ pub(crate) fn refuse(cluster: &Cluster, from: usize) -> (String, Lasting) {
         "authentication was switched on; from then on clients at {} came without a name, with a wrong password, and without permission",
         cluster.members[from].node.name()
     );
-    (told, again(cluster, from, command))
+    (told, run_in_loop(cluster, from, command))
 }
 
 /// Imitates a TCP health check: connects to every port once a second and sends nothing.
-pub(crate) fn knock(cluster: &Cluster) -> (String, Lasting) {
+pub(crate) fn probe_ports(cluster: &Cluster) -> (String, FaultGuard) {
     let mut script = String::new();
     for member in &cluster.members {
         for port in [2379, 2380] {
@@ -145,7 +145,7 @@ pub(crate) fn knock(cluster: &Cluster) -> (String, Lasting) {
 }
 
 /// A client at another node opens connections to a member, and keeps them.
-pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count: usize) -> (String, Lasting) {
+pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count: usize) -> (String, FaultGuard) {
     let address = cluster.members[to].node.address();
     let script = format!(
         "i=10; while [ $i -lt {} ]; do eval \"exec $i<>/dev/tcp/{address}/2379\" 2>/dev/null; i=$((i+1)); done; sleep 1000",
@@ -159,7 +159,7 @@ pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count:
 }
 
 /// Keeps processors busy, until the value is dropped.
-pub(crate) fn busy(cluster: &Cluster, loops: usize) -> (String, Vec<Lasting>) {
-    let lasting = (0..loops).map(|_| again(cluster, 0, ":")).collect();
+pub(crate) fn busy(cluster: &Cluster, loops: usize) -> (String, Vec<FaultGuard>) {
+    let lasting = (0..loops).map(|_| run_in_loop(cluster, 0, ":")).collect();
     (format!("{loops} endless loops ran on the machine that all nodes share"), lasting)
 }

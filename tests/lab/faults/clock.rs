@@ -27,7 +27,7 @@ fn find(library: &[u8], wanted: &str) -> Option<usize> {
 }
 
 /// Shifts a running member's clock by `seconds`, as `date -s` on its host would. Patches `clock_gettime` in the vDSO of that one process. Works only on x86-64.
-pub(crate) fn set_off(cluster: &Cluster, who: usize, seconds: i32) -> String {
+pub(crate) fn shift_clock(cluster: &Cluster, who: usize, seconds: i32) -> String {
     let member = &cluster.members[who];
     let process = member.unit.task().pid_outside().expect("etcd is running");
     let maps = fs::read_to_string(format!("/proc/{process}/maps")).expect("a process has a map");
@@ -45,7 +45,7 @@ pub(crate) fn set_off(cluster: &Cluster, who: usize, seconds: i32) -> String {
     member.unit.task().signal("STOP");
     memory.write_all_at(&code, from + u64::try_from(place).expect("an offset")).expect("the library can be changed");
     member.unit.task().wake();
-    member.node.journal().set_off(i64::from(seconds) * 1_000_000);
+    member.node.journal().shift_clock(i64::from(seconds) * 1_000_000);
     let way = if seconds < 0 { "behind" } else { "ahead" };
     format!("the clock of {}'s etcd, and of its journal, was set {} s {way}", member.node.name(), seconds.abs())
 }

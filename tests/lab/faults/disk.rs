@@ -4,7 +4,7 @@ use std::{fs, os::unix::fs::MetadataExt, path::Path, sync::Arc};
 
 use crate::{
     cluster::{Cluster, DATA},
-    faults::{Lasting, group::Group, kernel},
+    faults::{FaultGuard, group::Group, kernel},
     node::Node,
     task::Task,
 };
@@ -18,7 +18,7 @@ pub(crate) fn fill(cluster: &Cluster, who: usize) -> String {
 }
 
 /// Uses strace to alter the member's fsyncs, of all files or of one, until the result is dropped.
-fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> Lasting {
+fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> FaultGuard {
     let member = &cluster.members[who];
     let pid = member.unit.task().pid().to_string();
     let inject = format!("--inject=fdatasync,fsync:{change}");
@@ -36,14 +36,14 @@ fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> La
 }
 
 /// Makes the member's disk syncs longer, until the value is dropped.
-pub(crate) fn slow_sync(cluster: &Cluster, who: usize, more_us: u64) -> (String, Lasting) {
+pub(crate) fn slow_sync(cluster: &Cluster, who: usize, more_us: u64) -> (String, FaultGuard) {
     let lasting = inject(cluster, who, None, &format!("delay_exit={more_us}"));
     let name = cluster.members[who].node.name();
     (format!("each fsync and fdatasync of {name} took {} ms longer from here on, by strace", more_us / 1000), lasting)
 }
 
 /// Delays the fsyncs of a member's database but not of its WAL, until the result is dropped.
-pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (String, Lasting) {
+pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (String, FaultGuard) {
     let lasting = inject(cluster, who, Some("/var/lib/etcd/member/snap/db"), &format!("delay_exit={more_us}"));
     let name = cluster.members[who].node.name();
     (
@@ -53,13 +53,13 @@ pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (Strin
 }
 
 /// Lets the member's disk syncs fail, until the value is dropped.
-pub(crate) fn fail_sync(cluster: &Cluster, who: usize) -> (String, Lasting) {
+pub(crate) fn fail_sync(cluster: &Cluster, who: usize) -> (String, FaultGuard) {
     let lasting = inject(cluster, who, None, "error=EIO");
     (format!("each fsync and fdatasync of {} failed with EIO from here on, by strace", cluster.members[who].node.name()), lasting)
 }
 
 /// Limits the write IOPS of a member's disk, until the result is dropped.
-pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) -> (String, Lasting) {
+pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) -> (String, FaultGuard) {
     let member = &cluster.members[who];
     let device = fs::metadata(member.node.path(DATA)).expect("the data directory is there").dev();
     // Decodes the device number as packed by glibc's `makedev`.
@@ -68,7 +68,7 @@ pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) ->
         ("blkio.throttle.write_iops_device", format!("{numbers} {writes_per_second}")),
         ("io.max", format!("{numbers} wiops={writes_per_second}")),
     ];
-    let group = Group::new("io", &[limit]).take(cluster, who);
+    let group = Group::new("io", &[limit]).add_member(cluster, who);
     let told = format!(
         "{}'s disk took at most {writes_per_second} writes a second from here on, by a control group",
         member.node.name()
@@ -109,7 +109,7 @@ pub(crate) fn fail_writes(cluster: &Cluster, who: usize) -> (String, u64) {
 }
 
 /// Copies the kernel's lines since `mark` about the member's disk to its journal.
-pub(crate) fn tell_kernel(cluster: &Cluster, who: usize, mark: u64) -> String {
+pub(crate) fn copy_kernel_log(cluster: &Cluster, who: usize, mark: u64) -> String {
     let node = &cluster.members[who].node;
     let lines = kernel::copy(node, mark, &[&device(node)]);
     format!("the kernel's {lines} lines about the disk went to {}'s journal", node.name())

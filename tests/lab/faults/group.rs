@@ -11,7 +11,7 @@ use std::{
     time::Duration,
 };
 
-use crate::{cluster::Cluster, faults::Lasting};
+use crate::{cluster::Cluster, faults::FaultGuard};
 
 /// The prefix of control group names, followed by this process's id.
 const GROUP: &str = "etcd-triage-lab-";
@@ -60,7 +60,7 @@ impl Group {
     }
 
     /// Moves a member's etcd into the group.
-    pub(crate) fn take(self, cluster: &Cluster, who: usize) -> Self {
+    pub(crate) fn add_member(self, cluster: &Cluster, who: usize) -> Self {
         let process = cluster.members[who].unit.task().pid_outside().expect("etcd is running");
         self.write("cgroup.procs", &process.to_string());
         self
@@ -79,11 +79,11 @@ fn sweep(groups: &Path) {
 }
 
 /// Limits a member's etcd to `ms_per_second` of CPU time, until the result is dropped.
-pub(crate) fn starve(cluster: &Cluster, who: usize, ms_per_second: u32) -> (String, Lasting) {
+pub(crate) fn starve(cluster: &Cluster, who: usize, ms_per_second: u32) -> (String, FaultGuard) {
     let quota = ms_per_second * 1000;
     let period = [("cpu.cfs_period_us", "1000000".to_owned()), ("cpu.max", format!("{quota} 1000000"))];
     let limit = [("cpu.cfs_quota_us", quota.to_string()), ("cpu.max", format!("{quota} 1000000"))];
-    let group = Group::new("cpu", &[period, limit]).take(cluster, who);
+    let group = Group::new("cpu", &[period, limit]).add_member(cluster, who);
     let told = format!(
         "{}'s etcd got {ms_per_second} ms of processor time a second from here on, by a control group",
         cluster.members[who].node.name()
@@ -92,10 +92,10 @@ pub(crate) fn starve(cluster: &Cluster, who: usize, ms_per_second: u32) -> (Stri
 }
 
 /// Limits the memory of a member's etcd, until the value is dropped.
-pub(crate) fn limit_memory(cluster: &Cluster, who: usize, mib: u64) -> (String, Lasting) {
+pub(crate) fn limit_memory(cluster: &Cluster, who: usize, mib: u64) -> (String, FaultGuard) {
     let bytes = (mib << 20).to_string();
     let limit = [("memory.limit_in_bytes", bytes.clone()), ("memory.max", bytes)];
-    let group = Group::new("memory", &[limit]).take(cluster, who);
+    let group = Group::new("memory", &[limit]).add_member(cluster, who);
     let told = format!("{}'s etcd got a limit of {mib} MiB of memory, by a control group", cluster.members[who].node.name());
     (told, Box::new(group))
 }
@@ -116,11 +116,11 @@ impl Drop for Freezing {
 }
 
 /// Freezes a member's etcd for `first`, and then for `part` of each second, until the value is dropped.
-pub(crate) fn freeze(cluster: &Cluster, who: usize, first: Duration, part: Duration) -> (String, Lasting) {
+pub(crate) fn freeze(cluster: &Cluster, who: usize, first: Duration, part: Duration) -> (String, FaultGuard) {
     let over = Arc::<AtomicBool>::default();
     let until = Arc::clone(&over);
     let state = [("freezer.state", "THAWED".to_owned()), ("cgroup.freeze", "0".to_owned())];
-    let group = Group::new("freezer", &[state]).take(cluster, who);
+    let group = Group::new("freezer", &[state]).add_member(cluster, who);
     let rest = Duration::from_secs(1).saturating_sub(part);
     let thread = thread::spawn(move || {
         let (file, frozen, thawed) = if group.0.join("freezer.state").exists() {

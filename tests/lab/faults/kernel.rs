@@ -4,13 +4,13 @@ use crate::{node::Node, program::must};
 
 /// Returns the time of the latest kernel message, in microseconds since boot. A line count would not work, because the ring buffer drops old lines.
 pub(crate) fn mark() -> u64 {
-    said().iter().rev().find_map(|line| taken_apart(line)).map_or(0, |(at_us, ..)| at_us)
+    dmesg_lines().iter().rev().find_map(|line| parse_line(line)).map_or(0, |(at_us, ..)| at_us)
 }
 
 /// Copies the lines since `mark` that hold one of `words` to the node's journal.
 pub(crate) fn copy(node: &Node, mark: u64, words: &[&str]) -> usize {
-    let lines = said();
-    let lines = lines.iter().filter_map(|line| taken_apart(line));
+    let lines = dmesg_lines();
+    let lines = lines.iter().filter_map(|line| parse_line(line));
     let new: Vec<_> = lines.filter(|(at_us, _, text)| *at_us > mark && words.iter().any(|word| text.contains(word))).collect();
     for (at_us, priority, text) in &new {
         node.journal().kernel_since_boot(*at_us, *priority, text);
@@ -19,7 +19,7 @@ pub(crate) fn copy(node: &Node, mark: u64, words: &[&str]) -> usize {
 }
 
 /// Time, priority and text of a line as `dmesg --raw` writes it: `<3>[  123.456789] text`.
-fn taken_apart(line: &str) -> Option<(u64, u8, &str)> {
+fn parse_line(line: &str) -> Option<(u64, u8, &str)> {
     let (priority, rest) = line.strip_prefix('<')?.split_once('>')?;
     let (stamp, text) = rest.strip_prefix('[')?.split_once("] ")?;
     let (seconds, fraction) = stamp.trim().split_once('.')?;
@@ -27,6 +27,6 @@ fn taken_apart(line: &str) -> Option<(u64, u8, &str)> {
     Some((at_us, priority.parse::<u8>().ok()? & 7, text))
 }
 
-fn said() -> Vec<String> {
+fn dmesg_lines() -> Vec<String> {
     must(&["dmesg", "--raw"], Vec::new()).lines().map(str::to_owned).collect()
 }

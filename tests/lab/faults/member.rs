@@ -1,11 +1,11 @@
 //! Membership changes, leader transfer and maintenance commands.
 
-use crate::{cluster::Cluster, program::said};
+use crate::{cluster::Cluster, program::describe_output};
 
 /// Runs etcdctl on a member; it must succeed.
 pub(crate) fn etcdctl(cluster: &Cluster, who: usize, arguments: &[&str]) -> String {
     let output = cluster.etcdctl(who, arguments);
-    assert!(output.status.success(), "{}", said(&[&["etcdctl"], arguments].concat(), &output));
+    assert!(output.status.success(), "{}", describe_output(&[&["etcdctl"], arguments].concat(), &output));
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
@@ -22,7 +22,7 @@ fn change(cluster: &Cluster, who: usize, arguments: &[&str]) {
     cluster.await_that("a cluster that lets its members be changed", || {
         let output = cluster.etcdctl(who, arguments);
         let is_early = String::from_utf8_lossy(&output.stderr).contains("unhealthy cluster");
-        assert!(output.status.success() || is_early, "{}", said(&[&["etcdctl"], arguments].concat(), &output));
+        assert!(output.status.success() || is_early, "{}", describe_output(&[&["etcdctl"], arguments].concat(), &output));
         output.status.success()
     });
 }

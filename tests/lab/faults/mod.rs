@@ -14,4 +14,4 @@ pub(crate) mod start;
 pub(crate) mod wal;
 
 /// A guard that ends a fault when it is dropped.
-pub(crate) type Lasting = Box<dyn std::any::Any>;
+pub(crate) type FaultGuard = Box<dyn std::any::Any>;

@@ -5,7 +5,7 @@ use std::{thread, time::Duration};
 use crate::cluster::Cluster;
 
 /// The time that etcd may take to exit.
-const SOON: Duration = Duration::from_secs(20);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
 
 fn name(cluster: &Cluster, who: usize) -> String {
     cluster.members[who].node.name().to_owned()
@@ -15,7 +15,7 @@ fn name(cluster: &Cluster, who: usize) -> String {
 pub(crate) fn kill(cluster: &mut Cluster, who: usize) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.task().signal("KILL");
-    assert!(unit.await_end(SOON), "a killed etcd ends");
+    assert!(unit.await_end(EXIT_TIMEOUT), "a killed etcd ends");
     format!("{} was killed with SIGKILL", name(cluster, who))
 }
 

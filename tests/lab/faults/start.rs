@@ -8,7 +8,7 @@ use std::{
 
 use crate::{
     cluster::Cluster,
-    faults::Lasting,
+    faults::FaultGuard,
     task::Task,
     tls::{EXPIRED, FUTURE, GOOD},
 };
@@ -53,7 +53,7 @@ pub(crate) fn wrong_flag(cluster: &mut Cluster, who: usize, flag: &str) -> Strin
 }
 
 /// Restarts a member while another server holds the client port, until the result is dropped.
-pub(crate) fn taken_port(cluster: &mut Cluster, who: usize) -> (String, Lasting) {
+pub(crate) fn taken_port(cluster: &mut Cluster, who: usize) -> (String, FaultGuard) {
     let member = &mut cluster.members[who];
     member.unit.stop();
     let server = "$| = 1; my $s = IO::Socket::INET->new(LocalAddr => '0.0.0.0:2379', Listen => 5, ReuseAddr => 1) or die $!; \
@@ -97,13 +97,13 @@ pub(crate) fn other_user(cluster: &mut Cluster, who: usize) -> String {
 /// Restarts a member with an older version of etcd.
 pub(crate) fn older_version(cluster: &mut Cluster, who: usize, version: &str) -> String {
     cluster.members[who].unit.stop();
-    cluster.exchange(who, version);
+    cluster.replace_binaries(who, version);
     cluster.members[who].unit.start();
     format!("{} was restarted with etcd {version}", cluster.members[who].node.name())
 }
 
 /// Starts a second etcd on the data directory of a running member. It logs to the same journal until the result is dropped.
-pub(crate) fn second_process(cluster: &mut Cluster, who: usize) -> (String, Lasting) {
+pub(crate) fn second_process(cluster: &mut Cluster, who: usize) -> (String, FaultGuard) {
     let node = Arc::clone(&cluster.members[who].node);
     let by_hand = [
         "etcd",
@@ -149,7 +149,7 @@ pub(crate) fn mistaken_certificate(cluster: &mut Cluster, who: usize) -> String 
     unit.stop();
     unit.set("peer-cert-file", "/etc/etcd/pki/peer.crt");
     unit.set("peer-key-file", "/etc/etcd/pki/peer.key");
-    cluster.mistake(who, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
+    cluster.certify_as_other_host(who, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
     cluster.members[who].unit.start();
     format!("{} was restarted with a peer certificate for 10.1.2.3 and etcd-old", cluster.members[who].node.name())
 }
@@ -159,7 +159,7 @@ pub(crate) fn foreign_key(cluster: &mut Cluster, who: usize) -> String {
     let unit = &mut cluster.members[who].unit;
     unit.stop();
     unit.set("peer-key-file", "/etc/etcd/pki/peer.key");
-    cluster.mistake(who, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
+    cluster.certify_as_other_host(who, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
     cluster.members[who].unit.start();
     must_fail(cluster, who);
     format!("{} was restarted with the private key of another certificate for peers", cluster.members[who].node.name())

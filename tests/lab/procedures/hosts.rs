@@ -15,14 +15,14 @@ use crate::{
     network::Network,
     node::{Blueprint, Node},
     plan::Disk,
-    program::said,
+    program::describe_output,
     task::Task,
 };
 
 const STAND_INS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/procedures/stand-ins");
 
 /// The maximum time to wait for a cluster condition. An API server on a busy machine is the slowest.
-const LIMIT: Duration = Duration::from_secs(150);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// How etcd is installed.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -117,14 +117,14 @@ impl Hosts {
     }
 
     /// Runs etcdctl on a host against its own member. A shell reads the arguments.
-    pub(super) fn ask(&self, who: usize, arguments: &str) -> Output {
+    pub(super) fn run_etcdctl(&self, who: usize, arguments: &str) -> Output {
         self.nodes[who].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(who))], &[])
     }
 
     /// Like `run_etcdctl`, but must succeed. Returns the standard output.
     pub(super) fn must(&self, who: usize, arguments: &str) -> String {
-        let output = self.ask(who, arguments);
-        assert!(output.status.success(), "{}\n{}", said(&["etcdctl", arguments], &output), self.logs());
+        let output = self.run_etcdctl(who, arguments);
+        assert!(output.status.success(), "{}\n{}", describe_output(&["etcdctl", arguments], &output), self.logs());
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
@@ -135,8 +135,8 @@ impl Hosts {
             Layout::Systemd => "systemctl stop etcd",
             _ => "systemctl stop kubelet; crictl stop --timeout 10 $(crictl ps --name '^etcd$' -q)",
         };
-        let output = node.run_within(&["sh", "-ec", command], &[], LIMIT);
-        assert!(output.status.success(), "{}", said(&[command], &output));
+        let output = node.run_within(&["sh", "-ec", command], &[], WAIT_TIMEOUT);
+        assert!(output.status.success(), "{}", describe_output(&[command], &output));
     }
 
     /// Starts a member that `stop` stopped, without waiting for it.
@@ -168,7 +168,7 @@ impl Hosts {
 
     /// Waits for a condition. On timeout, fails with the last lines of every log.
     pub(super) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + WAIT_TIMEOUT;
         while !holds() {
             assert!(Instant::now() < until, "waited in vain for: {what}\n{}", self.logs());
             thread::sleep(Duration::from_millis(500));

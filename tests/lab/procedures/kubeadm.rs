@@ -37,7 +37,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
         node.write("/etc/kubernetes/manifests/etcd.yaml", etcd(hosts, who, flags).as_bytes());
         node.write("/var/lib/kubelet/config.yaml", b"staticPodPath: /etc/kubernetes/manifests\n");
         node.write("/etc/systemd/system/kubelet.service", b"[Service]\nExecStart=/usr/local/bin/kubelet\nRestartSec=10\n");
-        bring(node, "kubectl");
+        copy_binary(node, "kubectl");
         certify(node, &kubernetes, "ca", &[]);
         node.write("/etc/kubernetes/admin.conf", kubeconfig.as_bytes());
         node.write("/root/.kube/config", kubeconfig.as_bytes());
@@ -47,7 +47,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
         if who > 0 {
             // etcd refuses a new member until the others have been connected for five seconds.
             let add = format!("member add {} --peer-urls={}", node.name(), hosts.url(who, 2380));
-            hosts.await_that("a member that is added", || hosts.ask(0, &add).status.success());
+            hosts.await_that("a member that is added", || hosts.run_etcdctl(0, &add).status.success());
         }
         node.shell(&format!(
             "rmdir /var/lib/etcd; mkdir -p /run/systemd/system; install -d -m 0700 {}
@@ -89,14 +89,14 @@ fn etcd(hosts: &Hosts, who: usize, flags: &[&str]) -> String {
     manifest("etcd", &command, &[("etcd-data", hosts.data_dir(), "/var/lib/etcd"), ("etcd-certs", &certificates, &certificates)])
 }
 
-fn bring(node: &Node, program: &str) {
+fn copy_binary(node: &Node, program: &str) {
     let from = unpacked().join("kubernetes").join(program);
     let copied = fs::copy(&from, node.path("/usr/local/bin").join(program));
     copied.unwrap_or_else(|error| panic!("{}: {error}; tests/lab/etcd-versions fetches it", from.display()));
 }
 
 fn install_api_server(node: &Node, authority: &Authority) {
-    bring(node, "kube-apiserver");
+    copy_binary(node, "kube-apiserver");
     certify(node, authority, "ca", &["apiserver", "sa"]);
     node.shell(&format!("openssl pkey -in {PKI}/sa.key -pubout -out {PKI}/sa.pub"));
     node.write(&format!("{PKI}/tokens.csv"), b"lab,admin,admin,system:masters\n");

@@ -20,14 +20,14 @@ const BUNDLES: &str = "/root/bundles";
 pub(super) const BACKUP: &str = "/root/nightly.db";
 
 /// How long to retry a step that asks to be repeated.
-const PATIENCE: Duration = Duration::from_secs(120);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The operator, with a terminal on each host.
 pub(super) struct Operator<'a> {
     hosts: &'a Hosts,
     shells: BTreeMap<usize, Shell>,
     /// The host for steps that name none.
-    usual: usize,
+    default_host: usize,
     /// Whether a step asked for a restart of etcd's clients.
     pub(super) restarted_clients: bool,
     /// All that was read, pasted and printed.
@@ -39,7 +39,7 @@ pub(super) struct Operator<'a> {
 impl<'a> Operator<'a> {
     /// Begins at the first host.
     pub(super) fn new(hosts: &'a Hosts, folder: &'a Path) -> Self {
-        Self { hosts, shells: BTreeMap::new(), usual: 0, restarted_clients: false, transcript: String::new(), folder }
+        Self { hosts, shells: BTreeMap::new(), default_host: 0, restarted_clients: false, transcript: String::new(), folder }
     }
 
     fn note(&mut self, text: &str) {
@@ -62,7 +62,7 @@ impl<'a> Operator<'a> {
         }
         nodes[0].shell(&format!("ln -sf {PROGRAM} /usr/local/bin/etcd-triage"));
         let analyze = format!("etcd-triage analyze --format json {BUNDLES}/*");
-        let output = nodes[0].run_within(&["sh", "-c", &analyze], &[], PATIENCE);
+        let output = nodes[0].run_within(&["sh", "-c", &analyze], &[], RETRY_TIMEOUT);
         let report: Value = serde_json::from_slice(&output.stdout).expect("the report is JSON");
         let code = report["verdict"]["primary"].as_str().unwrap_or("unknown").to_owned();
         let finding = report["findings"].as_array().into_iter().flatten().find(|finding| finding["code"] == *code);
@@ -108,10 +108,11 @@ impl<'a> Operator<'a> {
                 let old = is_restart.then(|| self.hosts.process_of(who));
                 self.carry_out(step, &command, who);
                 if step.says("for etcdctl") {
-                    self.usual = who;
+                    self.default_host = who;
                 }
                 if let Some(old) = old {
-                    self.hosts.await_that("a member that answers", || self.hosts.ask(who, "endpoint status").status.success());
+                    self.hosts
+                        .await_that("a member that answers", || self.hosts.run_etcdctl(who, "endpoint status").status.success());
                     assert_ne!(self.hosts.process_of(who), old, "the old process has answered: {}", step.sentence);
                 }
             }
@@ -132,7 +133,7 @@ impl<'a> Operator<'a> {
             found.unwrap_or_else(|| panic!("there is no host \"{name}\": {}", step.sentence))
         };
         match step.hosts().as_deref() {
-            None | Some(["a member", ..]) => vec![self.usual],
+            None | Some(["a member", ..]) => vec![self.default_host],
             Some(["every control plane node", ..]) => self.hosts.control_plane(),
             Some(["the host of each member" | "each host with restored data", ..]) => (0..self.hosts.nodes.len()).collect(),
             Some(names) => names.iter().map(index).collect(),
@@ -142,7 +143,7 @@ impl<'a> Operator<'a> {
     fn carry_out(&mut self, step: &Step, command: &str, who: usize) {
         let node = &self.hosts.nodes[who];
         node.write("/run/edits", step.edits().as_bytes());
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + RETRY_TIMEOUT;
         while let Err(printed) = self.paste(who, command) {
             if step.tolerates(&printed) {
                 return;

@@ -181,7 +181,8 @@ fn write_many_keys(hosts: &Hosts, _: &mut [Client]) {
 }
 
 fn fill(hosts: &Hosts, arguments: impl Fn(usize) -> String) {
-    let is_refused = |round| String::from_utf8_lossy(&hosts.ask(0, &arguments(round)).stderr).contains("database space exceeded");
+    let is_refused =
+        |round| String::from_utf8_lossy(&hosts.run_etcdctl(0, &arguments(round)).stderr).contains("database space exceeded");
     assert!((0..100).any(is_refused), "the quota was not reached");
     hosts.await_that("the alarm", || hosts.must(0, "alarm list").contains("NOSPACE"));
 }

@@ -15,7 +15,7 @@ use std::{
 use crate::{node::Node, program::command};
 
 /// Longer than systemd's start timeout (90 s), so that the test sees systemd's own error.
-const LIMIT: Duration = Duration::from_secs(200);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(200);
 
 /// Root's bash on a node. It ends with its input, and a command that hangs ends with the node.
 pub(super) struct Shell {
@@ -43,7 +43,7 @@ impl Shell {
     pub(super) fn paste(&mut self, command: &str) -> Result<String, String> {
         self.node.write("/run/pasted", format!("{command}\n").as_bytes());
         self.input.write_all(b". /run/pasted </dev/null >/run/printed 2>&1; echo $?\n").expect("bash reads its input");
-        let status = self.statuses.recv_timeout(LIMIT);
+        let status = self.statuses.recv_timeout(COMMAND_TIMEOUT);
         let printed = String::from_utf8_lossy(&fs::read(self.node.path("/run/printed")).unwrap_or_default()).into_owned();
         match status {
             Ok(status) if status == "0" => Ok(printed),

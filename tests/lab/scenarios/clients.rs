@@ -35,38 +35,38 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn large(stage: &mut Stage) {
-    let from = stage.anyone();
+    let from = stage.random_member();
     stage.keep(client::write_too_much(&stage.cluster, from));
-    stage.go_on(12_000, 15_000);
+    stage.sleep_between(12_000, 15_000);
 }
 
 fn ranges(stage: &mut Stage) {
-    let from = stage.anyone();
+    let from = stage.random_member();
     stage.note(client::write_keys(&stage.cluster, from, 3000, 15_000));
     let (told, lasting) = client::list_all(&stage.cluster, from, 2);
     stage.note(told);
     stage.lasting.extend(lasting);
-    stage.go_on(20_000, 25_000);
+    stage.sleep_between(20_000, 25_000);
 }
 
 fn leases(stage: &mut Stage) {
-    let (from, seconds) = (stage.anyone(), stage.between(10, 20));
+    let (from, seconds) = (stage.random_member(), stage.between(10, 20));
     let (told, lasting) = client::grant_leases(&stage.cluster, from, seconds);
     stage.note(told);
     stage.lasting.extend(lasting);
-    stage.go_on(40_000, 45_000);
+    stage.sleep_between(40_000, 45_000);
 }
 
 fn refused(stage: &mut Stage) {
-    let from = stage.anyone();
-    stage.keep(client::refuse(&stage.cluster, from));
-    stage.go_on(12_000, 15_000);
+    let from = stage.random_member();
+    stage.keep(client::fail_authentication(&stage.cluster, from));
+    stage.sleep_between(12_000, 15_000);
 }
 
 fn compacted(stage: &mut Stage) {
-    let from = stage.anyone();
-    stage.values(from, 4, 50, "");
+    let from = stage.random_member();
+    stage.write_values(from, 4, 50, "");
     stage.note(compact(&stage.cluster, from).0);
-    stage.keep(client::ask_for_the_past(&stage.cluster, from));
-    stage.go_on(12_000, 15_000);
+    stage.keep(client::read_compacted_revision(&stage.cluster, from));
+    stage.sleep_between(12_000, 15_000);
 }

@@ -72,7 +72,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 
 /// Writes until the first WAL files are purged. etcd purges every 30 s after a snapshot, down to `--max-wals`.
 fn purge_first_logs(stage: &mut Stage, who: usize) {
-    stage.values(who, 1300, 110, ", so that the write-ahead log has several files");
+    stage.write_values(who, 1300, 110, ", so that the write-ahead log has several files");
     let log = stage.cluster.members[who].node.path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
     stage.cluster.await_that("the purge of the first log file", || !log.exists());
     stage.note("the first write-ahead log file was purged by etcd");
@@ -84,48 +84,48 @@ fn damaged(stage: &mut Stage, who: usize, damage: impl FnOnce(&mut Stage)) {
     damage(stage);
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn snapshots_deleted(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     purge_first_logs(stage, who);
     damaged(stage, who, |stage| stage.note(damage::delete_snapshots(&stage.cluster, who)));
 }
 
 fn snapshots_emptied(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     purge_first_logs(stage, who);
     damaged(stage, who, |stage| stage.note(damage::damage_snapshots(&stage.cluster, who, true)));
 }
 
 fn snapshots_damaged(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     purge_first_logs(stage, who);
     damaged(stage, who, |stage| stage.note(damage::damage_snapshots(&stage.cluster, who, false)));
 }
 
 fn database_deleted(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 130, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 130, "");
     damaged(stage, who, |stage| stage.note(damage::delete_database(&stage.cluster, who)));
 }
 
 fn database_cut(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 64, 120, "");
+    let who = stage.random_member();
+    stage.write_values(who, 64, 120, "");
     damaged(stage, who, |stage| stage.note(damage::cut_database(&stage.cluster, who)));
 }
 
 fn database_zeroed(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 64, 60, "");
+    let who = stage.random_member();
+    stage.write_values(who, 64, 60, "");
     damaged(stage, who, |stage| stage.note(damage::zero_pages(&stage.cluster, who, 0, 40)));
 }
 
 fn wiped(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 60, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 60, "");
     damaged(stage, who, |stage| {
         stage.note(damage::wipe(&stage.cluster, who));
         stage.cluster.members[who].unit.set("initial-cluster-state", "existing");
@@ -133,22 +133,22 @@ fn wiped(stage: &mut Stage) {
 }
 
 fn older(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 30, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 30, "");
     stage.stop(who);
     stage.note(damage::keep_copy(&stage.cluster, who));
     stage.start(who);
     stage.all_healthy();
-    stage.values(who, 16, 60, "");
+    stage.write_values(who, 16, 60, "");
     damaged(stage, who, |stage| stage.note(damage::restore_copy(&stage.cluster, who)));
 }
 
 /// Writes a value to the cluster, and then changes it in one member's database file.
 fn change_one(stage: &mut Stage) -> usize {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let output = stage.cluster.etcdctl(who, &["put", "price", "one-hundred-and-eleven"]);
     assert!(output.status.success(), "a healthy cluster takes a value");
-    stage.values(who, 16, 20, "");
+    stage.write_values(who, 16, 20, "");
     stage.stop(who);
     stage.note(damage::change_value(&stage.cluster, who, "one-hundred-and-eleven", "two-hundred-and-twelve"));
     stage.start(who);
@@ -158,10 +158,10 @@ fn change_one(stage: &mut Stage) -> usize {
 fn changed(stage: &mut Stage) {
     change_one(stage);
     stage.all_healthy();
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn changed_and_checked(stage: &mut Stage) {
     change_one(stage);
-    stage.go_on(22_000, 26_000);
+    stage.sleep_between(22_000, 26_000);
 }

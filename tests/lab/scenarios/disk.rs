@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{J351, J3516, J3530, Scenario, T33, T34};
 use crate::{
-    faults::disk::{fail_sync, fail_writes, fill, read_only, slow_commit, slow_sync, tell_kernel, throttle},
+    faults::disk::{copy_kernel_log, fail_sync, fail_writes, fill, read_only, slow_commit, slow_sync, throttle},
     load::put_values,
     plan::{Disk, Plan},
     stage::Stage,
@@ -57,19 +57,19 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn slow_fsync(stage: &mut Stage) {
-    let (who, more_us) = (stage.anyone(), stage.between(50, 150) * 1000);
+    let (who, more_us) = (stage.random_member(), stage.between(50, 150) * 1000);
     stage.keep(slow_sync(&stage.cluster, who, more_us));
     under_load_of_others(stage, who);
 }
 
 fn slow_disk(stage: &mut Stage) {
-    let (who, writes) = (stage.anyone(), stage.between(8, 20));
+    let (who, writes) = (stage.random_member(), stage.between(8, 20));
     stage.keep(throttle(&stage.cluster, who, u32::try_from(writes).expect("a small number")));
     under_load_of_others(stage, who);
 }
 
 fn slow_database(stage: &mut Stage) {
-    let (who, more_us) = (stage.anyone(), stage.between(300, 500) * 1000);
+    let (who, more_us) = (stage.random_member(), stage.between(300, 500) * 1000);
     stage.keep(slow_commit(&stage.cluster, who, more_us));
     under_load_of_others(stage, who);
 }
@@ -78,7 +78,7 @@ fn under_load_of_others(stage: &mut Stage, who: usize) {
     // Avoid the slow member, which would hold up the load.
     let others = stage.others(who);
     stage.load(others[0], &others);
-    stage.go_on(20_000, 25_000);
+    stage.sleep_between(20_000, 25_000);
 }
 
 /// Writes values through a member until one is rejected.
@@ -89,15 +89,15 @@ fn write_by(stage: &mut Stage, who: usize, kib: u64, most: u32) {
 }
 
 fn full(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.note(fill(&stage.cluster, who));
     let other = stage.others(who)[0];
     write_by(stage, other, 1024, 10);
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn full_at_start(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let other = stage.others(who)[0];
     write_by(stage, other, 256, 20);
     stage.stop(who);
@@ -105,35 +105,35 @@ fn full_at_start(stage: &mut Stage) {
     write_by(stage, other, 256, 40);
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn went_read_only(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let others = stage.others(who);
     stage.load(others[0], &others);
-    stage.go_on(2000, 4000);
+    stage.sleep_between(2000, 4000);
     stage.note(read_only(&stage.cluster, who));
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn failing_disk(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let (told, mark) = fail_writes(&stage.cluster, who);
     stage.note(told);
     let other = stage.others(who)[0];
     write_by(stage, other, 512, 60);
     stage.cluster.members[who].unit.await_end(Duration::from_secs(25));
-    stage.go_on(3000, 5000);
-    stage.note(tell_kernel(&stage.cluster, who, mark));
+    stage.sleep_between(3000, 5000);
+    stage.note(copy_kernel_log(&stage.cluster, who, mark));
 }
 
 fn failing_sync(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.keep(fail_sync(&stage.cluster, who));
     let others = stage.others(who);
     stage.load(others[0], &others);
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }

@@ -62,66 +62,66 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn idle(stage: &mut Stage) {
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn under_load(stage: &mut Stage) {
-    let from = stage.anyone();
+    let from = stage.random_member();
     let all: Vec<usize> = (0..stage.cluster.members.len()).collect();
     stage.load(from, &all);
-    stage.go_on(8000, 12_000);
+    stage.sleep_between(8000, 12_000);
 }
 
 fn one(stage: &mut Stage) {
     stage.load(0, &[0]);
-    stage.go_on(8000, 12_000);
+    stage.sleep_between(8000, 12_000);
 }
 
 fn rolling(stage: &mut Stage) {
     let told = rolling_restart(&mut stage.cluster);
     stage.note(told);
-    stage.go_on(2000, 4000);
+    stage.sleep_between(2000, 4000);
 }
 
 fn leader_moved(stage: &mut Stage) {
-    let from = stage.anyone();
+    let from = stage.random_member();
     stage.load(from, &[0, 1, 2]);
-    stage.go_on(2000, 4000);
+    stage.sleep_between(2000, 4000);
     let leader = stage.cluster.leader();
     let to = stage.others(leader)[0];
     stage.note(member::move_leader(&stage.cluster, to));
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn defragmented(stage: &mut Stage) {
-    let from = stage.anyone();
-    stage.values(from, 64, 200, "");
+    let from = stage.random_member();
+    stage.write_values(from, 64, 200, "");
     stage.note(member::compact(&stage.cluster, from).0);
     stage.note(member::defragment(&stage.cluster));
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn member_added(stage: &mut Stage) {
-    let from = stage.anyone();
-    stage.values(from, 64, 20, "");
+    let from = stage.random_member();
+    stage.write_values(from, 64, 20, "");
     let new = stage.cluster.enlarge("existing", &mut stage.dice);
     stage.note(member::announce(&stage.cluster, new, from));
     stage.cluster.members[new].unit.start();
     stage.note("it was started");
     stage.all_healthy();
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn knocking(stage: &mut Stage) {
-    stage.keep(client::knock(&stage.cluster));
-    stage.go_on(12_000, 16_000);
+    stage.keep(client::probe_ports(&stage.cluster));
+    stage.sleep_between(12_000, 16_000);
 }
 
 fn busy_host(stage: &mut Stage) {
     let (told, lasting) = client::busy(&stage.cluster, 3);
     stage.note(told);
     stage.lasting.extend(lasting);
-    let from = stage.anyone();
+    let from = stage.random_member();
     stage.load(from, &[0, 1, 2]);
-    stage.go_on(10_000, 14_000);
+    stage.sleep_between(10_000, 14_000);
 }

@@ -43,7 +43,7 @@ fn starved(stage: &mut Stage) {
     stage.load(others[0], &others);
     let ms = u32::try_from(stage.between(12, 18)).expect("a small number");
     stage.keep(starve(&stage.cluster, who, ms));
-    stage.go_on(28_000, 34_000);
+    stage.sleep_between(28_000, 34_000);
 }
 
 fn paused(stage: &mut Stage) {
@@ -57,16 +57,16 @@ fn paused(stage: &mut Stage) {
 }
 
 fn long_paused(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     // No writes, because an fsync interrupted by the pause would look like a slow disk. The prober measures peer latency every 30 s.
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
     stage.note(pause(&stage.cluster, who, Duration::from_secs(60)));
     stage.all_healthy();
-    stage.go_on(115_000, 120_000);
+    stage.sleep_between(115_000, 120_000);
 }
 
 fn out_of_memory(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let mark = kernel::mark();
     let process = stage.cluster.members[who].unit.task().pid_outside().expect("etcd is running").to_string();
     stage.keep(limit_memory(&stage.cluster, who, 48));
@@ -78,7 +78,7 @@ fn out_of_memory(stage: &mut Stage) {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let lines = kernel::copy(&node, mark, &words);
     stage.note(format!("the kernel's {lines} lines about it went to the node's journal"));
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn ahead(stage: &mut Stage) {
@@ -90,11 +90,11 @@ fn behind(stage: &mut Stage) {
 }
 
 fn off(stage: &mut Stage, way: i32) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let seconds = i32::try_from(stage.between(180, 600)).expect("some minutes");
-    stage.note(clock::set_off(&stage.cluster, who, way * seconds));
+    stage.note(clock::shift_clock(&stage.cluster, who, way * seconds));
     let others = stage.others(who);
     stage.load(others[0], &others);
     // Members compare their clocks every half minute.
-    stage.go_on(65_000, 70_000);
+    stage.sleep_between(65_000, 70_000);
 }

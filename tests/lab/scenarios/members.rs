@@ -79,95 +79,95 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn one_killed(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.go_on(1000, 2000);
+    let who = stage.random_member();
+    stage.sleep_between(1000, 2000);
     stage.kill(who);
-    stage.go_on(7000, 10_000);
+    stage.sleep_between(7000, 10_000);
 }
 
 fn long_down(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.stop(who);
     let others = stage.others(who);
     stage.load(others[0], &others);
-    stage.go_on(100_000, 120_000);
+    stage.sleep_between(100_000, 120_000);
 }
 
 fn one_came_back(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.kill(who);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
     stage.revive(who);
     stage.all_healthy();
-    stage.go_on(2000, 4000);
+    stage.sleep_between(2000, 4000);
 }
 
 fn two_killed(stage: &mut Stage) {
-    let survivor = stage.anyone();
+    let survivor = stage.random_member();
     for who in stage.others(survivor) {
         stage.kill(who);
-        stage.go_on(500, 2000);
+        stage.sleep_between(500, 2000);
     }
-    stage.go_on(8000, 12_000);
+    stage.sleep_between(8000, 12_000);
 }
 
 fn other_token(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 20, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 20, "");
     stage.stop(who);
     stage.note(damage::wipe(&stage.cluster, who));
     stage.cluster.members[who].unit.set("initial-cluster-token", "etcd-lab-2");
     stage.start(who);
-    stage.go_on(10_000, 14_000);
+    stage.sleep_between(10_000, 14_000);
 }
 
 fn mismatch_mended(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 20, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 20, "");
     stage.stop(who);
     stage.note(damage::keep_copy(&stage.cluster, who));
     stage.note(damage::wipe(&stage.cluster, who));
     stage.cluster.members[who].unit.set("initial-cluster-token", "etcd-lab-2");
     stage.start(who);
-    stage.go_on(10_000, 14_000);
+    stage.sleep_between(10_000, 14_000);
     stage.stop(who);
     stage.note(damage::restore_copy(&stage.cluster, who));
     stage.start(who);
     stage.all_healthy();
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
     let other = stage.others(who)[0];
     stage.note(halt(&stage.cluster, other));
-    stage.go_on(20_000, 25_000);
+    stage.sleep_between(20_000, 25_000);
 }
 
 fn not_added(stage: &mut Stage) {
     let new = stage.cluster.enlarge("existing", &mut stage.dice);
     stage.start(new);
     stage.await_end(new);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn bootstrapped(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 20, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 20, "");
     stage.stop(who);
     stage.note(damage::wipe(&stage.cluster, who));
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn removed(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let by = stage.others(who)[0];
     stage.note(remove(&stage.cluster, who, by));
     for _ in 0..2 {
         stage.await_end(who);
-        stage.go_on(2000, 3000);
+        stage.sleep_between(2000, 3000);
         stage.revive(who);
     }
     stage.await_end(who);
-    stage.go_on(2000, 4000);
+    stage.sleep_between(2000, 4000);
 }
 
 /// A leader keeps 5000 entries for slow followers (`DefaultSnapshotCatchUpEntries`), and a few thousand more are in flight.
@@ -184,18 +184,18 @@ fn lagging(stage: &mut Stage) {
         stage.cluster.await_lines(who, "received and saved database snapshot", round);
         stage.note("it was sent a snapshot");
         // For half a minute after a snapshot a leader drops no entries (`releaseDelayAfterSnapshot`, etcdserver/server.go).
-        stage.go_on(31_000, 33_000);
+        stage.sleep_between(31_000, 33_000);
     }
     stage.load(others[0], &others);
     stage.keep(group::freeze(&stage.cluster, who, Duration::from_secs(5), Duration::from_millis(900)));
-    stage.go_on(8000, 12_000);
+    stage.sleep_between(8000, 12_000);
 }
 
 fn downgraded(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let older = if stage.cluster.plan().version.starts_with("3.4") { "3.3.25" } else { "3.4.23" };
     let told = older_version(&mut stage.cluster, who, older);
     stage.note(told);
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }

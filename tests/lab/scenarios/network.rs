@@ -49,42 +49,42 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn cut_off(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.note(cut(&stage.cluster, who, Traffic::Peers, Way::Both));
-    stage.go_on(12_000, 16_000);
+    stage.sleep_between(12_000, 16_000);
 }
 
 fn leader_cut_off(stage: &mut Stage) {
     let who = stage.cluster.leader();
     stage.note(cut(&stage.cluster, who, Traffic::All, Way::Both));
-    stage.go_on(14_000, 18_000);
+    stage.sleep_between(14_000, 18_000);
 }
 
 fn follower_cut_off(stage: &mut Stage) {
     let leader = stage.cluster.leader();
     let who = stage.others(leader)[0];
     stage.note(cut(&stage.cluster, who, Traffic::All, Way::Both));
-    stage.go_on(14_000, 18_000);
+    stage.sleep_between(14_000, 18_000);
 }
 
 fn cut_off_one_way(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.note(cut(&stage.cluster, who, Traffic::Peers, Way::Out));
-    stage.go_on(12_000, 16_000);
+    stage.sleep_between(12_000, 16_000);
 }
 
 fn flapping(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let others = stage.others(who);
     stage.load(others[0], &others);
     stage.note(flap(&stage.cluster, who, 3, Duration::from_secs(12), Duration::from_secs(9)));
 }
 
 fn names_gone(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.stop(who);
     stage.note(forget_names(&stage.cluster, who));
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(6000, 9000);
+    stage.sleep_between(6000, 9000);
 }

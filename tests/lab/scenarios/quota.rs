@@ -29,23 +29,23 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn reached(stage: &mut Stage) {
-    let (who, kib) = (stage.anyone(), stage.between(400, 1200));
+    let (who, kib) = (stage.random_member(), stage.between(400, 1200));
     stage.note(quota::fill(&stage.cluster, who, kib));
-    stage.go_on(1000, 2000);
+    stage.sleep_between(1000, 2000);
 }
 
 fn near(stage: &mut Stage) {
-    let (who, kib) = (stage.anyone(), stage.between(200, 600));
+    let (who, kib) = (stage.random_member(), stage.between(200, 600));
     stage.note(quota::fill_up_to(&stage.cluster, who, kib, 32 << 20));
-    stage.go_on(1000, 2000);
+    stage.sleep_between(1000, 2000);
 }
 
 fn fragmented(stage: &mut Stage) {
-    let (who, kib) = (stage.anyone(), stage.between(400, 700));
+    let (who, kib) = (stage.random_member(), stage.between(400, 700));
     stage.note(quota::fill_up_to(&stage.cluster, who, kib, 110 << 20));
     stage.note(member::compact(&stage.cluster, who).0);
     // bbolt counts pages as free once later transactions have ended.
-    stage.go_on(4000, 5000);
-    stage.values(who, 1, 20, "");
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 5000);
+    stage.write_values(who, 1, 20, "");
+    stage.sleep_between(4000, 6000);
 }

@@ -97,21 +97,21 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn unknown_flag(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let told = wrong_flag(&mut stage.cluster, who, "--snapshot-cuont=10000");
     stage.note(told);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn wrong_url(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let told = wrong_value(&mut stage.cluster, who, "listen-client-urls", "http://0.0.0.0");
     stage.note(told);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn wrong_initial_cluster(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.stop(who);
     // etcd ignores the setting if it already has data.
     stage.note(wipe(&stage.cluster, who));
@@ -119,11 +119,11 @@ fn wrong_initial_cluster(stage: &mut Stage) {
     unit.set("initial-advertise-peer-urls", "http://127.0.0.1:2380");
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 /// Bootstraps a new cluster on wiped hosts, with a different value of one setting on member `who`.
-fn found_anew(stage: &mut Stage, who: usize, flag: &str, value: &str) {
+fn bootstrap_with(stage: &mut Stage, who: usize, flag: &str, value: &str) {
     let all = 0..stage.cluster.members.len();
     all.clone().for_each(|member| stage.stop(member));
     for member in all.clone() {
@@ -133,77 +133,77 @@ fn found_anew(stage: &mut Stage, who: usize, flag: &str, value: &str) {
     stage.cluster.members[who].unit.set(flag, value);
     stage.note(format!("{} got --{flag}={value}", stage.cluster.members[who].node.name()));
     all.for_each(|member| stage.start(member));
-    stage.go_on(14_000, 18_000);
+    stage.sleep_between(14_000, 18_000);
 }
 
 fn list_mistyped(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let other = stage.others(who)[0];
     let url = stage.cluster.peer_url(other);
     let list = stage.cluster.initial(stage.cluster.members.len()).replace(&url, &url.replace(":2380", ":2830"));
-    found_anew(stage, who, "initial-cluster", &list);
+    bootstrap_with(stage, who, "initial-cluster", &list);
 }
 
 fn name_unlisted(stage: &mut Stage) {
-    let who = stage.anyone();
-    found_anew(stage, who, "name", "etcd-x");
+    let who = stage.random_member();
+    bootstrap_with(stage, who, "name", "etcd-x");
 }
 
 fn name_twice(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let other = stage.cluster.members[stage.others(who)[0]].node.name().to_owned();
-    found_anew(stage, who, "name", &other);
+    bootstrap_with(stage, who, "name", &other);
 }
 
 fn tokens_differ(stage: &mut Stage) {
-    let who = stage.anyone();
-    found_anew(stage, who, "initial-cluster-token", "etcd-lab-2");
+    let who = stage.random_member();
+    bootstrap_with(stage, who, "initial-cluster-token", "etcd-lab-2");
 }
 
 fn port_taken(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let taken = taken_port(&mut stage.cluster, who);
     stage.keep(taken);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn permission(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let told = other_user(&mut stage.cluster, who);
     stage.note(told);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn locked(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let second = second_process(&mut stage.cluster, who);
     stage.keep(second);
-    stage.go_on(14_000, 18_000);
+    stage.sleep_between(14_000, 18_000);
 }
 
 fn files_too_few(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let limit = u32::try_from(stage.between(64, 150)).expect("a small number");
     let told = few_files(&mut stage.cluster, who, limit);
     stage.note(told);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn files_exhausted(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let others = stage.others(who);
     stage.load(others[0], &others);
     stage.note(limit_files(&stage.cluster, who, 42));
     stage.keep(hold_connections(&stage.cluster, others[0], who, 150));
-    stage.go_on(35_000, 40_000);
+    stage.sleep_between(35_000, 40_000);
 }
 
 fn impatient(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.cluster.members[who].unit.set("heartbeat-interval", "20");
     let told = other_value(&mut stage.cluster, who, "election-timeout", "100");
     stage.note(format!("{told}, and --heartbeat-interval=20"));
     let others = stage.others(who);
     stage.load(others[0], &others);
-    stage.go_on(25_000, 30_000);
+    stage.sleep_between(25_000, 30_000);
 }

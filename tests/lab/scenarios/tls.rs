@@ -48,10 +48,10 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 fn with(stage: &mut Stage, fault: fn(&mut crate::cluster::Cluster, usize) -> String) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     let told = fault(&mut stage.cluster, who);
     stage.note(told);
-    stage.go_on(10_000, 14_000);
+    stage.sleep_between(10_000, 14_000);
 }
 
 fn expired(stage: &mut Stage) {

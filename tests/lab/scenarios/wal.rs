@@ -45,11 +45,11 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 
 fn several_files(stage: &mut Stage, who: usize, count: u32) {
     // etcd starts a new WAL file at 64 MB.
-    stage.values(who, 1300, count, ", so that the write-ahead log has several files");
+    stage.write_values(who, 1300, count, ", so that the write-ahead log has several files");
 }
 
 fn not_found_once(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     several_files(stage, who, 60);
     stage.kill(who);
     stage.note(move_away(&stage.cluster, who, Gone::Oldest));
@@ -57,47 +57,47 @@ fn not_found_once(stage: &mut Stage) {
     stage.cluster.await_line(who, "wal: file not found");
     stage.await_end(who);
     stage.note(put_back(&stage.cluster, who));
-    stage.go_on(1000, 5000);
+    stage.sleep_between(1000, 5000);
     stage.revive(who);
     stage.all_healthy();
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn hole(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     several_files(stage, who, 110);
     stage.kill(who);
     stage.note(move_away(&stage.cluster, who, Gone::Second));
     stage.revive(who);
     stage.await_end(who);
-    stage.go_on(3000, 5000);
+    stage.sleep_between(3000, 5000);
 }
 
 fn emptied(stage: &mut Stage) {
-    let who = stage.anyone();
+    let who = stage.random_member();
     stage.kill(who);
     stage.note(move_away(&stage.cluster, who, Gone::All));
     stage.revive(who);
     stage.await_end(who);
-    stage.go_on(5000, 8000);
+    stage.sleep_between(5000, 8000);
 }
 
 fn corrupt(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 40, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 40, "");
     stage.stop(who);
     stage.note(damage::flip_log(&stage.cluster, who));
     stage.start(who);
     stage.await_end(who);
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }
 
 fn torn(stage: &mut Stage) {
-    let who = stage.anyone();
-    stage.values(who, 16, 40, "");
+    let who = stage.random_member();
+    stage.write_values(who, 16, 40, "");
     stage.kill(who);
     stage.note(damage::tear_log(&stage.cluster, who));
     stage.revive(who);
     stage.all_healthy();
-    stage.go_on(4000, 6000);
+    stage.sleep_between(4000, 6000);
 }

@@ -103,7 +103,7 @@ pub(super) enum Key {
     /// Throttled time in microseconds (cgroup v2).
     ThrottledUsec,
     /// A known key whose value is not used.
-    Beside,
+    Ignored,
 }
 
 /// Parses `nr_throttled 52`, with or without grep's path prefix, and recognises the CPU limits that are pasted with it.
@@ -114,7 +114,7 @@ pub(super) fn group_line(text: &str) -> Option<(Option<&str>, Key, u64)> {
     };
     let folder = path.map(|path| path.rsplit_once('/').map_or("", |(folder, _)| folder));
     if path.is_some_and(|path| ["cpu.cfs_quota_us", "cpu.cfs_period_us", "cpu.max"].iter().any(|name| path.ends_with(name))) {
-        return Some((folder, Key::Beside, 0));
+        return Some((folder, Key::Ignored, 0));
     }
     let (key, value) = rest.split_once(' ')?;
     let key = match key {
@@ -129,7 +129,7 @@ pub(super) fn group_line(text: &str) -> Option<(Option<&str>, Key, u64)> {
         | "burst_time"
         | "burst_usec"
         | "core_sched.force_idle_usec"
-        | "nice_usec" => Key::Beside,
+        | "nice_usec" => Key::Ignored,
         _ => return None,
     };
     Some((folder, key, value.trim().parse().ok()?))
@@ -146,7 +146,7 @@ impl Throttle {
             Key::Periods => self.periods.is_some(),
             Key::Throttled => self.throttled.is_some(),
             Key::ThrottledTime | Key::ThrottledUsec => self.throttled_us.is_some(),
-            Key::Beside => false,
+            Key::Ignored => false,
         }
     }
 
@@ -156,7 +156,7 @@ impl Throttle {
             Key::Throttled => (self.throttled, self.quote) = (Some(value), Some(line.quote())),
             Key::ThrottledTime => self.throttled_us = Some(value / 1000),
             Key::ThrottledUsec => self.throttled_us = Some(value),
-            Key::Beside => {}
+            Key::Ignored => {}
         }
     }
 }

@@ -11,12 +11,12 @@ pub use tcp::Segments;
 use crate::bundle::Line;
 
 /// The maximum number of cgroups kept from one text. A paste of a whole hierarchy has hundreds.
-const MOST_GROUPS: usize = 64;
+const MAX_CGROUPS: usize = 64;
 /// The maximum number of pressure lines kept. The three files have six in total.
-const MOST_PRESSURES: usize = 64;
+const MAX_PRESSURE_LINES: usize = 64;
 
 /// The maximum number of readings of the TCP counters kept from one text.
-const MOST_READINGS: usize = 64;
+const MAX_TCP_READINGS: usize = 64;
 
 /// A line-by-line parser for the kernel counters in one text.
 #[derive(Clone, Debug, Default)]
@@ -71,7 +71,7 @@ impl Kernel {
 
     fn take_pressure(&mut self, line: Line<'_>, text: &str) -> bool {
         let Some(read) = Pressure::read(text, self.file.as_deref(), line) else { return false };
-        if self.pressure.len() < MOST_PRESSURES {
+        if self.pressure.len() < MAX_PRESSURE_LINES {
             self.pressure.push(read);
         }
         true
@@ -91,8 +91,8 @@ impl Kernel {
         }
         let number = name.strip_prefix("cpu").filter(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()));
         self.processors += u64::from(number.is_some() && numbers.len() >= 4);
-        let beside = ["intr", "ctxt", "btime", "processes", "procs_running", "procs_blocked", "softirq"];
-        number.is_some() || beside.contains(name)
+        let other_keys = ["intr", "ctxt", "btime", "processes", "procs_running", "procs_blocked", "softirq"];
+        number.is_some() || other_keys.contains(name)
     }
 
     fn take_group(&mut self, line: Line<'_>, text: &str) -> bool {
@@ -102,7 +102,7 @@ impl Kernel {
         // A key that is already set starts a second reading of the same cgroup.
         let at = self.groups.iter().rposition(|group| group.path == path && !group.has(key));
         let at = at.or_else(|| {
-            (self.groups.len() < MOST_GROUPS).then(|| {
+            (self.groups.len() < MAX_CGROUPS).then(|| {
                 self.groups.push(Throttle::new(path));
                 self.groups.len() - 1
             })
@@ -114,10 +114,10 @@ impl Kernel {
     }
 
     fn take_segments(&mut self, line: Line<'_>) -> bool {
-        let (is_one, segments) = self.tcp.line(line);
-        let is_room = self.segments.len() < MOST_READINGS;
-        self.segments.extend(segments.filter(|_| is_room));
-        is_one
+        let (is_tcp_line, segments) = self.tcp.line(line);
+        let has_capacity = self.segments.len() < MAX_TCP_READINGS;
+        self.segments.extend(segments.filter(|_| has_capacity));
+        is_tcp_line
     }
 
     fn take_load(&mut self, line: Line<'_>, text: &str) -> bool {
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn pressure_is_of_the_file_that_its_header_or_its_prefix_names() {
+    fn the_pressure_resource_comes_from_the_header_or_path_prefix() {
         let some = "some avg10=97.54 avg60=93.62 avg300=85.33 total=1463956374";
         for (text, resource) in [
             (format!("cpu\n{some}\n"), Some(Resource::Cpu)),
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_throttled_group_is_read_in_both_generations_with_and_without_its_path() {
+    fn throttling_is_read_for_cgroup_v1_and_v2_with_and_without_a_path() {
         let first = read(
             "/sys/fs/cgroup/cpu/system.slice/etcd.service/cpu.stat:nr_periods 54\n\
              /sys/fs/cgroup/cpu/system.slice/etcd.service/cpu.stat:nr_throttled 52\n\
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn the_run_queue_is_read_and_numbers_alone_are_none() {
+    fn the_load_average_is_read_and_other_numbers_are_ignored() {
         assert_eq!(read("21.84 21.55 14.79 12/512 12345\n").run_queue.unwrap().minute, 21.84);
         assert!(read("1 2 3\n0.5 0.4 0.3 nobody 1\n512 12 4 5/6 7\n").run_queue.is_none());
     }

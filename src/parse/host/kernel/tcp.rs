@@ -8,7 +8,7 @@ pub struct Segments {
     /// Segments sent, excluding retransmissions (`OutSegs`).
     pub sent: u64,
     /// Segments retransmitted because they were not acknowledged (`RetransSegs`).
-    pub again: u64,
+    pub retransmitted: u64,
     /// The line.
     pub quote: Quote,
 }
@@ -33,7 +33,10 @@ impl Reader {
             }
             let value = |name| words.get(self.columns.iter().position(|column| column == name)?)?.parse().ok();
             let segments = value("OutSegs").zip(value("RetransSegs"));
-            return (!self.columns.is_empty(), segments.map(|(sent, again)| Segments { sent, again, quote: line.quote() }));
+            return (
+                !self.columns.is_empty(),
+                segments.map(|(sent, again)| Segments { sent, retransmitted: again, quote: line.quote() }),
+            );
         }
         let number = |words: &str| text.strip_suffix(words).and_then(|number| number.trim().parse::<u64>().ok());
         if let Some(sent) = number("segments sent out").or_else(|| number("segments send out")) {
@@ -42,7 +45,7 @@ impl Reader {
         }
         // Older net-tools spell it `retransmited`.
         match number("segments retransmitted").or_else(|| number("segments retransmited")) {
-            Some(again) => (true, self.sent.take().map(|sent| Segments { sent, again, quote: line.quote() })),
+            Some(again) => (true, self.sent.take().map(|sent| Segments { sent, retransmitted: again, quote: line.quote() })),
             None => (false, None),
         }
     }
@@ -51,7 +54,7 @@ impl Reader {
 impl Segments {
     /// Returns the segments sent and retransmitted since an earlier reading of the same host, or `None` if a counter decreased.
     pub fn since(&self, earlier: &Self) -> Option<(u64, u64)> {
-        Some((self.sent.checked_sub(earlier.sent)?, self.again.checked_sub(earlier.again)?))
+        Some((self.sent.checked_sub(earlier.sent)?, self.retransmitted.checked_sub(earlier.retransmitted)?))
     }
 }
 
@@ -63,7 +66,7 @@ mod tests {
     fn read(text: &str) -> Vec<(u64, u64)> {
         let (source, mut reader) = (Source::new("host.txt"), Reader::default());
         let lines = (1..).zip(text.lines());
-        lines.filter_map(|(number, line)| reader.line(source.line(number, line)).1).map(|s| (s.sent, s.again)).collect()
+        lines.filter_map(|(number, line)| reader.line(source.line(number, line)).1).map(|s| (s.sent, s.retransmitted)).collect()
     }
 
     #[test]
@@ -80,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn netstat_says_the_same_in_words_old_and_new() {
+    fn netstat_is_read_in_its_old_and_new_spelling() {
         assert_eq!(read("Tcp:\n    88120 segments sent out\n    377 segments retransmitted\n"), [(88120, 377)]);
         assert_eq!(read("Tcp:\n    88120 segments send out\n    377 segments retransmited\n"), [(88120, 377)]);
     }

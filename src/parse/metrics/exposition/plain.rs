@@ -4,7 +4,7 @@ use std::fmt;
 
 use memchr::{memchr, memrchr};
 
-use super::{Labels, MOST_LABELS, SUBJECTS, TYPES, can_be, figure, is_known, label_name, number};
+use super::{INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, is_known, is_valid_value, label_name, number, parse_number};
 
 /// A line that is unambiguously part of an exposition.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -44,13 +44,13 @@ impl Sample<'_> {
 
     /// Parses the value.
     pub(in crate::parse) fn value(&self) -> Option<f64> {
-        figure(self.value)
+        parse_number(self.value)
     }
 }
 
 /// The previous sample, which usually shares most of its text with the next one.
 #[derive(Clone, Default)]
-pub(in crate::parse) struct Before {
+pub(in crate::parse) struct PreviousSample {
     /// The sample's name and labels.
     head: String,
     name_length: usize,
@@ -58,9 +58,9 @@ pub(in crate::parse) struct Before {
     values: Vec<(usize, usize, bool)>,
 }
 
-impl Before {
+impl PreviousSample {
     /// Clears the sample, so that the next one is parsed from scratch.
-    pub(in crate::parse) fn forget(&mut self) {
+    pub(in crate::parse) fn clear(&mut self) {
         self.head.clear();
     }
 
@@ -71,42 +71,42 @@ impl Before {
             return false;
         }
         // The offsets up to which the new and the previous text have been compared.
-        let (mut at, mut was) = (0, 0);
+        let (mut at, mut previous_at) = (0, 0);
         let mut values = self.values.iter_mut();
         loop {
-            let (Some(rest), Some(before)) = (next.get(at..), last.get(was..)) else { return false };
-            let same = common(rest, before);
-            let is_over = same == rest.len() && same == before.len();
-            let moved = |place: usize| (place + at).checked_sub(was);
+            let (Some(rest), Some(before)) = (next.get(at..), last.get(previous_at..)) else { return false };
+            let same = common_prefix_len(rest, before);
+            let is_done = same == rest.len() && same == before.len();
+            let moved = |place: usize| (place + at).checked_sub(previous_at);
             let value = loop {
                 let Some((from, to, is_figure)) = values.next() else { break None };
                 let (Some(begin), Some(end)) = (moved(*from), moved(*to)) else { return false };
-                if is_over || *to < was + same {
+                if is_done || *to < previous_at + same {
                     (*from, *to) = (begin, end);
                     continue;
                 }
-                break (*from <= was + same).then_some((from, to, *is_figure, begin));
+                break (*from <= previous_at + same).then_some((from, to, *is_figure, begin));
             };
-            if is_over {
+            if is_done {
                 head.clone_into(&mut self.head);
                 return true;
             }
             // The new value ends at the first character that is not allowed in a value.
             let Some((from, to, is_figure, begin)) = value else { return false };
-            let Some(length) = rest.iter().skip(same).position(|b| !is_of_value(*b)) else { return false };
+            let Some(length) = rest.iter().skip(same).position(|b| !is_value_byte(*b)) else { return false };
             let end = at + same + length;
             let is_whole = next.get(end) == Some(&b'"');
-            if !is_whole || is_figure && head.get(begin..end).and_then(figure).is_none() {
+            if !is_whole || is_figure && head.get(begin..end).and_then(parse_number).is_none() {
                 return false;
             }
-            (at, was) = (end, *to);
+            (at, previous_at) = (end, *to);
             (*from, *to) = (begin, end);
         }
     }
 
     /// Parses a name with labels. Returns `None` if they contain a character that another parser looks for.
     fn read(&mut self, head: &str) -> Option<()> {
-        self.forget();
+        self.clear();
         self.values.clear();
         let (name, behind) = split_identifier(head)?;
         if !is_known(name) {
@@ -124,18 +124,18 @@ impl Before {
 
     /// Parses labels up to the closing brace. Their values must not contain characters that another parser looks for.
     fn labels(&mut self, mut text: &str, mut at: usize) -> Option<()> {
-        for _ in 0..MOST_LABELS {
+        for _ in 0..MAX_LABELS {
             let (name, behind) = split_identifier(text)?;
             let behind = behind.strip_prefix("=\"")?;
-            let end = behind.bytes().position(|b| !is_of_value(b))?;
+            let end = behind.bytes().position(|b| !is_value_byte(b))?;
             let (value, behind) = behind.split_at_checked(end)?;
             // An instance label means that the text may contain several members.
-            if SUBJECTS.contains(&name) {
+            if INSTANCE_LABELS.contains(&name) {
                 return None;
             }
             let is_figure = matches!(name, "le" | "quantile");
             if is_figure {
-                figure(value)?;
+                parse_number(value)?;
             }
             let from = at + name.len() + 2;
             self.values.push((from, from + value.len(), is_figure));
@@ -151,21 +151,21 @@ impl Before {
 }
 
 /// Omits the contents, which are not part of the parsed data.
-impl fmt::Debug for Before {
+impl fmt::Debug for PreviousSample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Before")
     }
 }
 
 /// Returns the length of the common prefix of two texts, in bytes.
-fn common(one: &[u8], other: &[u8]) -> usize {
+fn common_prefix_len(one: &[u8], other: &[u8]) -> usize {
     let ((a, _), (b, _)) = (one.as_chunks::<8>(), other.as_chunks::<8>());
     let whole = 8 * a.iter().zip(b).take_while(|(a, b)| a == b).count();
     whole + one.iter().skip(whole).zip(other.iter().skip(whole)).take_while(|(a, b)| a == b).count()
 }
 
 /// Parses a line, skipping the parts that it shares with the previous sample. Also returns whether both have the same name. Returns `None` if the line contains anything that etcd would not write or that another parser looks for.
-pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut Before) -> Option<(Plain<'a>, bool)> {
+pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut PreviousSample) -> Option<(Plain<'a>, bool)> {
     if let Some(comment) = text.strip_prefix("# ") {
         return is_comment(comment).then_some((Plain::Comment, false));
     }
@@ -178,7 +178,7 @@ pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut Before) -> Option<
     let (name, labels) = head.split_at_checked(before.name_length)?;
     let labels = labels.get(1..labels.len().saturating_sub(1)).unwrap_or_default();
     if !is_value(name, value) {
-        before.forget();
+        before.clear();
         return None;
     }
     Some((Plain::Sample(Sample { name, labels, value }), is_same))
@@ -186,7 +186,7 @@ pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut Before) -> Option<
 
 /// For each byte: whether it is allowed in an identifier, and whether it is allowed in a label value because no other parser looks for it.
 #[expect(clippy::indexing_slicing, reason = "the table is made while the program is built, where an index beyond it is an error")]
-static SIGNS: [(bool, bool); 256] = {
+static BYTE_CLASSES: [(bool, bool); 256] = {
     let mut signs = [(false, false); 256];
     let mut sign = 0_u8;
     while sign < 128 {
@@ -197,39 +197,43 @@ static SIGNS: [(bool, bool); 256] = {
     signs
 };
 
-fn is_of_identifier(byte: u8) -> bool {
-    SIGNS.get(usize::from(byte)).is_some_and(|(is_one, _)| *is_one)
+fn is_identifier_byte(byte: u8) -> bool {
+    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(is_one, _)| *is_one)
 }
 
-fn is_of_value(byte: u8) -> bool {
-    SIGNS.get(usize::from(byte)).is_some_and(|(_, is_one)| *is_one)
+fn is_value_byte(byte: u8) -> bool {
+    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(_, is_one)| *is_one)
 }
 
 fn is_comment(comment: &str) -> bool {
     let Some((word, Some((name, rest)))) = comment.split_once(' ').map(|(word, rest)| (word, split_identifier(rest))) else {
         return false;
     };
-    let Some(told) = rest.strip_prefix(' ').filter(|_| is_known(name)) else { return false };
+    let Some(description) = rest.strip_prefix(' ').filter(|_| is_known(name)) else { return false };
     match word {
         // This is the only etcdctl phrase that is recognised anywhere in a line.
-        "HELP" => !told.ends_with(' ') && told.bytes().all(is_of_sentence) && !told.contains("Failed to get leader: "),
-        "TYPE" => TYPES.contains(&told),
+        "HELP" => {
+            !description.ends_with(' ')
+                && description.bytes().all(is_help_text_byte)
+                && !description.contains("Failed to get leader: ")
+        }
+        "TYPE" => TYPES.contains(&description),
         _ => false,
     }
 }
 
-fn is_of_sentence(byte: u8) -> bool {
-    is_of_value(byte) || matches!(byte, b' ' | b',' | b'(' | b')' | b'\'')
+fn is_help_text_byte(byte: u8) -> bool {
+    is_value_byte(byte) || matches!(byte, b' ' | b',' | b'(' | b')' | b'\'')
 }
 
 /// Whether a text is a single value that is valid for the metric's name.
 fn is_value(name: &str, text: &str) -> bool {
     let is_count = text.bytes().all(|b| b.is_ascii_digit()) && (text.len() == 1 || text.len() > 1 && !text.starts_with('0'));
-    is_count || number(text).is_some_and(|(value, behind)| behind.is_empty() && can_be(name, value))
+    is_count || number(text).is_some_and(|(value, behind)| behind.is_empty() && is_valid_value(name, value))
 }
 
 fn split_identifier(text: &str) -> Option<(&str, &str)> {
-    let end = text.bytes().position(|b| !is_of_identifier(b)).unwrap_or(text.len());
+    let end = text.bytes().position(|b| !is_identifier_byte(b)).unwrap_or(text.len());
     text.split_at_checked(end).filter(|_| end > 0 && !text.starts_with(|first: char| first.is_ascii_digit()))
 }
 
@@ -239,11 +243,11 @@ mod tests {
     use crate::parse::metrics::exposition::{Parsed, read};
 
     fn alone(text: &str) -> Option<Plain<'_>> {
-        plain(text, &mut Before::default()).map(|(plain, _)| plain)
+        plain(text, &mut PreviousSample::default()).map(|(plain, _)| plain)
     }
 
     #[test]
-    fn behind_any_other_sample_a_line_is_read_as_it_is_alone() {
+    fn the_previous_sample_does_not_change_the_result() {
         const SAMPLES: &[&str] = &[
             "etcd_x_bucket{le=\"0.001\"} 3",
             "etcd_x_bucket{le=\"0.002\"} 3",
@@ -274,7 +278,7 @@ mod tests {
         for first in SAMPLES {
             for second in SAMPLES {
                 for third in SAMPLES {
-                    let mut before = Before::default();
+                    let mut before = PreviousSample::default();
                     let named = [first, second].map(|text| plain(text, &mut before).is_some());
                     let read = plain(third, &mut before);
                     let Some((plain, is_same)) = read else {
@@ -296,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn what_two_texts_share_is_counted() {
+    fn the_common_prefix_is_measured() {
         for (one, other, begin) in [
             ("", "", 0),
             ("a", "", 0),
@@ -308,12 +312,12 @@ mod tests {
             ("0bcdefghijkl", "1bcdefghijkl", 0),
             ("abcdefghijk0", "abcdefghijk1", 11),
         ] {
-            assert_eq!(common(one.as_bytes(), other.as_bytes()), begin, "{one} {other}");
+            assert_eq!(common_prefix_len(one.as_bytes(), other.as_bytes()), begin, "{one} {other}");
         }
     }
 
     #[test]
-    fn what_etcd_writes_is_plain_and_read_in_full_it_is_the_same() {
+    fn the_fast_path_agrees_with_the_full_parser_on_etcds_output() {
         for (text, name) in [
             ("# HELP etcd_server_has_leader Whether or not a leader exists. 1 is existence, 0 is not.", None),
             ("# HELP etcd_debugging_snap_save_total_duration_seconds The total latency: marshalling + saving.", None),
@@ -335,10 +339,10 @@ mod tests {
         ] {
             let read = read(text, true);
             match (alone(text).unwrap(), name) {
-                (Plain::Comment, None) => assert_eq!(read, Parsed::Comment { mended: false }, "{text}"),
+                (Plain::Comment, None) => assert_eq!(read, Parsed::Comment { repaired: false }, "{text}"),
                 (Plain::Sample(sample), Some(name)) => {
                     let (labels, value) = (sample.labels(), sample.value().unwrap());
-                    assert_eq!(read, Parsed::Sample { name, labels, value, at: None, mended: false }, "{text}");
+                    assert_eq!(read, Parsed::Sample { name, labels, value, at: None, repaired: false }, "{text}");
                 }
                 (plain, _) => panic!("{text}: {plain:?}"),
             }
@@ -346,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_left_to_the_full_reading() {
+    fn anything_else_is_left_to_the_full_parser() {
         for text in [
             "",
             "# etcd_server_has_leader",

@@ -8,13 +8,13 @@ fn fragment(text: &str) -> Parsed<'_> {
 
 fn value_of(text: &str) -> Option<(f64, bool)> {
     match fragment(text) {
-        Parsed::Sample { value, mended, .. } => Some((value, mended)),
+        Parsed::Sample { value, repaired: mended, .. } => Some((value, mended)),
         _ => None,
     }
 }
 
 #[test]
-fn a_line_as_it_was_written_is_taken() {
+fn an_intact_line_is_read() {
     for (text, value) in [
         (r#"etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 14"#, 14.0),
         (r#"etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 29  "#, 29.0),
@@ -27,7 +27,7 @@ fn a_line_as_it_was_written_is_taken() {
     ] {
         assert_eq!(value_of(text), Some((value, false)), "{text}");
     }
-    assert_eq!(fragment("# TYPE etcd_wal_fsync_durations_seconds histogram"), Parsed::Comment { mended: false });
+    assert_eq!(fragment("# TYPE etcd_wal_fsync_durations_seconds histogram"), Parsed::Comment { repaired: false });
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn labels_are_unescaped_and_sorted() {
 }
 
 #[test]
-fn pieces_of_the_meter_in_front_are_cut() {
+fn leading_meter_fragments_are_removed() {
     let row = r#"etcd_wal_fsync_durations_seconds_bucket{le="0.004"} 291947"#;
     for head in [
         "0",
@@ -74,27 +74,27 @@ fn pieces_of_the_meter_in_front_are_cut() {
         assert_eq!(value_of(&format!("{head}{row}")), Some((291947.0, true)), "{head}");
     }
     for text in ["36# TYPE etcd_wal_fsync_durations_seconds histogram", "100 352# HELP etcd_wal_fsync_durations_seconds The"] {
-        assert_eq!(fragment(text), Parsed::Comment { mended: true });
+        assert_eq!(fragment(text), Parsed::Comment { repaired: true });
     }
 }
 
 #[test]
-fn pieces_of_the_meter_behind_are_cut() {
+fn trailing_meter_fragments_are_removed() {
     let row = r#"etcd_wal_fsync_durations_seconds_bucket{le="0.004"} 291947"#;
     for tail in [" 0 --:--:--", " 0", "--:--:--", " --:--:-- --:--:-- --:--:-- 3441k", " 100 352k", "-"] {
         assert_eq!(value_of(&format!("{row}{tail}")), Some((291947.0, true)), "{tail}");
     }
-    assert_eq!(fragment("# TYPE etcd_x histogram 0 --:--"), Parsed::Comment { mended: true });
+    assert_eq!(fragment("# TYPE etcd_x histogram 0 --:--"), Parsed::Comment { repaired: true });
 }
 
 #[test]
-fn the_marks_of_an_author_are_cut() {
+fn annotations_after_the_value_are_removed() {
     assert_eq!(value_of(r#"etcd_x_bucket{le="0.008"} 292001 <= 99.95%"#), Some((292001.0, true)));
     assert_eq!(value_of(r#"etcd_x_bucket{le="0.008"} 292001 ← 8ms以内"#), Some((292001.0, true)));
 }
 
 #[test]
-fn a_value_that_the_meter_has_torn_is_broken() {
+fn a_value_garbled_by_the_meter_is_broken() {
     let name = r#"etcd_wal_fsync_durations_seconds_bucket{le="0.004"}"#;
     for value in [
         " 29 0 --:--1947",
@@ -119,7 +119,7 @@ fn a_value_that_the_meter_has_torn_is_broken() {
 }
 
 #[test]
-fn a_torn_name_or_label_is_broken() {
+fn a_garbled_name_or_label_is_broken() {
     for text in [
         r#"etcd_wal_fs --:--ync_durations_seconds_bucket{le="0.004"} 291947"#,
         r#"etcd_wal_fs0 ync_durations_seconds_bucket{le="0.004"} 291947"#,

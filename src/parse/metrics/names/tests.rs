@@ -3,7 +3,7 @@
 use super::*;
 
 /// The metrics that a diagnosis can use, as named by etcd 2.1 to 3.7, the Prometheus client and go-grpc-prometheus.
-const READ: &[&str] = &[
+const USED_NAMES: &[&str] = &[
     "etcd_server_proposals_committed_total",
     "etcd_server_proposals_applied_total",
     "etcd_server_proposals_pending",
@@ -81,10 +81,10 @@ const READ: &[&str] = &[
 ];
 
 #[test]
-fn every_name_that_a_diagnosis_can_use_is_one_metric_and_no_more() {
-    for name in READ {
-        let of = Metric::ALL.iter().filter(|metric| metric.names().iter().any(|known| known.name == *name)).count();
-        assert_eq!(of, 1, "{name}");
+fn every_used_name_belongs_to_exactly_one_metric() {
+    for name in USED_NAMES {
+        let matches = Metric::ALL.iter().filter(|metric| metric.names().iter().any(|known| known.name == *name)).count();
+        assert_eq!(matches, 1, "{name}");
     }
     for metric in Metric::ALL {
         assert!(!metric.names().is_empty(), "{metric:?} has no name");

@@ -4,46 +4,46 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use super::{Share, Step, pod, words::Value, yaml::closing};
+use super::{Segment, Visibility, pod, words::Value, yaml::closing};
 use crate::bundle::Line;
 
 /// The keys with which a Kubernetes object can begin.
-const BEGINNINGS: &[&str] = &["\"apiVersion\"", "\"kind\"", "\"items\"", "\"metadata\""];
+const FIRST_KEYS: &[&str] = &["\"apiVersion\"", "\"kind\"", "\"items\"", "\"metadata\""];
 
 /// The common suffix of the keys for container statuses, which only a pod has.
 const STATUSES: &str = "ontainerStatuses\"";
 
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    path: Vec<Step>,
+    path: Vec<Segment>,
     /// For each path element, whether it is a list.
     lists: Vec<bool>,
     /// The key of the next value.
     key: Option<String>,
     /// Whether the JSON has one value per line.
-    is_laid_out: bool,
+    is_pretty_printed: bool,
     /// Whether the outermost object has been closed.
-    is_over: bool,
+    is_finished: bool,
     /// The parts of a single-line pod that other parsers may see.
-    told: Vec<Range<usize>>,
+    shared_ranges: Vec<Range<usize>>,
     /// Whether the line contains something that only the pod parser should see.
-    is_its: bool,
+    is_pod_only: bool,
 }
 
 impl Reader {
     /// Returns a parser if an object begins on this trimmed line, or with a lone brace on the previous line.
     pub(super) fn begin(text: &str, is_behind_brace: bool) -> Option<Self> {
-        let is_object = |text: &str| BEGINNINGS.iter().any(|key| text.starts_with(key));
+        let is_object = |text: &str| FIRST_KEYS.iter().any(|key| text.starts_with(key));
         let is_part = || text.starts_with('"') && text.ends_with('[') && text.contains(STATUSES);
         if is_behind_brace && is_object(text) {
-            return Some(Self { path: vec![Step::Root], lists: vec![false], is_laid_out: true, ..Self::default() });
+            return Some(Self { path: vec![Segment::Root], lists: vec![false], is_pretty_printed: true, ..Self::default() });
         }
         // A partial copy lacks the enclosing keys.
         if is_part() {
             return Some(Self {
-                path: vec![Step::Root, Step::Status],
+                path: vec![Segment::Root, Segment::Status],
                 lists: vec![false; 2],
-                is_laid_out: true,
+                is_pretty_printed: true,
                 ..Self::default()
             });
         }
@@ -52,21 +52,21 @@ impl Reader {
     }
 
     /// Whether the object was read to its end.
-    pub(super) fn is_over(&self) -> bool {
-        self.is_over
+    pub(super) fn is_finished(&self) -> bool {
+        self.is_finished
     }
 
     /// Parses the next line. Returns `None` if it is not part of the object.
-    pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Share> {
+    pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Visibility> {
         let text = line.text();
         // A log may follow a truncated object.
-        if self.is_laid_out && text.starts_with("{\"") {
+        if self.is_pretty_printed && text.starts_with("{\"") {
             return None;
         }
-        (self.is_its, self.is_over) = (false, false);
-        self.told.clear();
+        (self.is_pod_only, self.is_finished) = (false, false);
+        self.shared_ranges.clear();
         let mut at = 0;
-        while let Some(next) = text.get(at..).and_then(|rest| rest.chars().next()).filter(|_| !self.is_over) {
+        while let Some(next) = text.get(at..).and_then(|rest| rest.chars().next()).filter(|_| !self.is_finished) {
             at += match next {
                 '{' | '[' => self.enter(next == '['),
                 '}' | ']' => self.leave(line, pod),
@@ -75,32 +75,32 @@ impl Reader {
                 _ => self.bare(line, at, pod)?,
             };
         }
-        Some(if self.is_its { Share::Pod } else { Share::All })
+        Some(if self.is_pod_only { Visibility::Pod } else { Visibility::All })
     }
 
     fn enter(&mut self, is_list: bool) -> usize {
         let step = match self.key.take() {
-            Some(key) => Step::of(&key),
-            None if self.path.is_empty() => Step::Root,
-            None => Step::Item,
+            Some(key) => Segment::from_key(&key),
+            None if self.path.is_empty() => Segment::Root,
+            None => Segment::Item,
         };
         self.path.push(step);
         self.lists.push(is_list);
-        self.is_its |= pod::share(&self.path, "") == Share::Pod;
-        self.is_over = self.path.len() > super::DEEPEST;
+        self.is_pod_only |= pod::visibility(&self.path, "") == Visibility::Pod;
+        self.is_finished = self.path.len() > super::MAX_DEPTH;
         1
     }
 
     fn leave(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> usize {
-        self.is_its |= pod::share(&self.path, "") == Share::Pod;
-        if self.is_its && !self.is_laid_out && pod::is_whole(&self.path) {
-            let parts = self.told.drain(..).filter_map(|part| line.text().get(part));
-            parts.for_each(|part| pod.tell(line.with_text(part)));
+        self.is_pod_only |= pod::visibility(&self.path, "") == Visibility::Pod;
+        if self.is_pod_only && !self.is_pretty_printed && pod::is_object_root(&self.path) {
+            let parts = self.shared_ranges.drain(..).filter_map(|part| line.text().get(part));
+            parts.for_each(|part| pod.add_message(line.with_text(part)));
         }
         pod.leave(&self.path);
         self.path.pop();
         self.lists.pop();
-        self.is_over = self.path.is_empty();
+        self.is_finished = self.path.is_empty();
         1
     }
 
@@ -129,17 +129,17 @@ impl Reader {
 
     fn value(&mut self, value: Value<'_>, place: Range<usize>, line: Line<'_>, pod: &mut pod::Reader) {
         let key = self.key.take().unwrap_or_default();
-        let is_its = pod.share(&self.path, &key, value.word()) == Share::Pod;
-        self.is_its |= is_its;
+        let is_pod_only = pod.visibility(&self.path, &key, value.word()) == Visibility::Pod;
+        self.is_pod_only |= is_pod_only;
         // In a line with many values, quote each one separately with its key.
         let text = line.text();
         let with_key =
             place.start.checked_sub(key.len() + 3).filter(|from| text.get(*from..).is_some_and(|t| t.starts_with('"')));
         let part = with_key.unwrap_or(place.start)..place.end;
-        let quoted = text.get(part.clone()).filter(|_| !self.is_laid_out).unwrap_or(text);
+        let quoted = text.get(part.clone()).filter(|_| !self.is_pretty_printed).unwrap_or(text);
         pod.value(&self.path, &key, value, line.with_text(quoted));
-        if !is_its && !self.is_laid_out && matches!(key.as_str(), "message" | "image" | "reason") {
-            self.told.push(part);
+        if !is_pod_only && !self.is_pretty_printed && matches!(key.as_str(), "message" | "image" | "reason") {
+            self.shared_ranges.push(part);
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::bundle::Line;
 
 /// One element of the path to a value: an object key or a list item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
+enum Segment {
     /// The outermost JSON object.
     Root,
     Item,
@@ -35,8 +35,8 @@ enum Step {
     Other,
 }
 
-impl Step {
-    fn of(key: &str) -> Self {
+impl Segment {
+    fn from_key(key: &str) -> Self {
         match key {
             "items" => Self::Items,
             "metadata" => Self::Metadata,
@@ -57,11 +57,11 @@ impl Step {
 }
 
 /// The maximum nesting depth that is followed. A pod has about twelve levels.
-const DEEPEST: usize = 64;
+const MAX_DEPTH: usize = 64;
 
 /// Which parsers get to see a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Share {
+pub enum Visibility {
     /// All parsers: the line is not part of a pod, or is useful to them too.
     All,
     /// Only the pod parser.
@@ -88,14 +88,14 @@ enum Form {
 
 impl Pods {
     /// Parses the next line and returns which parsers should see it.
-    pub fn line(&mut self, line: Line<'_>) -> Share {
+    pub fn line(&mut self, line: Line<'_>) -> Visibility {
         let taken = match &mut self.form {
             Form::Yaml(yaml) => yaml.line(line, &mut self.reader),
             Form::Json(json) => json.line(line, &mut self.reader),
             Form::None | Form::Brace => None,
         };
         if let Some(share) = taken {
-            if matches!(&self.form, Form::Json(json) if json.is_over()) {
+            if matches!(&self.form, Form::Json(json) if json.is_finished()) {
                 self.form = Form::None;
             }
             return share;
@@ -107,7 +107,7 @@ impl Pods {
     }
 
     /// Handles a line outside any object, which may start one.
-    fn begin(&mut self, line: Line<'_>) -> Share {
+    fn begin(&mut self, line: Line<'_>) -> Visibility {
         let text = line.text().trim();
         let is_behind_brace = matches!(self.form, Form::Brace);
         self.form = Form::None;
@@ -115,14 +115,14 @@ impl Pods {
             self.form = Form::Brace;
         } else if let Some(mut json) = json::Reader::begin(text, is_behind_brace) {
             let share = json.line(line, &mut self.reader);
-            if share.is_some() && !json.is_over() {
+            if share.is_some() && !json.is_finished() {
                 self.form = Form::Json(json);
             }
-            return share.unwrap_or(Share::All);
+            return share.unwrap_or(Visibility::All);
         } else if let Some(mut yaml) = yaml::Reader::begin(line.text()) {
             let share = yaml.line(line, &mut self.reader);
             self.form = Form::Yaml(yaml);
-            return share.unwrap_or(Share::All);
+            return share.unwrap_or(Visibility::All);
         }
         self.described.line(line, &mut self.reader)
     }

@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     bundle::Source,
-    parse::tool_output::{Container, Run, Screen},
+    parse::tool_output::{Container, RunState, ToolOutput},
     text::Untrusted,
 };
 
@@ -12,7 +12,7 @@ fn read(text: &str) -> (Vec<Pod>, Vec<&str>) {
     let source = Source::new("pod.yaml");
     let (mut pods, mut found, mut others) = (Pods::default(), Vec::new(), Vec::new());
     for (number, text) in (1..).zip(text.lines()) {
-        if pods.line(source.line(number, text)) == Share::All {
+        if pods.line(source.line(number, text)) == Visibility::All {
             others.push(text.trim());
         }
         found.extend(std::iter::from_fn(|| pods.take()));
@@ -26,12 +26,12 @@ fn one(text: &str) -> (Pod, Container) {
     let [pod]: [Pod; 1] = read(text).0.try_into().unwrap();
     let said = pod.container.as_ref().unwrap();
     assert!(text.contains(said.quote.excerpt().raw()), "{said:?}");
-    let Screen::Container(container) = said.what.clone() else { panic!("{pod:?}") };
+    let ToolOutput::Container(container) = said.value.clone() else { panic!("{pod:?}") };
     (pod, container)
 }
 
 fn words(pod: &Pod) -> Vec<&str> {
-    pod.lines.iter().map(crate::bundle::Held::text).collect()
+    pod.lines.iter().map(crate::bundle::OwnedLine::text).collect()
 }
 
 const YAML: &str = r#"apiVersion: v1
@@ -87,41 +87,41 @@ status:
 "#;
 
 #[test]
-fn yaml_says_how_etcd_is_how_it_ended_and_what_it_said_last() {
+fn yaml_gives_the_state_termination_and_last_log_lines() {
     let (pod, container) = one(YAML);
     let ended = container.ended.unwrap();
-    assert_eq!((container.run, container.restarts, container.ready), (Run::Down, Some(7), Some(false)));
+    assert_eq!((container.run, container.restarts, container.ready), (RunState::Down, Some(7), Some(false)));
     assert_eq!((ended.exit_code, ended.quote.citation().line()), (Some(1), 35));
     assert_eq!(ended.at.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:07:47Z");
     let names = [container.name, container.namespace, container.node, container.member, container.reason];
     let names = names.map(|name| name.unwrap().raw().to_owned());
     assert_eq!(names, ["etcd-master-1", "kube-system", "master-1", "master-1", "CrashLoopBackOff"]);
-    assert_eq!(pod.flags.as_ref().unwrap().what.data_dir.as_ref().map(Untrusted::raw), Some("/var/lib/etcd"));
+    assert_eq!(pod.flags.as_ref().unwrap().value.data_dir.as_ref().map(Untrusted::raw), Some("/var/lib/etcd"));
     let [first, fatal, waits] = words(&pod).try_into().unwrap();
     assert!(first.starts_with("{\"level\":\"info\"") && fatal.ends_with("\"discovery failed\"}"), "{first}\n{fatal}");
     assert_eq!(waits, "back-off 5m0s restarting failed container=etcd pod=etcd-master-1_kube-system(77)");
 }
 
 #[test]
-fn of_settings_others_read_the_release_alone() {
+fn only_the_image_of_a_container_spec_reaches_other_parsers() {
     let (_, others) = read(YAML);
     assert!(others.contains(&"image: registry.k8s.io/etcd:3.5.15-0") && others.contains(&"nodeName: master-1"));
     assert!(!others.iter().any(|line| line.contains("NOSPACE") || line.contains("discovery")), "{others:?}");
 }
 
 #[test]
-fn what_a_container_said_before_it_was_well_again_is_the_past() {
+fn the_last_log_lines_of_a_recovered_container_are_dropped() {
     let state = YAML.split_once("    state:\n").unwrap().0;
     let well = state.replace("ready: false", "ready: true")
         + "    state:\n      running:\n        startedAt: \"2026-11-22T16:08:00Z\"\n";
     let (pod, container) = one(&well);
-    assert_eq!((container.run, container.ready, pod.lines.len()), (Run::Running, Some(true), 0));
+    assert_eq!((container.run, container.ready, pod.lines.len()), (RunState::Running, Some(true), 0));
     assert_eq!(container.since.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:08:00Z");
     assert_eq!(one(&well.replace("ready: true", "ready: false")).0.lines.len(), 2);
 }
 
 #[test]
-fn strings_with_escapes_are_lines_again_wherever_yaml_broke_them() {
+fn escaped_strings_are_split_into_lines_wherever_yaml_wrapped_them() {
     let (before, rest) = YAML.split_once("message: |\n").unwrap();
     let after = rest.split_once("        reason: Error").unwrap().1;
     let string = "message: \"torn\\n{\\\"level\\\":\\\"fatal\\\",\\\"msg\\\":\\\"discovery\n          failed\\\"}\\n\"\n        reason: Error";
@@ -190,12 +190,15 @@ const JSON: &str = r##"{
 "##;
 
 #[test]
-fn json_says_the_same_laid_out_or_in_one_line() {
+fn pretty_printed_and_compact_json_give_the_same_result() {
     let packed: String = JSON.lines().map(str::trim).collect::<String>().replace("\": ", "\":");
     for text in [JSON, &packed] {
         let (pod, container) = one(text);
         let ended = container.ended.unwrap();
-        assert_eq!((container.run, ended.by_oom, ended.exit_code, container.restarts), (Run::Down, true, Some(137), Some(2)));
+        assert_eq!(
+            (container.run, ended.oom_killed, ended.exit_code, container.restarts),
+            (RunState::Down, true, Some(137), Some(2))
+        );
         assert_eq!((container.node.unwrap().raw(), container.member), ("master-1", None));
         let own: Vec<&str> = words(&pod).into_iter().filter(|line| line.contains("level")).collect();
         assert_eq!(own, ["{\"level\":\"warn\",\"msg\":\"a\"}", "{\"level\":\"warn\",\"msg\":\"b\"}"]);
@@ -220,13 +223,13 @@ fn a_list_has_many_pods_and_a_copied_part_one() {
     assert_eq!(nodes, ["master-1", "master-2", "master-3"]);
     let part = YAML.split_once("  containerStatuses:\n").unwrap().1;
     let (pod, container) = one(&format!("  containerStatuses:\n{part}That is all we have.\n"));
-    assert_eq!((container.run, container.restarts, pod.lines.len()), (Run::Down, Some(7), 3));
+    assert_eq!((container.run, container.restarts, pod.lines.len()), (RunState::Down, Some(7), 3));
     let state = part.split_once("    lastState:\n").unwrap().1;
     assert_eq!(one(&format!("    lastState:\n{state}")).1.restarts, Some(7));
 }
 
 #[test]
-fn last_words_in_a_description_wait_until_it_says_whether_the_container_is_ready() {
+fn log_lines_in_a_description_are_kept_only_if_the_container_is_not_ready() {
     let text = "Name:         etcd-master-1\nNode:         master-1/10.0.0.11\nContainers:\n  etcd:\n    State:          Running\n      Started:      Sun, 22 Nov 2026 16:08:00 +0000\n    Last State:     Terminated\n      Reason:       Error\n      Message:      torn\n{\"level\":\"fatal\",\"msg\":\"discovery failed\"}\n\n      Exit Code:    1\n    Ready:          False\n    Restart Count:  7\n";
     let (pods, others) = read(text);
     let [pod]: [Pod; 1] = pods.try_into().unwrap();
@@ -239,7 +242,7 @@ fn last_words_in_a_description_wait_until_it_says_whether_the_container_is_ready
 }
 
 #[test]
-fn other_objects_logs_and_torn_json_are_left_to_others() {
+fn other_objects_logs_and_truncated_json_are_left_to_other_parsers() {
     let map = "apiVersion: v1\nkind: ConfigMap\ndata:\n  message: |\n    etcdserver: no space\n  state: x\n";
     let log = "{\"level\":\"warn\",\"msg\":\"containerStatuses\"}\n2026-11-22 22:14:33.000001 I | etcdserver: starting\n";
     for text in [map, log, "{\n\"header\": {\n\"cluster_id\": 7\n}\n}\n", "kind: of slow\n\nName: a\n  Message: b\n"] {

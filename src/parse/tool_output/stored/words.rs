@@ -1,9 +1,9 @@
 //! Collects the last lines of a container's log from its pod object, where they are separate lines or one string containing `\n`.
 
-use crate::bundle::{Held, Line};
+use crate::bundle::{Line, OwnedLine};
 
 /// The maximum number of log bytes kept for one pod. The kubelet keeps 12 KiB.
-const MOST: usize = 64 * 1024;
+const MAX_LOG_BYTES: usize = 64 * 1024;
 
 /// The part of a value that is on one line.
 #[derive(Clone, Copy, Debug)]
@@ -26,25 +26,25 @@ impl<'a> Value<'a> {
 
 /// The collected log lines, each with the location where it begins.
 #[derive(Debug, Default)]
-pub(super) struct Words {
-    lines: Vec<Held>,
+pub(super) struct LogTail {
+    lines: Vec<OwnedLine>,
     bytes: usize,
     /// The separator to insert before the next piece, if the last line is unfinished.
-    joint: Option<&'static str>,
+    separator: Option<&'static str>,
 }
 
-impl Words {
+impl LogTail {
     /// Ends the current value, so that the next piece starts a new line.
     pub(super) fn close(&mut self) {
-        self.joint = None;
+        self.separator = None;
     }
 
     /// Adds the part of a value that is on this line.
-    pub(super) fn take(&mut self, value: Value<'_>, line: Line<'_>) {
+    pub(super) fn push(&mut self, value: Value<'_>, line: Line<'_>) {
         match value {
             Value::Line(text) => {
-                self.joint = None;
-                self.go_on(line, text, text.to_owned());
+                self.separator = None;
+                self.push_piece(line, text, text.to_owned());
             }
             Value::Plain(text) => self.plain(line, text),
             Value::Escaped(text) => self.escaped(line, text),
@@ -53,8 +53,8 @@ impl Words {
 
     /// Adds a piece of a string without escapes. The string may have begun on an earlier line.
     fn plain(&mut self, line: Line<'_>, text: &str) {
-        self.go_on(line, text, text.to_owned());
-        self.joint = Some(" ");
+        self.push_piece(line, text, text.to_owned());
+        self.separator = Some(" ");
     }
 
     /// Adds a piece of a double-quoted string, splitting it at each `\n`.
@@ -65,27 +65,27 @@ impl Words {
         loop {
             let end = line_end(rest);
             let part = end.and_then(|end| rest.get(..end)).unwrap_or(rest);
-            self.go_on(line, part, unescaped(part));
+            self.push_piece(line, part, unescaped(part));
             let Some(behind) = end.and_then(|end| rest.get(end + 2..)) else { break };
             rest = behind;
         }
-        self.joint = Some(if cut.is_some() { "" } else { " " });
+        self.separator = Some(if cut.is_some() { "" } else { " " });
     }
 
     /// Appends text to the last line if that is unfinished, and otherwise starts a new line.
-    fn go_on(&mut self, line: Line<'_>, raw: &str, words: String) {
+    fn push_piece(&mut self, line: Line<'_>, raw: &str, words: String) {
         self.bytes += words.len();
-        if self.bytes > MOST {
+        if self.bytes > MAX_LOG_BYTES {
             return;
         }
-        let mut held = line.with_text(raw).hold();
-        match self.lines.last_mut().zip(self.joint.take()) {
+        let mut held = line.with_text(raw).to_owned_line();
+        match self.lines.last_mut().zip(self.separator.take()) {
             Some((last, joint)) => {
                 let whole = [last.text(), joint, &words].concat();
                 last.join(&held, whole);
             }
             None => {
-                held.show(words);
+                held.set_text(words);
                 self.lines.push(held);
             }
         }
@@ -93,14 +93,14 @@ impl Words {
 
     pub(super) fn append(&mut self, other: Self) {
         self.bytes += other.bytes;
-        if self.bytes <= MOST {
+        if self.bytes <= MAX_LOG_BYTES {
             self.lines.extend(other.lines);
         }
-        self.joint = None;
+        self.separator = None;
     }
 
     /// Returns the lines that are not blank.
-    pub(super) fn into_lines(self) -> Vec<Held> {
+    pub(super) fn into_lines(self) -> Vec<OwnedLine> {
         self.lines.into_iter().filter(|line| !line.text().trim().is_empty()).collect()
     }
 }

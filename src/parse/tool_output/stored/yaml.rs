@@ -1,20 +1,20 @@
 //! Tracks the path to each value in kubectl's YAML, line by line, using indentation.
 
-use super::{Share, Step, pod, words::Value};
+use super::{Segment, Visibility, pod, words::Value};
 use crate::bundle::Line;
 
 /// The keys that begin an object, or an excerpt with its container statuses.
-const BEGINNINGS: &[&str] = &["apiVersion: ", "kind: ", "items:", "containerStatuses:", "initContainerStatuses:", "lastState:"];
+const FIRST_KEYS: &[&str] = &["apiVersion: ", "kind: ", "items:", "containerStatuses:", "initContainerStatuses:", "lastState:"];
 
 #[derive(Debug)]
 pub(super) struct Reader {
     /// The indentation of the object's first line.
     base: usize,
     /// The path to the current line. `places` has the nesting position of each element; a list item ranks between its list's key and its own keys.
-    path: Vec<Step>,
+    path: Vec<Segment>,
     places: Vec<usize>,
     /// The indentation, style and visibility of a value that continues on more deeply indented lines.
-    open: Option<(usize, Style, Share)>,
+    open: Option<(usize, Style, Visibility)>,
 }
 
 /// How a value over several lines is written.
@@ -34,16 +34,16 @@ impl Reader {
         let inner = text.trim_start();
         let base = text.len() - inner.len();
         let key = inner.trim_start_matches("- ");
-        if !BEGINNINGS.iter().any(|beginning| key.starts_with(beginning)) {
+        if !FIRST_KEYS.iter().any(|beginning| key.starts_with(beginning)) {
             return None;
         }
         let mut reader = Self { base, path: Vec::new(), places: Vec::new(), open: None };
         // A partial copy lacks the enclosing keys.
         reader.path = if key.contains("ontainerStatuses:") {
-            vec![Step::Status]
+            vec![Segment::Status]
         } else if key.starts_with("lastState:") {
-            let item = (key == inner).then_some(Step::Item);
-            [Step::Status, Step::Statuses].into_iter().chain(item).collect()
+            let item = (key == inner).then_some(Segment::Item);
+            [Segment::Status, Segment::Statuses].into_iter().chain(item).collect()
         } else {
             Vec::new()
         };
@@ -52,15 +52,15 @@ impl Reader {
     }
 
     /// Parses the next line. Returns `None` if it is not part of the object.
-    pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Share> {
+    pub(super) fn line(&mut self, line: Line<'_>, pod: &mut pod::Reader) -> Option<Visibility> {
         let text = line.text().trim_end();
         let inner = text.trim_start();
         let indent = text.len() - inner.len();
-        if let Some(share) = self.go_on(line, (indent, inner), pod) {
+        if let Some(share) = self.continue_value(line, (indent, inner), pod) {
             return Some(share);
         }
         if inner.is_empty() || inner.starts_with('#') {
-            return Some(Share::All);
+            return Some(Visibility::All);
         }
         if indent < self.base || inner == "---" {
             self.leave(0, pod);
@@ -69,7 +69,7 @@ impl Reader {
         let (mut rest, mut column) = (inner, indent);
         while let Some(behind) = rest.strip_prefix("- ").or_else(|| rest.strip_prefix('-').filter(|behind| behind.is_empty())) {
             self.leave(2 * column + 2, pod);
-            self.enter(Step::Item, 2 * column + 2);
+            self.enter(Segment::Item, 2 * column + 2);
             let item = behind.trim_start();
             column += rest.len() - item.len();
             rest = item;
@@ -83,14 +83,14 @@ impl Reader {
         };
         self.leave(2 * column + 1, pod);
         if value.is_empty() {
-            self.enter(Step::of(key), 2 * column + 1);
-            return Some(pod::share(&self.path, ""));
+            self.enter(Segment::from_key(key), 2 * column + 1);
+            return Some(pod::visibility(&self.path, ""));
         }
         Some(self.value(key, value, column, line, pod))
     }
 
-    fn value(&mut self, key: &str, value: &str, column: usize, line: Line<'_>, pod: &mut pod::Reader) -> Share {
-        let share = pod.share(&self.path, key, value);
+    fn value(&mut self, key: &str, value: &str, column: usize, line: Line<'_>, pod: &mut pod::Reader) -> Visibility {
+        let share = pod.visibility(&self.path, key, value);
         let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''));
         let is_block = value.starts_with(['|', '>']) && value.len() <= 3;
         let (style, value) = match quote {
@@ -109,7 +109,7 @@ impl Reader {
     }
 
     /// Parses a line that continues the previous value. Returns `None` if it does not.
-    fn go_on(&mut self, line: Line<'_>, (indent, inner): (usize, &str), pod: &mut pod::Reader) -> Option<Share> {
+    fn continue_value(&mut self, line: Line<'_>, (indent, inner): (usize, &str), pod: &mut pod::Reader) -> Option<Visibility> {
         let (column, style, share) = self.open?;
         if indent <= column && !inner.is_empty() {
             self.open = None;
@@ -117,11 +117,11 @@ impl Reader {
         }
         match style {
             _ if inner.is_empty() => {}
-            Style::Block => pod.more(Value::Line(inner), line),
-            Style::Plain => pod.more(Value::Plain(inner), line),
+            Style::Block => pod.continue_value(Value::Line(inner), line),
+            Style::Plain => pod.continue_value(Value::Plain(inner), line),
             Style::Quoted(quote) => {
                 let end = closing(inner, quote);
-                pod.more(quoted(end.and_then(|end| inner.get(..end)).unwrap_or(inner), quote), line);
+                pod.continue_value(quoted(end.and_then(|end| inner.get(..end)).unwrap_or(inner), quote), line);
                 if end.is_some() {
                     self.open = None;
                 }
@@ -130,8 +130,8 @@ impl Reader {
         Some(share)
     }
 
-    fn enter(&mut self, step: Step, place: usize) {
-        if self.path.len() < super::DEEPEST {
+    fn enter(&mut self, step: Segment, place: usize) {
+        if self.path.len() < super::MAX_DEPTH {
             self.path.push(step);
             self.places.push(place);
         }

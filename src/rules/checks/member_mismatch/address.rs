@@ -2,35 +2,35 @@
 
 use std::{cmp::Ordering, net::IpAddr};
 
-use super::{PRESENT, SERVED};
+use super::{MAX_CURRENT_FAULT_AGE, MIN_SERVING_TIME};
 use crate::{
     address::is_loopback,
     facts::{MemberSetup, address_of, host_of},
-    parse::{log::When, logbook::Reasoned},
+    parse::{log::When, logbook::ReasonLines},
     rules::checks::prelude::*,
 };
 
 /// The host of a URL.
-fn place(url: &Untrusted) -> &str {
+fn url_host(url: &Untrusted) -> &str {
     host_of(address_of(url.raw()))
 }
 
 /// Reports a member list entry whose host is unreachable and not in the member's own settings: a typo in `member update` or `member add`. The member takes part only through the connections that it opens itself.
-pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
+pub(super) fn by_row(facts: &Facts) -> Option<FindingBuilder> {
     facts.listed_peers().find_map(|(id, urls, row)| {
         let at = facts.members.iter().position(|member| member.id == Some(id))?;
         let flags = facts.flags_of(Some(at))?;
         let listens = flags.value.value("listen-peer-urls");
         let own: Vec<&str> =
-            flags.value.peer_urls.iter().map(place).chain(listens.iter().flat_map(|urls| hosts(urls.raw()))).collect();
+            flags.value.peer_urls.iter().map(url_host).chain(listens.iter().flat_map(|urls| hosts(urls.raw()))).collect();
         let is_fixed = |host: &&str| host.parse::<IpAddr>().is_ok_and(|ip| !ip.is_unspecified());
         let [url] = urls else { return None };
-        if own.is_empty() || !own.iter().all(is_fixed) || !is_fixed(&place(url)) || own.contains(&place(url)) {
+        if own.is_empty() || !own.iter().all(is_fixed) || !is_fixed(&url_host(url)) || own.contains(&url_host(url)) {
             return None;
         }
         let in_vain = facts.logs.iter().filter(|log| log.member != Some(at)).flat_map(|log| {
             let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id) && s.message.class == Class::PeerDown);
-            of_peer.filter(|s| s.last.quote.excerpt().raw().contains(place(url))).map(move |s| line_of(facts, log, &s.last))
+            of_peer.filter(|s| s.last.quote.excerpt().raw().contains(url_host(url))).map(move |s| line_of(facts, log, &s.last))
         });
         let in_vain: Vec<Evidence> = in_vain.take(3).collect();
         // If the peers log no errors, they may reach it through NAT.
@@ -39,16 +39,16 @@ pub(super) fn by_row(facts: &Facts) -> Option<Draft> {
             return None;
         }
         let new = flags.value.peer_urls.first()?;
-        let mut draft = Draft::new("row", Evidence::of(row.clone()));
-        draft.show([told_of(facts, Some(at), &flags.quote)]).guess(in_vain.is_empty()).show(in_vain);
-        draft.at([at]).harms(Harm::Slow).at_most(Severity::Warning);
+        let mut draft = FindingBuilder::new("row", Evidence::of(row.clone()));
+        draft.show([member_evidence(facts, Some(at), &flags.quote)]).uncertain_if(in_vain.is_empty()).show(in_vain);
+        draft.for_members([at]).harms(Harm::Slow).at_most(Severity::Warning);
         draft.value("row", "yes").value("other-way", "").value("new-url", new.escaped()).value("old-url", url.escaped());
         Some(draft)
     })
 }
 
 /// Reports a single-member cluster with the default peer URL whose settings name several members and a network address. etcd was started before it was configured, and reads those settings only for a new cluster.
-pub(super) fn by_first_start(facts: &Facts) -> Option<Draft> {
+pub(super) fn by_first_start(facts: &Facts) -> Option<FindingBuilder> {
     let mut listed = facts.listed_peers();
     let (id, urls, row) = listed.next().filter(|_| listed.next().is_none())?;
     let is_inside = |url: &str| is_loopback(address_of(url));
@@ -63,8 +63,11 @@ pub(super) fn by_first_start(facts: &Facts) -> Option<Draft> {
     if !is_for_others || urls.is_empty() || !urls.iter().all(|url| is_inside(url.raw())) {
         return None;
     }
-    let mut draft = Draft::new("alone", Evidence::of(row.clone()));
-    draft.show(setup.quote("initial-cluster").map(|quote| told_of(facts, at, quote))).at([at]).harms(Harm::Untold);
+    let mut draft = FindingBuilder::new("alone", Evidence::of(row.clone()));
+    draft
+        .show(setup.quote("initial-cluster").map(|quote| member_evidence(facts, at, quote)))
+        .for_members([at])
+        .harms(Harm::Untold);
     draft.at_most(Severity::Warning).value("alone", "yes").value("other-way", "");
     Some(draft)
 }
@@ -74,7 +77,7 @@ fn hosts(urls: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Reports two members that respond at each other's listed address. No data is lost.
-pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
+pub(super) fn by_swap(facts: &Facts) -> Option<FindingBuilder> {
     let answers = facts.statuses.iter().filter_map(|(_, status)| {
         let asked = host_of(address_of(status.value.endpoint.raw()));
         let (own, there) = (status.value.member_id?, facts.listed_at(asked)?);
@@ -89,10 +92,10 @@ pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
         Some(false) => "swapped",
         None => "swapped-something",
     };
-    let mut draft = Draft::new(variant, Evidence::of(first.clone()));
+    let mut draft = FindingBuilder::new(variant, Evidence::of(first.clone()));
     draft
         .show([Evidence::of(second.clone())])
-        .at([of_id(one)?, of_id(other)?])
+        .for_members([of_id(one)?, of_id(other)?])
         .harms(Harm::None)
         .value(variant, "yes")
         .value("other-way", "");
@@ -100,21 +103,27 @@ pub(super) fn by_swap(facts: &Facts) -> Option<Draft> {
 }
 
 /// Whether the host runs on another member's disk: its settings give a different address than the member list has for the ID on the disk. With swapped addresses, settings and disk still match.
-fn has_other_disk(facts: &Facts, id: u64, at: MemberAt) -> Option<bool> {
+fn has_other_disk(facts: &Facts, id: u64, at: MemberIndex) -> Option<bool> {
     let flags = &facts.flags_of(Some(at))?.value;
     let (_, own) = flags.initial_cluster.iter().find(|(name, _)| Some(name) == flags.name.as_ref())?;
     Some(facts.listed_at(host_of(address_of(own.raw()))) != Some(id))
 }
 
 /// Reports a member whose host has a new address while its name still resolves to the old one.
-pub(super) fn by_old_name(facts: &Facts) -> Option<Draft> {
+pub(super) fn by_old_name(facts: &Facts) -> Option<FindingBuilder> {
     let unreached = peer_complaints::with_reason(facts, &[Reason::DialTimeout, Reason::NoRoute, Reason::Refused]);
     let found: Vec<_> = unreached.iter().filter_map(|complaint| Some((complaint, complaint.old_address(facts)?))).collect();
     let (first, (old, new)) = found.first()?;
-    let Some(Party::Member(at)) = first.of else { return None };
-    let mut draft =
-        Draft::of("old-name", found.iter().take(3).map(|(complaint, _)| line_of(facts, complaint.log, complaint.last)))?;
-    draft.at([at]).harms(Harm::None).at_most(Severity::Warning).counted(found.iter().map(|(complaint, _)| complaint.count).sum());
+    let Some(Party::Member(at)) = first.target else { return None };
+    let mut draft = FindingBuilder::from_lines(
+        "old-name",
+        found.iter().take(3).map(|(complaint, _)| line_of(facts, complaint.log, complaint.last)),
+    )?;
+    draft
+        .for_members([at])
+        .harms(Harm::None)
+        .at_most(Severity::Warning)
+        .counted(found.iter().map(|(complaint, _)| complaint.count).sum());
     draft.value("old", old).value("new", new).value("old-name", "yes").value("other-way", "");
     draft.seen_by = found.iter().filter_map(|(complaint, _)| complaint.log.member).collect();
     let name =
@@ -124,10 +133,10 @@ pub(super) fn by_old_name(facts: &Facts) -> Option<Draft> {
 }
 
 /// Minimum number of refused connections; fewer can be chance.
-const FEWEST_REFUSALS: u64 = 3;
+const MIN_REFUSALS: u64 = 3;
 
 /// Reports a healthy member whose listed peer address refuses connections. It takes part through the streams that it opens itself.
-pub(super) fn by_address(facts: &Facts, at: MemberAt) -> Option<Draft> {
+pub(super) fn by_address(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let answer = facts.healthy_answer(at)?;
     let id = facts.member(at)?.id?;
     let own = facts.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
@@ -140,20 +149,20 @@ pub(super) fn by_address(facts: &Facts, at: MemberAt) -> Option<Draft> {
         of_peer.filter_map(move |s| Some((log, s.reasons.get(&Reason::Refused)?)))
     });
     // A member that was down and is back also caused refusals, so only current ones count.
-    let is_present = |(log, refusals): &(&MemberLog, &Reasoned)| {
+    let is_present = |(log, refusals): &(&MemberLog, &ReasonLines)| {
         let since = |from: &When, to: &When| to.difference(from);
         let end = log.log.last.as_ref().and_then(|end| end.when);
         instant(&refusals.last).is_some_and(|last| {
-            since(&serving, &last).is_some_and(|served| served >= SERVED)
-                && end.is_some_and(|end| since(&last, &end).is_some_and(|gap| gap <= PRESENT))
+            since(&serving, &last).is_some_and(|served| served >= MIN_SERVING_TIME)
+                && end.is_some_and(|end| since(&last, &end).is_some_and(|gap| gap <= MAX_CURRENT_FAULT_AGE))
         })
     };
-    let seen: Vec<(&MemberLog, &Reasoned)> = refused.filter(is_present).collect();
+    let seen: Vec<(&MemberLog, &ReasonLines)> = refused.filter(is_present).collect();
     let count = seen.iter().map(|(_, refusals)| refusals.count).sum::<u64>();
-    let (_, refusals) = seen.first().filter(|_| count >= FEWEST_REFUSALS)?;
-    let mut draft = Draft::of("address", seen.iter().take(5).map(|(log, s)| line_of(facts, log, &s.last)))?;
-    draft.show([told_of(facts, at, &answer.quote)]).at([at]).harms(Harm::None).at_most(Severity::Warning);
-    draft.counted(count).seen(moment(&refusals.first), moment(&refusals.last));
+    let (_, refusals) = seen.first().filter(|_| count >= MIN_REFUSALS)?;
+    let mut draft = FindingBuilder::from_lines("address", seen.iter().take(5).map(|(log, s)| line_of(facts, log, &s.last)))?;
+    draft.show([member_evidence(facts, at, &answer.quote)]).for_members([at]).harms(Harm::None).at_most(Severity::Warning);
+    draft.counted(count).time_range(moment(&refusals.first), moment(&refusals.last));
     draft.seen_by = seen.iter().filter_map(|(log, _)| log.member).collect();
     draft.value("moved-away", "yes");
     // A configured address that no peer dials is the new one.

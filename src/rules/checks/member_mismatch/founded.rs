@@ -5,31 +5,32 @@ use jiff::SignedDuration;
 use crate::rules::checks::prelude::*;
 
 /// The message of a leader that sets the initial cluster version, which happens once in a cluster's life (`monitorVersions`, `updateClusterVersion`, etcdserver/server.go, 2.1 to 3.7).
-const SETS: MessageId = msg::CLUSTER_VERSION_SETTING;
+const SETS_CLUSTER_VERSION: MessageId = msg::CLUSTER_VERSION_SETTING;
 
 /// Messages of a replaced leader. Its version may have been lost, and the next leader sets it again.
 const REPLACED: &[MessageId] =
     &[msg::RAFT_LEADER_LOST, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_FOLLOWER, msg::RAFT_QUORUM_INACTIVE];
 
 /// Members started together log the message within this time. A later one may come from a recreated cluster.
-const TOGETHER: SignedDuration = SignedDuration::from_mins(1);
+const MAX_START_GAP: SignedDuration = SignedDuration::from_mins(1);
 
 /// Reports two sibling members that set different initial cluster versions, if there is no member list.
-pub(super) fn by_versions(facts: &Facts) -> Option<Draft> {
+pub(super) fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
     if facts.listed {
         return None;
     }
-    let seen: Vec<_> = facts.sightings(SETS).filter_map(|(log, s)| Some((log, &s.first, version(&s.first)?))).collect();
+    let seen: Vec<_> =
+        facts.sightings(SETS_CLUSTER_VERSION).filter_map(|(log, s)| Some((log, &s.first, version(&s.first)?))).collect();
     let pairs = seen.iter().enumerate().flat_map(|(n, a)| seen.iter().skip(n + 1).map(move |b| (a, b)));
     let mut pairs = pairs.filter(|(a, b)| {
-        let is_together = b.1.since(a.1).is_some_and(|gap| gap.abs() <= TOGETHER);
+        let is_together = b.1.since(a.1).is_some_and(|gap| gap.abs() <= MAX_START_GAP);
         is_together && a.2 != b.2 && are_siblings(facts, a.0, b.0) && !is_replaced(a.0, a.1) && !is_replaced(b.0, b.1)
     });
     let ((one, first, own), (other, second, theirs)) = pairs.next()?;
-    let mut draft = Draft::new("founded", line_of(facts, one, first));
-    draft.show([line_of(facts, other, second)]).at([one.member?, other.member?]).harms(Harm::Data);
+    let mut draft = FindingBuilder::new("founded", line_of(facts, one, first));
+    draft.show([line_of(facts, other, second)]).for_members([one.member?, other.member?]).harms(Harm::Data);
     draft.value("versions", list(&[(*own).into(), (*theirs).into()])).value("split", "yes").value("other-way", "");
-    draft.seen(moment(first), moment(second));
+    draft.time_range(moment(first), moment(second));
     Some(draft)
 }
 

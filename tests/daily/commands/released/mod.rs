@@ -47,7 +47,7 @@ fn stored(name: &str) -> PathBuf {
 }
 
 /// Runs `command` with the space-separated arguments in `line`, after replacing the placeholders in `names`.
-fn end_of(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
+fn run_line(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
     let word = |word: &str| names.iter().fold(word.to_owned(), |word, (name, path)| word.replace(name, path));
     command.args(line.split(' ').map(word)).stdin(Stdio::null());
     Run::of(&command.output().unwrap())
@@ -81,7 +81,7 @@ fn bundles_that_a_release_wrote_are_read_whole_and_mean_the_same() {
         assert_eq!(diagnosis["members"].as_array().map(Vec::len), Some(members), "{name}: {}", diagnosis["members"]);
         assert_eq!(diagnosis["coverage"]["unread"], json!([]), "{name}");
         let inspected = site::run(&["inspect", "--hashes", &stored(name).to_string_lossy()]);
-        assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{name}: {}", inspected.told());
+        assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{name}: {}", inspected.describe());
     }
 }
 
@@ -91,7 +91,7 @@ fn a_bundle_of_a_release_is_packed_again() {
     for (name, _, cause) in BUNDLES {
         let site = Site::healthy();
         let run = site.collect(&["--from", &path(name)]);
-        assert!(run.stdout.contains(cause), "{name}: {}", run.told());
+        assert!(run.stdout.contains(cause), "{name}: {}", run.describe());
         assert_eq!(site::analyze(&site.bundle())["id"], site::analyze(&stored(name))["id"], "{name}");
     }
 }
@@ -106,7 +106,7 @@ fn a_released_map_puts_the_real_names_back() {
         assert_eq!(site::run(&["analyze", "-v", "-o", &report, &path(bundle)]).code, 0);
         assert!(!fs::read_to_string(&report).unwrap().contains("db-2"), "{bundle}");
         let run = site::run(&["unmask", "--map", &path(map), &report]);
-        assert!(["db-1", "db-2", "db-3"].iter().all(|name| run.stdout.contains(name)), "{map}: {}", run.told());
+        assert!(["db-1", "db-2", "db-3"].iter().all(|name| run.stdout.contains(name)), "{map}: {}", run.describe());
     }
 }
 
@@ -121,7 +121,7 @@ fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
         let case = path(&format!("9a234a5/cases/{case}"));
         for (flags, code, word) in [(&[][..], 0, "same "), (&["--strict"], 1, "DIFFERS ")] {
             let run = site::run(&[&["verify", &case], flags].concat());
-            assert!(run.code == code && run.stdout.starts_with(word) && run.stdout.contains(change), "{}", run.told());
+            assert!(run.code == code && run.stdout.starts_with(word) && run.stdout.contains(change), "{}", run.describe());
         }
     }
 }
@@ -130,7 +130,7 @@ fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
 fn a_stored_case_with_a_corrected_finding_fails() {
     // 9a234a5 reported leader changes in a cluster that had only one term.
     let run = site::run(&["verify", &path("9a234a5/cases/lab-heartbeat-unequal-3.5.16")]);
-    assert!(run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"), "{}", run.told());
+    assert!(run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"), "{}", run.describe());
 }
 
 #[test]
@@ -149,21 +149,21 @@ fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
     let mut names: Vec<_> = files.iter().map(|(name, file)| (*name, path(file))).collect();
     names.push(("OUT", out.path().to_string_lossy().into_owned()));
     for (code, line) in lines {
-        let run = end_of(Command::new(program::program()), line, &names);
-        assert_eq!(run.code, *code, "{line}: {}", run.told());
+        let run = run_line(Command::new(program::program()), line, &names);
+        assert_eq!(run.code, *code, "{line}: {}", run.describe());
     }
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn command_lines_of_the_desk_end_as_they_did() {
+fn analysis_command_lines_of_the_first_release_keep_their_exit_codes() {
     let files = [("BUNDLE", "9a234a5/healthy.tar.gz"), ("FULL", "9a234a5/nospace.tar.gz"), ("MAP", "9a234a5/healthy.map.json")];
     assert_exit_codes(command_lines::OF_THE_DESK, &files);
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn command_lines_of_the_second_release_end_as_they_did() {
+fn command_lines_of_the_second_release_keep_their_exit_codes() {
     let files = [
         ("BUNDLE", "3a19ae31/redacted.tar.gz"),
         ("FULL", "3a19ae31/cases/nospace/input.tar.gz"),
@@ -187,7 +187,7 @@ fn command_lines_of_the_second_release_end_as_they_did() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn command_lines_of_the_site_are_taken_as_they_were() {
+fn released_collect_command_lines_are_still_accepted() {
     let site = Site::healthy();
     let password = site.home().join("password");
     fs::write(&password, "hunter2\n").unwrap();
@@ -195,16 +195,16 @@ fn command_lines_of_the_site_are_taken_as_they_were() {
     let collect = |line: &str, more: &str| {
         let mut command = Command::new(program::program());
         command.current_dir(site.home()).env("PATH", site.home().join("bin")).env_remove("ETCDCTL_USER").arg("collect");
-        end_of(command, &format!("{line}{more}"), &names)
+        run_line(command, &format!("{line}{more}"), &names)
     };
     for line in command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT) {
         for more in [" --dry-run", " --print-script"] {
             let run = collect(line, more);
-            assert!(run.code == 0 && !run.stdout.is_empty(), "collect {line}{more}: {}", run.told());
+            assert!(run.code == 0 && !run.stdout.is_empty(), "collect {line}{more}: {}", run.describe());
         }
     }
     for line in command_lines::OF_OTHERS {
-        assert_eq!(collect(line, " --dry-run").code, 0, "collect {line}: {}", collect(line, " --dry-run").told());
+        assert_eq!(collect(line, " --dry-run").code, 0, "collect {line}: {}", collect(line, " --dry-run").describe());
     }
     for line in command_lines::WRONG {
         assert_eq!(collect(line, "").code, 2, "collect {line}");
@@ -213,16 +213,16 @@ fn command_lines_of_the_site_are_taken_as_they_were() {
 }
 
 #[test]
-fn a_collection_ends_with_the_codes_that_it_had() {
+fn collect_keeps_its_exit_codes() {
     let site = Site::healthy();
-    let ends = |flags: &[&str]| site.collect(&[&["--interval", "0s"], flags].concat()).code;
-    assert_eq!(ends(&[]), 0, "all was obtained");
-    assert_eq!(ends(&["-o", "/dev/null/none.tar.gz"]), 2, "there is no such folder");
+    let exit_code = |flags: &[&str]| site.collect(&[&["--interval", "0s"], flags].concat()).code;
+    assert_eq!(exit_code(&[]), 0, "all was obtained");
+    assert_eq!(exit_code(&["-o", "/dev/null/none.tar.gz"]), 2, "there is no such folder");
     site.tool("etcdctl", "echo 'Error: etcdserver: mvcc: database space exceeded' >&2; exit 1");
-    assert_eq!(ends(&[]), 3, "rows are missing");
+    assert_eq!(exit_code(&[]), 3, "rows are missing");
     site.answer("curl", "etcd_server_has_leader 0\n");
     site.tool("journalctl", "echo '2026-11-22T10:00:01+0000 a etcd[9]: open wal error: wal: file not found'");
-    assert_eq!(ends(&["--fail-on", "warning"]), 1, "something was found");
+    assert_eq!(exit_code(&["--fail-on", "warning"]), 1, "something was found");
 }
 
 #[test]
@@ -231,11 +231,11 @@ fn each_prints_the_fields_that_it_had() {
     let lines: Vec<Value> = run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert_eq!(lines[0]["given"], path("3a19ae31/member-down.zip"));
     assert_eq!((&lines[0]["exit"], &lines[0]["diagnosis"]["verdict"]["primary"]), (&json!(1), &json!("member.down")));
-    assert!(lines[1]["exit"] == 2 && lines[1]["error"].is_string(), "{}", run.told());
+    assert!(lines[1]["exit"] == 2 && lines[1]["error"].is_string(), "{}", run.describe());
 }
 
 #[test]
-fn planned_work_of_a_users_kinship_leaves_the_verdict_healthy() {
+fn findings_that_a_custom_kinship_marks_as_planned_leave_the_verdict_healthy() {
     struct Planned(bool);
     impl Kinship for Planned {
         fn explains(&self, _: Code) -> &'static [Code] {
@@ -261,7 +261,7 @@ fn planned_work_of_a_users_kinship_leaves_the_verdict_healthy() {
 #[test]
 fn the_schema_changed_by_addition_only() {
     for commit in RELEASES {
-        let broken = schema::broken(&schema::released(commit), &schema::present(), "");
+        let broken = schema::breaking_changes(&schema::released(commit), &schema::current(), "");
         assert!(broken.is_empty(), "docs/diagnosis.schema.json broke what {commit} released:\n{}", broken.join("\n"));
     }
     // Check that each kind of breaking change is detected.
@@ -272,10 +272,13 @@ fn the_schema_changed_by_addition_only() {
         ("/$defs/member/properties/db_bytes", json!({ "type": "string" })),
         ("/properties/input/properties/layout/enum", json!(["bundle"])),
     ] {
-        let mut present = schema::present();
+        let mut present = schema::current();
         *present.pointer_mut(place).unwrap() = value;
         for commit in RELEASES {
-            assert!(!schema::broken(&schema::released(commit), &present, "").is_empty(), "a change at {place} is not seen");
+            assert!(
+                !schema::breaking_changes(&schema::released(commit), &present, "").is_empty(),
+                "a change at {place} is not seen"
+            );
         }
     }
 }
@@ -283,11 +286,11 @@ fn the_schema_changed_by_addition_only() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn a_reader_of_each_release_understands_every_diagnosis() {
-    let readers = RELEASES.map(|commit| jsonschema::validator_for(&schema::for_a_reader(commit)).unwrap());
-    let complaints = |of: &str, told: &Value| {
+    let readers = RELEASES.map(|commit| jsonschema::validator_for(&schema::relaxed(commit)).unwrap());
+    let complaints = |of: &str, json: &Value| {
         readers
             .iter()
-            .flat_map(|reader| reader.iter_errors(told))
+            .flat_map(|reader| reader.iter_errors(json))
             .map(|e| format!("{of}: {}: {e}", e.instance_path()))
             .collect::<Vec<_>>()
     };
@@ -297,9 +300,9 @@ fn a_reader_of_each_release_understands_every_diagnosis() {
     }
     let full = path("3a19ae31/cases/nospace/input.tar.gz");
     for (flag, field) in [("--why", "why"), ("--upgrade-to=3.6", "upgrade")] {
-        let told: Value = serde_json::from_str(&site::run(&["analyze", "--format", "json", flag, &full]).stdout).unwrap();
-        assert!(told[field].is_object(), "{flag}");
-        all.extend(complaints(flag, &told));
+        let json: Value = serde_json::from_str(&site::run(&["analyze", "--format", "json", flag, &full]).stdout).unwrap();
+        assert!(json[field].is_object(), "{flag}");
+        all.extend(complaints(flag, &json));
     }
     for PageCase { rule, diagnosis, .. } in page_cases::all() {
         let file = rule.code.as_str();

@@ -1,6 +1,6 @@
 //! Rejected connections: certificate validity, unknown authority, missing TLS, or just a port probe.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -41,7 +41,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "nodes/db-1/journal.txt",
                 "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: rejected connection from \"10.0.0.9:43876\" (error \"EOF\", ServerName \"\")\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
                 "http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\

@@ -1,6 +1,6 @@
 //! Data faults and their look-alikes: space, WAL, snapshots and hashes.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -57,7 +57,7 @@ pub(crate) const PAIRS: &[Pair] = &[
         about: "a member that once did not find its log, and serves, or does not",
         files: &[
             ("nodes/db-1/journal.txt", "Nov 22 16:09:03 db-1 etcd[27819]: open wal error: wal: file not found\n"),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
                 "http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
@@ -90,7 +90,7 @@ pub(crate) const PAIRS: &[Pair] = &[
         about: "the alarm outlives its cause: it is on until it is disarmed",
         files: &[
             ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: alarm NOSPACE raised by peer 1d01e4\n"),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
                 "http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\

@@ -1,6 +1,6 @@
 //! The limits of evidence: an excerpt proves nothing about the lines it omits.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -54,7 +54,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  2026-11-22T10:00:16.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: connect: connection refused\n\
                  2026-11-22T10:00:21.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: connect: connection refused\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -84,7 +84,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
                  http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             ("2026-11-22T10:00:03.000000+0000 db-1 etcd[9]: ready to serve client requests", "healthy"),

@@ -18,7 +18,7 @@ struct Pair {
     lines: &'static [(&'static str, &'static str)],
 }
 
-const THREE: &str = "1d01e4, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
+const THREE_MEMBERS: &str = "1d01e4, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
     2f1c8a, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false\n\
     3a77b0, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false\n";
 
@@ -26,7 +26,7 @@ const FAMILIES: &[&[Pair]] =
     &[slow::PAIRS, network::PAIRS, certificates::PAIRS, data::PAIRS, quorum::PAIRS, start::PAIRS, evidence::PAIRS];
 
 /// Diagnoses the pair's evidence plus `line`, and returns the primary code and its members.
-fn told(pair: &Pair, line: &str) -> (String, String) {
+fn primary_and_members(pair: &Pair, line: &str) -> (String, String) {
     let mut files: Vec<(String, Vec<u8>)> =
         pair.files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec())).collect();
     match line.split_once(" <- ") {
@@ -50,12 +50,12 @@ fn one_line_decides_between_faults_that_look_alike() {
     let mut complaints = Vec::new();
     for pair in FAMILIES.iter().flat_map(|family| family.iter()) {
         for (line, wanted) in pair.lines {
-            let (primary, members) = told(pair, line);
-            let is_so = match wanted.split_once('@') {
+            let (primary, members) = primary_and_members(pair, line);
+            let is_expected = match wanted.split_once('@') {
                 Some((code, of)) => primary == code && members == of,
                 None => primary == *wanted,
             };
-            if !is_so {
+            if !is_expected {
                 let line: String = line.chars().take(160).collect();
                 complaints.push(format!("{}: wanted {wanted}, got {primary}@{members}, with\n    {line}", pair.about));
             }
@@ -65,7 +65,7 @@ fn one_line_decides_between_faults_that_look_alike() {
 }
 
 #[test]
-fn in_each_pair_the_lines_lead_to_different_ends() {
+fn the_lines_of_each_pair_expect_different_results() {
     for pair in FAMILIES.iter().flat_map(|family| family.iter()) {
         let ends: std::collections::BTreeSet<&str> = pair.lines.iter().map(|(_, wanted)| *wanted).collect();
         assert!(ends.len() > 1, "{}: its lines decide nothing", pair.about);

@@ -1,13 +1,13 @@
 //! Members that cannot reach each other because of the process, host, network, DNS or clock.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the host answers that nobody listens, or nothing answers at all",
         files: &[
             ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became leader at term 2\n"),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -42,7 +42,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: connect: connection refused\n\
                  2026-11-22T10:00:06.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: connect: connection refused\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -83,7 +83,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  2026-11-22T10:00:10.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: i/o timeout\n\
                  2026-11-22T10:00:15.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp 10.0.0.3:2380: i/o timeout\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -108,7 +108,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "Nov 22 16:22:08 db-3 etcd[13696]: 3a77b0 became follower at term 2\n\
                  Nov 22 16:22:13 db-3 etcd[13696]: the clock difference against peer 1d01e4 is too high [7m0.00023565s > 1s]\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (

@@ -1,6 +1,6 @@
 //! Missing leaders and lost quorum, lasting or brief: members that are down or belong to another cluster.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -24,7 +24,7 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "no leader: the one that was asked says so, or one log tells of elections alone",
         files: &[
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "nodes/db-2/health.txt",
                 "curl: (7) Failed to connect to 10.0.0.2 port 2379 after 0 ms: Couldn't connect to server\n",
@@ -71,7 +71,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
                  http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -90,7 +90,7 @@ pub(crate) const PAIRS: &[Pair] = &[
         about: "a member without a leader: it is cut off alone, or nobody has one",
         files: &[
             ("nodes/db-3/health.txt", "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n"),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "nodes/db-3/journal.txt",
                 "2026-11-22T10:00:01.000000+0000 db-3 etcd[9]: 3a77b0 is starting a new election at term 301\n\

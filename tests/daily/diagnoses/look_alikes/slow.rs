@@ -1,6 +1,6 @@
 //! Slow requests, late heartbeats and slow fsyncs, caused by the disk, the CPU, expensive requests or a past incident.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -80,7 +80,7 @@ pub(crate) const PAIRS: &[Pair] = &[
         about: "the median is fine: the tail decides",
         files: &[
             ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n"),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (
@@ -119,7 +119,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
                  http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
             ),
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
             (

@@ -1,6 +1,6 @@
 //! Members that fail to start because of permissions, ports, settings, memory or files.
 
-use super::{Pair, THREE};
+use super::{Pair, THREE_MEMBERS};
 
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
@@ -42,7 +42,7 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "a member is gone: the kernel killed it for memory, or killed another",
         files: &[
-            ("members.txt", THREE),
+            ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
                 "http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.1ms\n\

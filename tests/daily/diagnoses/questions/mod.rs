@@ -40,13 +40,13 @@ fn a_question_has_its_answer() {
 
 #[test]
 fn a_fault_in_the_words_of_a_question_is_no_question() {
-    let soothed = reports().filter(|(_, sign, text)| sign.is_none() && is_healthy(&diagnosis(text)));
-    assert_eq!(soothed.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
+    let called_healthy = reports().filter(|(_, sign, text)| sign.is_none() && is_healthy(&diagnosis(text)));
+    assert_eq!(called_healthy.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
 }
 
 #[test]
 fn no_question_is_answered_while_all_writes_fail() {
     let worse = |text: &str| format!("All writes fail since yesterday.\n\n{text}");
-    let soothed = reports().filter(|(_, sign, text)| sign.is_some() && is_healthy(&diagnosis(&worse(text))));
-    assert_eq!(soothed.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
+    let called_healthy = reports().filter(|(_, sign, text)| sign.is_some() && is_healthy(&diagnosis(&worse(text))));
+    assert_eq!(called_healthy.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
 }

@@ -16,14 +16,14 @@ use serde_json::Value;
 
 use crate::program;
 
-fn all() -> impl Iterator<Item = &'static Case> {
+fn all_cases() -> impl Iterator<Item = &'static Case> {
     CASES.iter().chain(terminals::CASES).chain(screens::CASES)
 }
 
 /// Runs the program on a case's only file, or on the folder if there are several. Returns the diagnosis, the exit code and the output of `inspect`.
 fn diagnose(case: &Case) -> (Value, i32, String) {
     let home = tempfile::tempdir().expect("a folder can be made");
-    let sent = (case.sends)(&Recording::open(case.fixture));
+    let sent = (case.attachments)(&Recording::open(case.fixture));
     for (path, bytes) in &sent {
         let path = home.path().join(path);
         fs::create_dir_all(path.parent().unwrap_or(Path::new("/"))).expect("a folder can be made");
@@ -67,7 +67,7 @@ fn complaints(case: &Case) -> Vec<String> {
         let got = of(code)["count"].as_u64();
         holds(got == Some(*count), format!("{code} was seen {got:?} times, not {count}"));
     }
-    for (code, first, last) in case.seen {
+    for (code, first, last) in case.first_and_last_seen {
         let (finding, begins) = (of(code), |value: &Value, with: &str| value.as_str().is_some_and(|time| time.starts_with(with)));
         let (from, to) = (&finding["first_seen"], &finding["last_seen"]);
         holds(
@@ -82,9 +82,9 @@ fn complaints(case: &Case) -> Vec<String> {
     for member in case.members {
         holds(members.contains(member), format!("no member {member} among {members:?}"));
     }
-    let told = diagnosis.to_string();
-    for words in case.says {
-        holds(told.contains(words), format!("nothing says `{words}`: {told:.3000}"));
+    let json = diagnosis.to_string();
+    for words in case.diagnosis_contains {
+        holds(json.contains(words), format!("nothing says `{words}`: {json:.3000}"));
     }
     // A healthy verdict needs more than the absence of bad news.
     let is_unsure = primary.is_none() || diagnosis["verdict"]["confidence"] == "low";
@@ -94,10 +94,10 @@ fn complaints(case: &Case) -> Vec<String> {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn each_attachment_comes_out_as_it_must() {
-    let complaints: Vec<String> = all().flat_map(complaints).collect();
+fn each_attachment_gets_the_expected_diagnosis() {
+    let complaints: Vec<String> = all_cases().flat_map(complaints).collect();
     assert!(complaints.is_empty(), "\n- {}\n", complaints.join("\n- "));
-    let mut names: Vec<&str> = all().map(|case| case.name).collect();
+    let mut names: Vec<&str> = all_cases().map(|case| case.name).collect();
     assert!(names.len() >= 40, "{}", names.len());
     let count = names.len();
     names.sort_unstable();
@@ -106,7 +106,7 @@ fn each_attachment_comes_out_as_it_must() {
 }
 
 #[test]
-fn where_nothing_is_understood_there_is_no_verdict_and_a_word_on_what_would_help() {
+fn unrecognized_attachments_give_no_verdict_and_a_request_for_evidence() {
     let mut command = Command::new(program::program());
     let home = tempfile::tempdir().expect("a folder can be made");
     fs::write(home.path().join("新建文本文档.txt"), "集群坏了, 请尽快处理!\nplease help, it is broken\n")

@@ -1,7 +1,7 @@
 //! Cases that combine a recording with the output of other tools.
 
 use super::{
-    cases::{ALL, CHECK, Case, KILLED, PLAIN, health, one},
+    cases::{ALL_MEMBERS, Case, DEFAULTS, HEALTH_COMMAND, KILLED, health, one_file},
     recording::{Recording, paste},
 };
 
@@ -39,7 +39,7 @@ Events:
   Warning  BackOff    3m (x12 over 20m)   kubelet  Back-off restarting failed container
 ";
 
-const STATE: &str = r#"{"Status":"exited","Running":false,"Paused":false,"Restarting":false,"OOMKilled":false,"Dead":false,"Pid":0,"ExitCode":2,"Error":"","StartedAt":"2026-11-22T10:00:00.1Z","FinishedAt":"2026-11-22T22:19:23.2Z"}
+const DOCKER_STATE: &str = r#"{"Status":"exited","Running":false,"Paused":false,"Restarting":false,"OOMKilled":false,"Dead":false,"Pid":0,"ExitCode":2,"Error":"","StartedAt":"2026-11-22T10:00:00.1Z","FinishedAt":"2026-11-22T22:19:23.2Z"}
 "#;
 
 const TOP: &str = "\
@@ -86,7 +86,7 @@ Max cpu time              unlimited            unlimited            seconds
 Max open files            70                   70                   files
 ";
 
-const KILL: &str = "[12345.678901] Out of memory: Killed process 23391 (etcd) total-vm:12504288kB, anon-rss:57184kB, file-rss:25168kB, shmem-rss:0kB, UID:0 pgtables:372kB oom_score_adj:0
+const OOM_KILL: &str = "[12345.678901] Out of memory: Killed process 23391 (etcd) total-vm:12504288kB, anon-rss:57184kB, file-rss:25168kB, shmem-rss:0kB, UID:0 pgtables:372kB oom_score_adj:0
 ";
 
 fn members(r: &Recording) -> (&'static str, &'static str, String) {
@@ -94,78 +94,84 @@ fn members(r: &Recording) -> (&'static str, &'static str, String) {
 }
 
 fn check(r: &Recording) -> (&'static str, &'static str, String) {
-    ("[root@etcd-a ~]#", CHECK, health(r, "etcd-a"))
+    ("[root@etcd-a ~]#", HEALTH_COMMAND, health(r, "etcd-a"))
 }
 
 pub(crate) const CASES: &[Case] = &[
     Case {
         name: "a pod that was killed for want of memory, and a check of all members",
         fixture: KILLED,
-        sends: |r| {
+        attachments: |r| {
             let pod = POD.replace("REASON", "OOMKilled");
-            one(
+            one_file(
                 "input",
                 paste(&[members(r), check(r), ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod)]),
             )
         },
         primary: Some("mem.oom"),
         findings: &[("mem.oom", "active", "etcd-b"), ("member.down", "active", "etcd-b")],
-        members: ALL,
-        says: &["OOMKilled", "\"impact\":\"degraded\""],
+        members: ALL_MEMBERS,
+        diagnosis_contains: &["OOMKilled", "\"impact\":\"degraded\""],
         inspect: &["container"],
-        seen: &[("mem.oom", "2026-11-22T22:19:23Z", "2026-11-22T22:19:23Z")],
-        ..PLAIN
+        first_and_last_seen: &[("mem.oom", "2026-11-22T22:19:23Z", "2026-11-22T22:19:23Z")],
+        ..DEFAULTS
     },
     Case {
         name: "a pod that ended with 137 is one that somebody killed, and no more",
         fixture: KILLED,
-        sends: |r| {
+        attachments: |r| {
             let pod = POD.replace("REASON", "Error");
-            one(
+            one_file(
                 "input",
                 paste(&[members(r), check(r), ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod)]),
             )
         },
         primary: Some("member.down"),
         findings: &[("member.down", "active", "etcd-b")],
-        members: ALL,
-        says: &["how it last ended"],
-        ..PLAIN
+        members: ALL_MEMBERS,
+        diagnosis_contains: &["how it last ended"],
+        ..DEFAULTS
     },
     Case {
         name: "the state of a container that exited",
         fixture: KILLED,
-        sends: |r| {
-            one(
+        attachments: |r| {
+            one_file(
                 "input",
-                paste(&[members(r), check(r), ("[root@etcd-b ~]#", "docker inspect -f '{{json .State}}' etcd", STATE.into())]),
+                paste(&[
+                    members(r),
+                    check(r),
+                    ("[root@etcd-b ~]#", "docker inspect -f '{{json .State}}' etcd", DOCKER_STATE.into()),
+                ]),
             )
         },
         primary: Some("member.down"),
         findings: &[("member.down", "active", "etcd-b")],
-        members: ALL,
-        says: &["ExitCode"],
+        members: ALL_MEMBERS,
+        diagnosis_contains: &["ExitCode"],
         inspect: &["container"],
-        ..PLAIN
+        ..DEFAULTS
     },
     Case {
         name: "the kernel's own word, stamped with seconds since the boot",
         fixture: KILLED,
-        sends: |r| one("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "dmesg | tail -1", KILL.into())])),
+        attachments: |r| {
+            one_file("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "dmesg | tail -1", OOM_KILL.into())]))
+        },
         primary: Some("mem.oom"),
         findings: &[("mem.oom", "active", "etcd-b")],
-        members: ALL,
+        members: ALL_MEMBERS,
         counts: &[("mem.oom", 1)],
         inspect: &["log of the system"],
-        ..PLAIN
+        ..DEFAULTS
     },
     Case {
         name: "the end of a certificate beside the lines that refuse it",
         fixture: "lab-expired-certificate-3.5.1",
-        sends: |r| {
+        attachments: |r| {
             let openssl = "openssl x509 -noout -subject -dates -in /etc/etcd/pki/peer.crt";
             let shown = "subject=CN = etcd-c\nnotBefore=Nov 20 22:30:47 2026 GMT\nnotAfter=Nov 21 22:30:47 2026 GMT\n".to_owned();
-            one(
+            one_file(
                 "input",
                 paste(&[
                     members(r),
@@ -177,27 +183,29 @@ pub(crate) const CASES: &[Case] = &[
         },
         primary: Some("tls.expired"),
         findings: &[("tls.expired", "active", "etcd-c")],
-        members: ALL,
-        says: &["notAfter=Nov 21 22:30:47 2026 GMT", "\"confidence\":\"high\""],
+        members: ALL_MEMBERS,
+        diagnosis_contains: &["notAfter=Nov 21 22:30:47 2026 GMT", "\"confidence\":\"high\""],
         inspect: &["certificates", "log of etcd"],
-        ..PLAIN
+        ..DEFAULTS
     },
     Case {
         name: "a clock that chrony says is ahead, in a cluster that is well",
         fixture: "lab-idle-3.5.1",
-        sends: |r| one("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "chronyc tracking", CHRONY.into())])),
+        attachments: |r| {
+            one_file("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "chronyc tracking", CHRONY.into())]))
+        },
         primary: Some("clock.skew"),
         findings: &[("clock.skew", "active", "etcd-b")],
-        members: ALL,
-        says: &["420.1 s fast", "\"impact\":\"none\""],
+        members: ALL_MEMBERS,
+        diagnosis_contains: &["420.1 s fast", "\"impact\":\"none\""],
         inspect: &["clock"],
-        ..PLAIN
+        ..DEFAULTS
     },
     Case {
         name: "busy hosts are no fault where all members are well",
         fixture: "lab-idle-3.5.1",
-        sends: |r| {
-            one(
+        attachments: |r| {
+            one_file(
                 "input",
                 paste(&[
                     members(r),
@@ -210,15 +218,15 @@ pub(crate) const CASES: &[Case] = &[
             )
         },
         primary: Some("healthy"),
-        members: ALL,
+        members: ALL_MEMBERS,
         inspect: &["load and CPU, memory, sockets", "26 of 26 lines understood"],
-        ..PLAIN
+        ..DEFAULTS
     },
     Case {
         name: "the limit of open files beside the last words",
         fixture: "lab-few-files-3.5.1",
-        sends: |r| {
-            one(
+        attachments: |r| {
+            one_file(
                 "input",
                 paste(&[
                     ("[root@etcd-a ~]#", "journalctl -u etcd -o short-iso", r.text("etcd-a/journal/etcd.log")),
@@ -229,9 +237,9 @@ pub(crate) const CASES: &[Case] = &[
         primary: Some("fd.exhausted"),
         findings: &[("fd.exhausted", "active", "etcd-a")],
         members: &["etcd-a"],
-        says: &["Max open files            70"],
+        diagnosis_contains: &["Max open files            70"],
         counts: &[("fd.exhausted", 1)],
-        seen: &[("fd.exhausted", "2026-11-22T22:29:46", "2026-11-22T22:29:46")],
+        first_and_last_seen: &[("fd.exhausted", "2026-11-22T22:29:46", "2026-11-22T22:29:46")],
         inspect: &["open files"],
     },
 ];

@@ -19,11 +19,11 @@ use std::{
 use crate::program::program;
 
 /// The commands run on each stored input.
-const BOTH: &[&[&str]] = &[&["inspect"], &["analyze", "-q"]];
+const INSPECT_AND_ANALYZE: &[&[&str]] = &[&["inspect"], &["analyze", "-q"]];
 
 /// The number of lines kept at each end of a long output.
-const ENDS: usize = 40;
-const WIDEST: usize = 240;
+const LINES_PER_END: usize = 40;
+const MAX_LINE_CHARS: usize = 240;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/hostile")
@@ -34,14 +34,14 @@ fn is_writing() -> bool {
 }
 
 /// The program's address space limit, in KiB. It covers the program, its threads and its blocks, but not many copies of an input.
-const ROOM: u32 = 192 << 10;
+const ADDRESS_SPACE_KIB: u32 = 192 << 10;
 
 /// Runs `commands` on `input` in `folder` under the memory limit, and returns the transcript.
-fn says(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
+fn transcript(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
     let mut out = String::new();
     for command in commands {
         let arguments = [command, &[input][..]].concat();
-        let script = format!("ulimit -v {ROOM}; exec \"$0\" \"$@\"");
+        let script = format!("ulimit -v {ADDRESS_SPACE_KIB}; exec \"$0\" \"$@\"");
         let mut bounded = Command::new("sh");
         bounded.args(["-c", &script]).arg(program()).args(&arguments).current_dir(folder);
         let output = bounded.output().expect("the program can be started");
@@ -58,33 +58,33 @@ fn says(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
 fn shortened(text: &str) -> String {
     let lines: Vec<String> = text
         .lines()
-        .map(|line| match line.char_indices().nth(WIDEST) {
+        .map(|line| match line.char_indices().nth(MAX_LINE_CHARS) {
             Some((at, _)) => format!("{}…", &line[..at]),
             None => line.to_owned(),
         })
         .collect();
-    if lines.len() <= 2 * ENDS {
+    if lines.len() <= 2 * LINES_PER_END {
         return lines.join("\n") + "\n";
     }
-    let middle = format!("[{} more lines]", lines.len() - 2 * ENDS);
-    [&lines[..ENDS], &[middle][..], &lines[lines.len() - ENDS..]].concat().join("\n") + "\n"
+    let middle = format!("[{} more lines]", lines.len() - 2 * LINES_PER_END);
+    [&lines[..LINES_PER_END], &[middle][..], &lines[lines.len() - LINES_PER_END..]].concat().join("\n") + "\n"
 }
 
 /// Compares a transcript with the fixture's `says.txt`, which it first rewrites if `ETCD_TRIAGE_WRITE` is set.
-fn hold(name: &str, said: &str, complaints: &mut Vec<String>) {
+fn compare_with_snapshot(name: &str, actual: &str, complaints: &mut Vec<String>) {
     let path = root().join(name).join("says.txt");
     if is_writing() {
-        fs::write(&path, said).expect("the fixture can be written");
+        fs::write(&path, actual).expect("the fixture can be written");
     }
     let expected = fs::read_to_string(&path).unwrap_or_default();
-    if said != expected {
-        complaints.push(format!("{name}: it says\n{said}\nand {} has\n{expected}", path.display()));
+    if actual != expected {
+        complaints.push(format!("{name}: it says\n{actual}\nand {} has\n{expected}", path.display()));
     }
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn each_hostile_input_gets_what_is_written_beside_it() {
+fn each_stored_hostile_input_matches_its_snapshot() {
     let mut complaints = Vec::new();
     for (name, file, bytes) in inputs::small() {
         let folder = root().join(name);
@@ -93,14 +93,14 @@ fn each_hostile_input_gets_what_is_written_beside_it() {
             fs::write(folder.join(file), bytes).expect("the fixture can be written");
         }
         assert!(folder.join(file).is_file(), "{name}: there is no {file}: ETCD_TRIAGE_WRITE=1 makes it");
-        hold(name, &says(&folder, file, BOTH), &mut complaints);
+        compare_with_snapshot(name, &transcript(&folder, file, INSPECT_AND_ANALYZE), &mut complaints);
     }
     assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn each_input_too_large_to_be_kept_is_made_and_gets_what_is_written_for_it() {
+fn each_generated_hostile_input_matches_its_snapshot() {
     let mut complaints = Vec::new();
     for (name, make) in bombs::ALL {
         let at = tempfile::tempdir().expect("a folder for what is made");
@@ -108,7 +108,7 @@ fn each_input_too_large_to_be_kept_is_made_and_gets_what_is_written_for_it() {
         if is_writing() {
             fs::create_dir_all(root().join(name)).expect("the fixture can be made");
         }
-        hold(name, &says(at.path(), input, &[&["inspect"]]), &mut complaints);
+        compare_with_snapshot(name, &transcript(at.path(), input, &[&["inspect"]]), &mut complaints);
     }
     assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
 }

@@ -30,7 +30,7 @@ impl Header {
         self
     }
 
-    pub(crate) fn done(mut self) -> Vec<u8> {
+    pub(crate) fn finish(mut self) -> Vec<u8> {
         self.bytes[148..156].fill(b' ');
         let sum: u32 = self.bytes.iter().map(|b| u32::from(*b)).sum();
         self.bytes[148..156].copy_from_slice(format!("{sum:06o}\0 ").as_bytes());
@@ -47,19 +47,19 @@ pub(crate) fn blocks(content: &[u8]) -> Vec<u8> {
 
 /// Returns a regular file entry.
 pub(crate) fn file(name: &str, content: &str) -> Vec<u8> {
-    [Header::new(name, b'0', content.len() as u64).done(), blocks(content.as_bytes())].concat()
+    [Header::new(name, b'0', content.len() as u64).finish(), blocks(content.as_bytes())].concat()
 }
 
 /// Returns a link entry.
 pub(crate) fn link(name: &str, kind: u8, target: &str) -> Vec<u8> {
-    Header::new(name, kind, 0).with(157, target.as_bytes()).done()
+    Header::new(name, kind, 0).with(157, target.as_bytes()).finish()
 }
 
 /// Returns PAX records for the next entry (`x`) or for all entries (`g`).
 pub(crate) fn pax(kind: u8, records: &[(&str, &str)]) -> Vec<u8> {
     let records: Vec<String> = records.iter().map(|(key, value)| record(key, value)).collect();
     let content = records.concat();
-    [Header::new("pax", kind, content.len() as u64).done(), blocks(content.as_bytes())].concat()
+    [Header::new("pax", kind, content.len() as u64).finish(), blocks(content.as_bytes())].concat()
 }
 
 /// `LENGTH KEY=VALUE`, where the length counts its own digits.
@@ -71,7 +71,7 @@ fn record(key: &str, value: &str) -> String {
 
 /// Returns a GNU long-name record, which precedes its entry.
 pub(crate) fn long_name(name: &str) -> Vec<u8> {
-    [Header::gnu("././@LongLink", b'L', name.len() as u64 + 1).done(), blocks(format!("{name}\0").as_bytes())].concat()
+    [Header::gnu("././@LongLink", b'L', name.len() as u64 + 1).finish(), blocks(format!("{name}\0").as_bytes())].concat()
 }
 
 /// Returns the end-of-archive marker.

@@ -1,31 +1,32 @@
 //! Archives within archives.
 
 use super::{
-    inputs::{GOOD, OTHER, Small, gzip},
+    inputs::{GOOD_LINE, OTHER_LINE, SmallInput, gzip},
     tarball::{Header, archive, blocks, file},
     zipfile::{self, deflated},
 };
 
 /// Returns a tar entry with arbitrary bytes.
 pub(crate) fn entry(name: &str, bytes: &[u8]) -> Vec<u8> {
-    [Header::new(name, b'0', bytes.len() as u64).done(), blocks(bytes)].concat()
+    [Header::new(name, b'0', bytes.len() as u64).finish(), blocks(bytes)].concat()
 }
 
 /// Returns the nested archives that are small enough to be stored in the repository.
-pub(crate) fn small() -> Vec<Small> {
-    let tar = |parts: &[Vec<u8>]| archive(&[&[file("db-1/etcd.log", GOOD)], parts].concat());
-    let inner = archive(&[file("db-2/etcd.log", OTHER)]);
+pub(crate) fn small() -> Vec<SmallInput> {
+    let tar = |parts: &[Vec<u8>]| archive(&[&[file("db-1/etcd.log", GOOD_LINE)], parts].concat());
+    let inner = archive(&[file("db-2/etcd.log", OTHER_LINE)]);
     let zipped =
-        zipfile::archive(&[deflated("db-2/etcd.log", OTHER.as_bytes()), deflated("db-2/long.log", lines().as_bytes())], 0);
-    let packed = gzip(&archive(&[file("db-2/etcd.log", OTHER), file("db-2/long.log", &lines())]));
-    let leads_out = archive(&[file("../../etc/cron.d/etcd", OTHER), file("/etc/passwd", OTHER), file("db-2/etcd.log", OTHER)]);
+        zipfile::archive(&[deflated("db-2/etcd.log", OTHER_LINE.as_bytes()), deflated("db-2/long.log", lines().as_bytes())], 0);
+    let packed = gzip(&archive(&[file("db-2/etcd.log", OTHER_LINE), file("db-2/long.log", &lines())]));
+    let leads_out =
+        archive(&[file("../../etc/cron.d/etcd", OTHER_LINE), file("/etc/passwd", OTHER_LINE), file("db-2/etcd.log", OTHER_LINE)]);
     vec![
         ("tar-in-tar", "input.tar", tar(&[entry("db-1/inner.tar", &inner)])),
         ("tar-in-gzip-in-tar", "input.tar", tar(&[entry("db-1/inner.tar.gz", &gzip(&inner))])),
         (
             "zip-in-zip",
             "input.zip",
-            zipfile::archive(&[deflated("db-1/etcd.log", GOOD.as_bytes()), deflated("db-1/inner.zip", &zipped)], 0),
+            zipfile::archive(&[deflated("db-1/etcd.log", GOOD_LINE.as_bytes()), deflated("db-1/inner.zip", &zipped)], 0),
         ),
         ("zip-in-tar", "input.tar.gz", gzip(&tar(&[entry("db-1/inner.zip", &zipped)]))),
         (
@@ -38,7 +39,7 @@ pub(crate) fn small() -> Vec<Small> {
                         entry("db-1/two.tar", &inner),
                         entry("db-1/two.tar.gz", &gzip(&inner)),
                         entry("db-1/two.zip", &zipped),
-                        entry("db-1/two.log.gz", &gzip(OTHER.as_bytes())),
+                        entry("db-1/two.log.gz", &gzip(OTHER_LINE.as_bytes())),
                     ]),
                 )],
                 0,
@@ -54,12 +55,12 @@ pub(crate) fn small() -> Vec<Small> {
                         entry("db-1/two.tar", &archive(&[entry("db-2/three.tar", &inner)])),
                         entry(
                             "db-1/two.tar.gz",
-                            &gzip(&archive(&[entry("db-2/three.tar.gz", &gzip(&inner)), file("db-2/etcd.log", OTHER)])),
+                            &gzip(&archive(&[entry("db-2/three.tar.gz", &gzip(&inner)), file("db-2/etcd.log", OTHER_LINE)])),
                         ),
                         entry(
                             "db-1/two.zip",
                             &zipfile::archive(
-                                &[deflated("db-2/three.zip", &zipped), deflated("db-2/etcd.log", OTHER.as_bytes())],
+                                &[deflated("db-2/three.zip", &zipped), deflated("db-2/etcd.log", OTHER_LINE.as_bytes())],
                                 0,
                             ),
                         ),
@@ -97,5 +98,5 @@ pub(crate) fn small() -> Vec<Small> {
 
 /// Returns distinct log lines, so that they do not compress too well.
 fn lines() -> String {
-    (0..40).map(|n| OTHER.replace(":02 db-1", &format!(":{n:02} db-1"))).collect()
+    (0..40).map(|n| OTHER_LINE.replace(":02 db-1", &format!(":{n:02} db-1"))).collect()
 }

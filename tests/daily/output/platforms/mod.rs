@@ -35,7 +35,7 @@ fn commands(diagnosis: &Diagnosis) -> String {
 }
 
 /// A platform's startup flags and expected commands.
-struct Row {
+struct PlatformCase {
     name: &'static str,
     flags: &'static [&'static str],
     /// The entries of `PROGRAMS` that the commands may use.
@@ -43,7 +43,7 @@ struct Row {
     /// The only systemd unit that the commands may name.
     unit: &'static str,
     /// The text expected in the commands for each of the four faults.
-    after: [&'static [&'static str]; 4],
+    expected: [&'static [&'static str]; 4],
 }
 
 /// Platform-specific programs.
@@ -62,13 +62,13 @@ const PROGRAMS: &[&str] = &[
     "talosctl",
 ];
 
-const PLATFORMS: &[Row] = &[
-    Row {
+const PLATFORMS: &[PlatformCase] = &[
+    PlatformCase {
         name: "systemd",
         flags: &["--data-dir=/srv/etcd"],
         programs: &["systemctl", "journalctl -u"],
         unit: "etcd",
-        after: [
+        expected: [
             &["systemctl cat etcd", "findmnt -T /srv/etcd"],
             &[
                 "ETCDCTL_ENDPOINTS=https://10.0.0.1:2379 etcdctl alarm disarm",
@@ -79,12 +79,12 @@ const PLATFORMS: &[Row] = &[
             &["systemctl restart etcd"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "kubeadm",
         flags: &["--data-dir=/var/lib/etcd", "--cert-file=/etc/kubernetes/pki/etcd/server.crt"],
         programs: &["crictl", "kubeadm", "kubectl", "systemctl"],
         unit: "kubelet",
-        after: [
+        expected: [
             &["cat /etc/kubernetes/manifests/etcd.yaml", "findmnt -T /var/lib/etcd"],
             &[
                 "etcdctl() { crictl exec $(crictl ps --name '^etcd$' -q) etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt",
@@ -95,12 +95,12 @@ const PLATFORMS: &[Row] = &[
             &["kubeadm certs renew etcd-peer", "crictl stop $(crictl ps --name '^etcd$' -q)"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "k3s",
         flags: &["--data-dir=/var/lib/rancher/k3s/server/db/etcd"],
         programs: &["journalctl -u", "k3s", "kubectl", "systemctl"],
         unit: "k3s",
-        after: [
+        expected: [
             &["cat /var/lib/rancher/k3s/server/db/etcd/config", "findmnt -T /var/lib/rancher/k3s/server/db/etcd"],
             &[
                 "export ETCDCTL_CACERT=/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
@@ -110,12 +110,12 @@ const PLATFORMS: &[Row] = &[
             &["k3s certificate rotate; systemctl start k3s"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "RKE2",
         flags: &["--data-dir=/var/lib/rancher/rke2/server/db/etcd"],
         programs: &["crictl", "kubectl", "rke2", "systemctl"],
         unit: "rke2-server",
-        after: [
+        expected: [
             &["cat /var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml"],
             &[
                 "etcdctl() { /var/lib/rancher/rke2/bin/crictl --config",
@@ -126,7 +126,7 @@ const PLATFORMS: &[Row] = &[
             &["rke2 certificate rotate", "rke2 certificate check"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "OpenShift",
         flags: &[
             "--data-dir=/var/lib/etcd",
@@ -134,19 +134,19 @@ const PLATFORMS: &[Row] = &[
         ],
         programs: &["crictl", "kubectl", "oc", "systemctl"],
         unit: "kubelet",
-        after: [
+        expected: [
             &["oc -n openshift-etcd get pod"],
             &["env -u ETCDCTL_ENDPOINTS etcdctl", "oc patch etcd cluster --type=merge -p '{\"spec\":{\"backendQuotaGiB\":16}}'"],
             &["oc -n openshift-etcd logs etcd-node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
             &["oc -n openshift-etcd get secrets"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "Talos",
         flags: &["--data-dir=/var/lib/etcd", "--cert-file=/system/secrets/etcd/server.crt"],
         programs: &["kubectl", "talosctl"],
         unit: "",
-        after: [
+        expected: [
             &["talosctl -n 10.0.0.1 get machineconfig"],
             &[
                 "talosctl -n 10.0.0.1 etcd alarm disarm",
@@ -157,24 +157,24 @@ const PLATFORMS: &[Row] = &[
             &["etcd status"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "Kubespray",
         flags: &["--data-dir=/var/lib/etcd", "--cert-file=/etc/ssl/etcd/ssl/member-node-1.pem"],
         programs: &["etcdctl.sh", "journalctl -u", "kubectl", "systemctl"],
         unit: "etcd",
-        after: [
+        expected: [
             &["cat /etc/etcd.env", "journalctl -u etcd "],
             &["etcdctl() { /usr/local/bin/etcdctl.sh \"$@\"; }", "vi /etc/etcd.env; systemctl restart etcd"],
             &["journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start etcd"],
             &["systemctl restart etcd", "/etc/ssl/etcd/ssl/member-$(hostname).pem"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "k0s",
         flags: &["--data-dir=/var/lib/k0s/etcd"],
         programs: &["journalctl -u", "k0s", "kubectl", "systemctl"],
         unit: "k0scontroller",
-        after: [
+        expected: [
             &["cat /etc/k0s/k0s.yaml"],
             &[
                 "export ETCDCTL_CERT=/var/lib/k0s/pki/apiserver-etcd-client.crt",
@@ -184,12 +184,12 @@ const PLATFORMS: &[Row] = &[
             &["systemctl restart k0scontroller", "/var/lib/k0s/pki/etcd/peer.crt"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "Docker",
         flags: &["--data-dir=/etcd-data"],
         programs: &["docker"],
         unit: "",
-        after: [
+        expected: [
             // The data directory has a different path on the host.
             &["docker inspect etcd", "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}"],
             &["etcdctl() { docker exec etcd etcdctl \"$@\"; }"],
@@ -197,12 +197,12 @@ const PLATFORMS: &[Row] = &[
             &["docker restart etcd"],
         ],
     },
-    Row {
+    PlatformCase {
         name: "Bitnami",
         flags: &["--data-dir=/bitnami/etcd/data"],
         programs: &["kubectl"],
         unit: "",
-        after: [
+        expected: [
             &["kubectl -n <NAMESPACE> get pod node-1 -o yaml"],
             &["etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ", "export ETCDCTL_USER=\"root:$p\""],
             &["kubectl -n <NAMESPACE> logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
@@ -212,7 +212,7 @@ const PLATFORMS: &[Row] = &[
 ];
 
 /// Whether `command` runs `program`. `/usr/bin/crictl` counts as `crictl`.
-fn names(command: &str, program: &str) -> bool {
+fn runs_program(command: &str, program: &str) -> bool {
     let is_part = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     let starts = |at: usize| !command[..at].ends_with(is_part);
     let ends = |at: usize| command[at + program.len()..].starts_with(' ');
@@ -223,13 +223,13 @@ fn names(command: &str, program: &str) -> bool {
 fn the_steps_are_those_of_the_platform() {
     for row in PLATFORMS {
         let name = row.name;
-        for (last, wanted) in [NO_WAL, NO_SPACE, NO_DATA, EXPIRED].into_iter().zip(row.after) {
-            let told = commands(&diagnosed(row.flags, last));
+        for (last, wanted) in [NO_WAL, NO_SPACE, NO_DATA, EXPIRED].into_iter().zip(row.expected) {
+            let printed = commands(&diagnosed(row.flags, last));
             for part in wanted {
-                assert!(told.contains(part), "{name}: no `{part}` in\n{told}");
+                assert!(printed.contains(part), "{name}: no `{part}` in\n{printed}");
             }
             for program in PROGRAMS.iter().filter(|program| !row.programs.contains(program)) {
-                assert!(!names(&told, program), "{name} has no `{program}`:\n{told}");
+                assert!(!runs_program(&printed, program), "{name} has no `{program}`:\n{printed}");
             }
             for verb in [
                 "systemctl start ",
@@ -239,37 +239,40 @@ fn the_steps_are_those_of_the_platform() {
                 "systemctl edit ",
                 "journalctl -u ",
             ] {
-                let units = told.split(verb).skip(1).filter_map(|rest| {
+                let units = printed.split(verb).skip(1).filter_map(|rest| {
                     rest.trim_start_matches("--full ").trim_start_matches("--no-block ").split([' ', ';', '\n']).next()
                 });
-                units.for_each(|unit| assert_eq!(unit, row.unit, "{name}:\n{told}"));
+                units.for_each(|unit| assert_eq!(unit, row.unit, "{name}:\n{printed}"));
             }
         }
     }
 }
 
 #[test]
-fn where_a_shell_does_not_find_etcdctl_it_is_told_once_where_it_lies() {
+fn an_etcdctl_outside_path_is_added_to_path_once() {
     let typed = |program: &str, flags: &str| {
         let text = format!("[root@db-1 ~]# {program}{flags} alarm list\nmemberID:1901028 alarm:NOSPACE \n");
         commands(&diagnose_files(&[("terminal.txt", &text)]))
     };
-    let told = typed("/opt/etcd-v3.5.16/etcdctl", "");
-    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\netcdctl "), "{told}");
-    assert_eq!(told.matches("/opt/etcd").count(), 1, "{told}");
-    let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
-    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"), "{told}");
+    let printed = typed("/opt/etcd-v3.5.16/etcdctl", "");
+    assert!(printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\netcdctl "), "{printed}");
+    assert_eq!(printed.matches("/opt/etcd").count(), 1, "{printed}");
+    let printed = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
+    assert!(
+        printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"),
+        "{printed}"
+    );
     // If the endpoint is the only setting, it prefixes each command, with or without a `PATH` export.
-    let told = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=http://10.0.0.1:2379");
-    assert!(told.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "), "{told}");
+    let printed = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=http://10.0.0.1:2379");
+    assert!(printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "), "{printed}");
     for found in ["etcdctl", "/usr/local/bin/etcdctl", "./etcdctl", "docker exec etcd /opt/etcd/etcdctl"] {
-        let told = typed(found, "");
-        assert!(!told.contains("PATH="), "{found}: {told}");
+        let printed = typed(found, "");
+        assert!(!printed.contains("PATH="), "{found}: {printed}");
     }
 }
 
 #[test]
-fn etcdctl_is_told_a_user_where_authentication_is_on() {
+fn etcdctl_gets_a_user_if_authentication_is_on() {
     let health = |answer: &str| {
         let text = format!(
             "[root@db-1 ~]# etcdctl --endpoints=10.0.0.1:2379,10.0.0.2:2379 endpoint health\n10.0.0.1:2379 is unhealthy: {answer}\n\
@@ -277,22 +280,22 @@ fn etcdctl_is_told_a_user_where_authentication_is_on() {
         );
         commands(&diagnose_files(&[("terminal.txt", &text)]))
     };
-    let told = health("failed to commit proposal: etcdserver: user name is empty");
-    assert!(told.contains("export ETCDCTL_USER=root\n"), "{told}");
-    let told = health("failed to commit proposal: context deadline exceeded");
-    assert!(told.contains("etcdctl ") && !told.contains("ETCDCTL_USER"), "{told}");
+    let printed = health("failed to commit proposal: etcdserver: user name is empty");
+    assert!(printed.contains("export ETCDCTL_USER=root\n"), "{printed}");
+    let printed = health("failed to commit proposal: context deadline exceeded");
+    assert!(printed.contains("etcdctl ") && !printed.contains("ETCDCTL_USER"), "{printed}");
 }
 
 #[test]
-fn a_path_that_leads_nowhere_is_not_told() {
+fn a_nonexistent_etcdctl_path_is_not_used() {
     let text = "[root@db-1 ~]# /opt/etcd/etcdctl alarm list\n-bash: /opt/etcd/etcdctl: No such file or directory\n\
                 [root@db-1 ~]# etcdctl alarm list\nmemberID:1901028 alarm:NOSPACE \n";
-    let told = commands(&diagnose_files(&[("terminal.txt", text)]));
-    assert!(told.contains("etcdctl ") && !told.contains("PATH="), "{told}");
+    let printed = commands(&diagnose_files(&[("terminal.txt", text)]));
+    assert!(printed.contains("etcdctl ") && !printed.contains("PATH="), "{printed}");
 }
 
 #[test]
-fn a_bundle_tells_where_the_collection_found_etcdctl() {
+fn the_etcdctl_path_is_taken_from_the_manifest() {
     let manifest = |program: &str| {
         format!(
             r#"{{"format":"etcd-triage/bundle/1.0","tool":{{"name":"etcd-triage","version":"0.1.0"}},"collection":"960754e717a2ab6f","host":"db-1",
@@ -301,19 +304,19 @@ fn a_bundle_tells_where_the_collection_found_etcdctl() {
             "env":{{"ETCDCTL_API":"3"}},"state":"collected","exit_code":0,"started":"2026-11-26T02:20:10.005Z","ms":135,"bytes":32}}]}}"#
         )
     };
-    let told = |program: &str| {
+    let printed = |program: &str| {
         let files = [
             ("etcd-triage_db-1/manifest.json", manifest(program)),
             ("etcd-triage_db-1/nodes/db-1/etcdctl/alarm-list.txt", "memberID:1901028 alarm:NOSPACE \n".to_owned()),
         ];
         commands(&diagnose_files(&files.each_ref().map(|(path, text)| (*path, text.as_str()))))
     };
-    let beside_etcd = told("/usr/local/etcd/etcdctl");
+    let beside_etcd = printed("/usr/local/etcd/etcdctl");
     assert!(
         beside_etcd.starts_with("export PATH=$PATH:/usr/local/etcd\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "),
         "{beside_etcd}"
     );
-    assert!(!told("etcdctl").contains("PATH="));
+    assert!(!printed("etcdctl").contains("PATH="));
 }
 
 #[test]
@@ -325,11 +328,11 @@ fn openshift_saves_a_quota_only_after_the_alarm() {
     );
     let metrics = "etcd_mvcc_db_total_size_in_bytes 8.58e+09\netcd_mvcc_db_total_size_in_use_in_bytes 8.5e+09\n\
                    etcd_server_quota_backend_bytes 8.589934592e+09\n";
-    let told =
+    let printed =
         commands(&diagnose_files(&[("nodes/node-1/logs/etcd.log", start.as_str()), ("nodes/node-1/metrics.txt", metrics)]));
-    let at = |part: &str| told.find(part).unwrap_or_else(|| panic!("no `{part}` in\n{told}"));
-    assert!(at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"), "{told}");
-    assert!(!told.contains("oc edit"), "{told}");
+    let at = |part: &str| printed.find(part).unwrap_or_else(|| panic!("no `{part}` in\n{printed}"));
+    assert!(at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"), "{printed}");
+    assert!(!printed.contains("oc edit"), "{printed}");
 }
 
 /// The last log lines of a member with an invalid flag, and of a client whose request was too large.
@@ -338,35 +341,35 @@ const TOO_LARGE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","call
 
 #[test]
 fn a_platform_that_takes_no_flag_is_given_none() {
-    let told = |flag: &str, last| {
+    let advice = |flag: &str, last| {
         let diagnosis = diagnosed(&[flag], last);
         let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).map(|step| step.step.clone());
         format!("{}\n{}", steps.collect::<Vec<_>>().join("\n"), commands(&diagnosis))
     };
     let operator = "--cert-file=/etc/kubernetes/static-pod-certs/secrets/etcd-all-certs/etcd-serving-node-1.crt";
-    let owned = told(operator, INVALID);
+    let owned = advice(operator, INVALID);
     assert!(owned.contains("forceRedeploymentReason") && !owned.contains("oc edit"), "{owned}");
-    let owned = told(operator, TOO_LARGE);
+    let owned = advice(operator, TOO_LARGE);
     assert!(owned.contains("The limit is fixed") && !owned.contains("--max-request-bytes"), "{owned}");
-    let own = told("--data-dir=/var/lib/rancher/k3s/server/db/etcd", TOO_LARGE);
+    let own = advice("--data-dir=/var/lib/rancher/k3s/server/db/etcd", TOO_LARGE);
     assert!(own.contains("--max-request-bytes=2097152") && own.contains("vi /etc/rancher/k3s/config.yaml"), "{own}");
-    let own = told("--data-dir=/srv/etcd", TOO_LARGE);
+    let own = advice("--data-dir=/srv/etcd", TOO_LARGE);
     assert!(own.contains("--max-request-bytes on all members") && !own.contains("API server"), "{own}");
 }
 
 #[test]
-fn what_the_evidence_names_is_text_in_a_shell() {
-    let told = commands(&diagnosed(&["--data-dir=/srv/$(reboot)"], NO_WAL));
-    assert!(told.contains("findmnt -T '/srv/$(reboot)'"), "{told}");
-    let told = commands(&diagnosed(&["--data-dir=/srv/a'; reboot; '"], NO_WAL));
-    assert!(told.contains(r"findmnt -T '/srv/a'\''; reboot; '\'''"), "{told}");
+fn values_from_the_evidence_are_shell_quoted() {
+    let printed = commands(&diagnosed(&["--data-dir=/srv/$(reboot)"], NO_WAL));
+    assert!(printed.contains("findmnt -T '/srv/$(reboot)'"), "{printed}");
+    let printed = commands(&diagnosed(&["--data-dir=/srv/a'; reboot; '"], NO_WAL));
+    assert!(printed.contains(r"findmnt -T '/srv/a'\''; reboot; '\'''"), "{printed}");
 }
 
 /// Placeholders that the user chooses, so no evidence can fill them.
 const CHOICES: &[&str] = &["OTHER_DISK", "ROLE", "USER"];
 
 /// Placeholders whose values a fixture does not contain.
-const UNTOLD: &[(&str, &str)] = &[
+const UNKNOWN_VALUES: &[(&str, &str)] = &[
     ("cloudos-wal-not-found", "DATA_DIR"),
     ("cloudos-wal-not-found-files", "DATA_DIR"),
     ("hostile", "DATA_DIR"),
@@ -377,12 +380,12 @@ const UNTOLD: &[(&str, &str)] = &[
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
-fn no_command_leaves_open_what_the_evidence_tells() {
+fn known_values_fill_the_placeholders_in_all_fixtures() {
     assert_placeholders_are_filled(crate::fixtures::all());
 }
 
 #[test]
-fn no_command_of_the_sample_leaves_open_what_the_evidence_tells() {
+fn known_values_fill_the_placeholders_in_sample_fixtures() {
     assert_placeholders_are_filled(crate::fixtures::sample());
 }
 
@@ -400,10 +403,12 @@ fn assert_placeholders_are_filled(fixtures: Vec<std::path::PathBuf>) {
         let checks = findings.iter().flat_map(|finding| list(&finding["confirm"]));
         let questions = list(&report["undecided"]).into_iter().map(|gap| gap["ask"].clone());
         for command in steps.chain(checks).chain(questions).filter_map(|command| command.as_str().map(str::to_owned)) {
-            let holes = command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(hole, _)| hole);
-            let is_hole = |hole: &&str| !hole.is_empty() && hole.chars().all(|c| c.is_ascii_uppercase() || c == '_');
-            let told = holes.filter(is_hole).filter(|hole| !CHOICES.contains(hole) && !UNTOLD.contains(&(name, hole)));
-            complaints.extend(told.map(|hole| format!("{name}: <{hole}> in `{command}`")));
+            let placeholders = command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(hole, _)| hole);
+            let is_placeholder = |hole: &&str| !hole.is_empty() && hole.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+            let unfilled = placeholders
+                .filter(is_placeholder)
+                .filter(|hole| !CHOICES.contains(hole) && !UNKNOWN_VALUES.contains(&(name, hole)));
+            complaints.extend(unfilled.map(|hole| format!("{name}: <{hole}> in `{command}`")));
         }
     }
     complaints.sort();

@@ -30,7 +30,7 @@ fn a_page_has_the_steps_of_the_report() {
 }
 
 #[test]
-fn a_pod_is_no_package_whatever_its_folder_is_called() {
+fn a_pod_log_path_outweighs_a_package_data_directory() {
     let log = "{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\
                \"args\":[\"etcd\",\"--name=node-1\",\"--data-dir=/var/lib/etcd/default.etcd\"]}\n";
     let name = |path| read_files(&[(path, log)]).facts.platform.map(|known| known.value.id);
@@ -56,7 +56,7 @@ fn how_etcd_is_run_is_read_from_any_line() {
 }
 
 #[test]
-fn that_a_step_is_for_systemd_is_said_where_it_is_first_used() {
+fn only_the_first_step_notes_that_it_assumes_systemd() {
     let diagnosis = diagnose_files(&[("etcd.log", "2026-11-22 16:10:12.001 C | etcdmain: error listing data dir: /srv/etcd\n")]);
     let steps = &diagnosis.findings[0].steps;
     let said: Vec<bool> = steps.iter().map(|step| step.step.contains("for systemd")).collect();
@@ -67,13 +67,13 @@ fn that_a_step_is_for_systemd_is_said_where_it_is_first_used() {
 }
 
 #[test]
-fn a_program_that_may_not_run_is_no_matter_of_the_data() {
-    let told = commands(&diagnose_files(&[("etcd.log", "Failed to start: fork/exec /opt/bin/etcd: permission denied\n")]));
-    assert!(told.contains("namei -l /opt/bin/etcd") && !told.contains("chown"), "{told}");
+fn a_permission_error_on_the_binary_does_not_chown_the_data() {
+    let printed = commands(&diagnose_files(&[("etcd.log", "Failed to start: fork/exec /opt/bin/etcd: permission denied\n")]));
+    assert!(printed.contains("namei -l /opt/bin/etcd") && !printed.contains("chown"), "{printed}");
 }
 
 #[test]
-fn etcd_2_is_asked_by_its_own_commands() {
+fn etcd_2_gets_v2_commands() {
     let log = "2026-11-22 16:10:12.001 I | etcdmain: etcd Version: 2.3.8\n\
                2026-11-22 16:10:12.002 I | etcdserver: name = db-1\n\
                2026-11-22 16:10:13.001 C | etcdserver: read wal error (walpb: crc mismatch) and cannot be repaired\n";
@@ -90,18 +90,18 @@ fn certificates_are_not_given_where_members_serve_plain_http() {
     let pod = "kube-system   etcd-node-1   1/1   Running\n";
     let list = "1d01e4, started, node-1, http://10.0.0.1:2380, SCHEME://10.0.0.1:2379, false\n";
     let alarm = "memberID:1901028 alarm:NOSPACE \n";
-    let told =
+    let printed =
         |scheme| commands(&diagnose_files(&[("a.txt", pod), ("b.txt", &list.replace("SCHEME", scheme)), ("c.txt", alarm)]));
-    assert!(told("https").contains("--cacert=/etc/kubernetes/pki/etcd/ca.crt"), "{}", told("https"));
-    assert!(!told("http").contains("--cacert") && told("http").contains("crictl exec"), "{}", told("http"));
+    assert!(printed("https").contains("--cacert=/etc/kubernetes/pki/etcd/ca.crt"), "{}", printed("https"));
+    assert!(!printed("http").contains("--cacert") && printed("http").contains("crictl exec"), "{}", printed("http"));
 }
 
 #[test]
-fn what_was_masked_gets_into_no_command() {
+fn masked_addresses_appear_in_no_command() {
     let list = "1d01e4, started, db-1, http://10.x.45.1:2380, http://10.x.45.1:2379, false\n\
                 2f1c8a, started, db-2, http://10.x.45.2:2380, http://10.x.45.2:2379, false\n";
-    let told = commands(&diagnose_files(&[("list.txt", list), ("alarms.txt", "memberID:1901028 alarm:NOSPACE \n")]));
-    assert!(told.contains("etcdctl alarm disarm") && !told.contains("10.x"), "{told}");
+    let printed = commands(&diagnose_files(&[("list.txt", list), ("alarms.txt", "memberID:1901028 alarm:NOSPACE \n")]));
+    assert!(printed.contains("etcdctl alarm disarm") && !printed.contains("10.x"), "{printed}");
 }
 
 #[test]

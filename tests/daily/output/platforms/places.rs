@@ -6,7 +6,7 @@ use super::commands;
 use crate::analysis::diagnose_files;
 
 /// Returns the commands for a member that was started with `flags` and rejects its timeout settings.
-fn refused(flags: &str) -> String {
+fn commands_for_invalid_flags(flags: &str) -> String {
     let log = format!(
         "{{\"level\":\"info\",\"ts\":\"2026-11-22T16:09:10.856Z\",\"caller\":\"etcdmain/etcd.go:73\",\"msg\":\"Running: \",\
          \"args\":[\"etcd\",\"--name=db-1\",{flags}]}}\n\
@@ -23,8 +23,8 @@ fn settings_are_changed_in_the_file_or_on_the_command_line_that_has_them() {
         (r#""--data-dir=/var/lib/etcd/default.etcd","--heartbeat-interval=500""#, "systemctl edit --full etcd"),
         (r#""--config-file=/srv/conf/etcd.yml""#, "vi /srv/conf/etcd.yml"),
     ] {
-        let told = refused(flags);
-        assert!(told.contains(wanted), "{flags}: no `{wanted}` in\n{told}");
+        let printed = commands_for_invalid_flags(flags);
+        assert!(printed.contains(wanted), "{flags}: no `{wanted}` in\n{printed}");
     }
 }
 
@@ -57,17 +57,17 @@ fn a_member_with_data_needs_more_than_the_right_token() {
         ("nodes/db-2/etcd.env", env(2, "prod")),
         ("nodes/db-3/etcd.env", env(3, "staging")),
     ];
-    let says = |diagnosis: &Diagnosis| {
+    let rename_steps = |diagnosis: &Diagnosis| {
         let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps);
         steps.filter(|step| step.step.contains("Rename the data directory")).count()
     };
-    assert_eq!(says(&diagnose_files(&files)), 0);
+    assert_eq!(rename_steps(&diagnose_files(&files)), 0);
     files.push(("nodes/db-3/etcd.log", refusal.to_owned()));
-    assert_eq!(says(&diagnose_files(&files)), 1);
+    assert_eq!(rename_steps(&diagnose_files(&files)), 1);
 }
 
 #[test]
-fn a_log_of_another_cluster_on_the_same_host_tells_no_address() {
+fn addresses_from_another_clusters_log_are_ignored() {
     let list = r#"{"header":{"cluster_id":1,"member_id":17,"raft_term":2},"members":[{"ID":17,"name":"db-1","peerURLs":["http://10.0.0.1:2380"],"clientURLs":["http://10.0.0.1:2379"]},{"ID":18,"name":"db-2","peerURLs":["http://10.0.0.2:2380"],"clientURLs":["http://10.0.0.2:2379"]}]}"#;
     let log = |address: &str, id: &str| {
         format!(
@@ -81,6 +81,6 @@ fn a_log_of_another_cluster_on_the_same_host_tells_no_address() {
     let (own, other) = (with(log("10.0.0.2", "12")), with(log("10.9.9.2", "754d085d85a478db")));
     assert_eq!(own.verdict.primary.map(|code| code.to_string()).as_deref(), Some("data.lost"));
     assert!(other.findings.iter().all(|finding| finding.code.as_str() != "data.lost"), "{:?}", other.findings);
-    let told = serde_json::to_string(&other).expect("a diagnosis is JSON");
-    assert!(!told.contains("10.9.9.2") && told.contains("Logs of another cluster, left out: 1 (nodes/db-2/etcd.log)"), "{told}");
+    let json = serde_json::to_string(&other).expect("a diagnosis is JSON");
+    assert!(!json.contains("10.9.9.2") && json.contains("Logs of another cluster, left out: 1 (nodes/db-2/etcd.log)"), "{json}");
 }

@@ -15,26 +15,26 @@ use super::hostile_diagnosis;
 use crate::analysis::input_of;
 use crate::fixtures::fixture;
 
-type Form = fn(&Diagnosis, &Words, usize, &mut dyn std::io::Write) -> std::io::Result<()>;
+type Renderer = fn(&Diagnosis, &Words, usize, &mut dyn std::io::Write) -> std::io::Result<()>;
 
-fn text(form: Form, diagnosis: &Diagnosis, width: usize) -> String {
+fn text(form: Renderer, diagnosis: &Diagnosis, width: usize) -> String {
     let mut out = anstream::StripStream::new(Vec::new());
     form(diagnosis, &EN, width, &mut out).expect("memory takes all");
     String::from_utf8(out.into_inner()).expect("a report is UTF-8")
 }
 
 /// Whether a line may exceed the report's width. Commands must stay pasteable, and a path is a single word.
-fn is_one_piece(line: &str) -> bool {
+fn is_unbreakable(line: &str) -> bool {
     let indent = line.len() - line.trim_start().len();
     indent == 5 || !line.trim().contains(' ')
 }
 
-const READ: [&str; 5] =
+const SNAPSHOT_FIXTURES: [&str; 5] =
     ["lab-quorum-lost-3.5.1", "lab-snap-corrupt-3.5.1", "lab-quota-3.5.16", "lab-slow-fsync-3.5.30", "lab-five-members-3.5.30"];
 
 #[test]
 fn reports_read_as_they_were_read_before() {
-    for name in READ {
+    for name in SNAPSHOT_FIXTURES {
         let diagnosis = fixture(name);
         for width in [80, 140] {
             insta::assert_snapshot!(format!("{name}-{width}"), text(render::text::write, &diagnosis, width));
@@ -63,19 +63,20 @@ fn the_first_and_the_last_line_have_the_answer() {
 
 #[test]
 fn a_report_fits_on_one_screen() {
-    let lengths: Vec<usize> = READ.iter().map(|name| text(render::text::write, &fixture(name), 80).lines().count()).collect();
+    let lengths: Vec<usize> =
+        SNAPSHOT_FIXTURES.iter().map(|name| text(render::text::write, &fixture(name), 80).lines().count()).collect();
     assert!(lengths.iter().all(|length| *length <= 55), "{lengths:?}");
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn no_line_is_wider_than_it_was_asked_for_and_prose_stays_readable_on_a_wide_screen() {
-    for name in READ {
+    for name in SNAPSHOT_FIXTURES {
         let diagnosis = fixture(name);
-        for form in [render::text::write as Form, render::text::write_all, render::text::write_verdict] {
+        for form in [render::text::write as Renderer, render::text::write_all, render::text::write_verdict] {
             for width in [60, 80, 140, 200] {
                 let report = text(form, &diagnosis, width);
-                let wide = report.lines().find(|line| line.width() > width && !is_one_piece(line));
+                let wide = report.lines().find(|line| line.width() > width && !is_unbreakable(line));
                 assert_eq!(wide, None, "{name} at {width}");
                 assert!(!report.lines().any(|line| line.ends_with(' ')), "{name} at {width}: blanks at the end of a line");
             }
@@ -86,7 +87,7 @@ fn no_line_is_wider_than_it_was_asked_for_and_prose_stays_readable_on_a_wide_scr
 }
 
 #[test]
-fn consequences_stand_under_their_cause_and_nowhere_else() {
+fn consequences_are_listed_only_under_their_cause() {
     let report = text(render::text::write_all, &fixture("lab-snap-corrupt-3.5.1"), 100);
     let (cause, rest) = report.split_once("Consequences").expect("something follows");
     let (follows, rest) = rest.split_once("What to do now").expect("there is something to do");
@@ -139,7 +140,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
 }
 
 /// Renders the report for a terminal, then removes only the renderer's own colour sequences.
-fn without_own_colours(form: Form, diagnosis: &Diagnosis, width: usize) -> String {
+fn without_own_colours(form: Renderer, diagnosis: &Diagnosis, width: usize) -> String {
     let mut out = Vec::new();
     form(diagnosis, &EN, width, &mut out).expect("memory takes all");
     let own = ["[31m", "[32m", "[38;5;1m", "[38;5;2m", "[39m", "[1m", "[2m", "[0m"].map(|sequence| format!("\u{1b}{sequence}"));
@@ -150,8 +151,8 @@ fn hostile_character(text: &str) -> Option<char> {
     text.chars().find(|c| *c != '\n' && etcd_triage::text::is_hostile(*c))
 }
 
-fn assert_harmless(form: Form, width: usize) {
-    let report = without_own_colours(form, &hostile_diagnosis::everywhere(fixture("lab-snap-corrupt-3.5.1")), width);
+fn assert_harmless(form: Renderer, width: usize) {
+    let report = without_own_colours(form, &hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1")), width);
     assert_eq!(hostile_character(&report), None, "a hostile character reaches the terminal");
     assert!(report.contains("\\u{1b}[31m"), "and it can be seen");
 }
@@ -172,7 +173,7 @@ fn hostile_words_in_every_field_are_harmless_in_the_whole_text() {
 #[ignore = "slow: tests/run runs it"]
 fn hostile_words_in_every_field_are_harmless_in_the_json() {
     let mut json = Vec::new();
-    let diagnosis = hostile_diagnosis::everywhere(fixture("lab-snap-corrupt-3.5.1"));
+    let diagnosis = hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1"));
     render::json::write(&diagnosis, &mut json).expect("memory takes all");
     let json = String::from_utf8(json).expect("JSON is UTF-8");
     assert_eq!(hostile_character(&json), None);
@@ -204,7 +205,7 @@ fn a_hostile_bundle_is_harmless_in_the_text_and_in_the_json() {
     let input = input_of(&files);
     let diagnosis = analyze::analyze(&[input], &Limits::default(), &EN).expect("it is read for what it holds");
     assert!(!diagnosis.findings.is_empty(), "the faults in it are found all the same");
-    for form in [render::text::write as Form, render::text::write_all, render::text::write_verdict] {
+    for form in [render::text::write as Renderer, render::text::write_all, render::text::write_verdict] {
         let report = without_own_colours(form, &diagnosis, 80);
         assert_eq!(hostile_character(&report), None, "{report}");
         assert!(report.len() < 100_000 && report.lines().all(|line| line.len() < 2_000), "a long line is cut");
@@ -217,17 +218,17 @@ fn a_hostile_bundle_is_harmless_in_the_text_and_in_the_json() {
 }
 
 #[test]
-fn etcdctl_is_told_how_the_cluster_is_asked_before_the_first_command_that_needs_it() {
+fn etcdctl_settings_are_exported_before_the_first_command_that_needs_them() {
     let report = |name: &str| text(render::text::write_all, &fixture(name), 80);
     let secure = report("lab-foreign-certificate-3.4.23");
-    let told = [
+    let exports = [
         "export ETCDCTL_ENDPOINTS=https://10.170.252.11:2379",
         "export ETCDCTL_CACERT=/etc/etcd/pki/ca.crt",
         "export ETCDCTL_CERT=/etc/etcd/pki/etcd.crt",
         "export ETCDCTL_KEY=/etc/etcd/pki/etcd.key",
     ];
-    assert!(secure.contains(&told.join("\n     ")), "{secure}");
-    assert!(secure.find(told[0]) < secure.find(" etcdctl "), "{secure}");
+    assert!(secure.contains(&exports.join("\n     ")), "{secure}");
+    assert!(secure.find(exports[0]) < secure.find(" etcdctl "), "{secure}");
     assert!(secure.lines().filter(|line| line.contains("export ")).all(|line| line.width() <= 80), "{secure}");
     // Up to 3.3, etcdctl needs `ETCDCTL_API=3`. Nothing is exported if no setting is needed.
     assert!(report("lab-quota-3.3.25").contains("export ETCDCTL_API=3\n"));

@@ -9,7 +9,7 @@ use etcd_triage::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{hostile_character, hostile_diagnosis, is_one_piece, text, without_own_colours};
+use super::{hostile_character, hostile_diagnosis, is_unbreakable, text, without_own_colours};
 
 fn explained(name: &str, words: &Words) -> Diagnosis {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(name);
@@ -25,7 +25,7 @@ fn against<'d>(diagnosis: &'d Diagnosis, code: &str) -> Option<&'d Against> {
 }
 
 #[test]
-fn a_cause_is_told_with_its_lines_its_consequences_and_what_speaks_against_others() {
+fn a_cause_is_shown_with_its_evidence_consequences_and_rejected_alternatives() {
     let diagnosis = explained("lab-snap-corrupt-3.5.1", &EN);
     let why = text(render::text::write_why, &diagnosis, 80);
     let place = |words: &str| why.find(words).unwrap_or_else(|| panic!("{words:?} is not in:\n{why}"));
@@ -39,7 +39,7 @@ fn a_cause_is_told_with_its_lines_its_consequences_and_what_speaks_against_other
 }
 
 #[test]
-fn of_a_healthy_cluster_it_says_what_was_looked_for_and_where() {
+fn for_a_healthy_cluster_why_lists_the_checks_made() {
     let why = text(render::text::write_why, &explained("lab-idle-3.5.1", &EN), 80);
     for words in ["3 of 3 members answered healthy", "What would have changed the answer", "the log: a sign of"] {
         assert!(why.contains(words), "{words:?} is not in:\n{why}");
@@ -50,14 +50,14 @@ fn of_a_healthy_cluster_it_says_what_was_looked_for_and_where() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn reasons_fit_on_one_screen_in_every_language() {
-    for name in super::READ {
+    for name in super::SNAPSHOT_FIXTURES {
         for (language, words) in LANGUAGES {
             let diagnosis = explained(name, words);
             let mut out = anstream::StripStream::new(Vec::new());
             render::text::write_why(&diagnosis, words, 80, &mut out).expect("memory takes all");
             let why = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
             assert!(why.lines().count() <= 45, "{name}, {language}:\n{why}");
-            assert_eq!(why.lines().find(|line| line.width() > 80 && !is_one_piece(line)), None, "{name}, {language}");
+            assert_eq!(why.lines().find(|line| line.width() > 80 && !is_unbreakable(line)), None, "{name}, {language}");
         }
     }
 }
@@ -66,7 +66,7 @@ fn reasons_fit_on_one_screen_in_every_language() {
 fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
     let with = explained("lab-quorum-lost-3.5.1", &EN);
     let without = Diagnosis { why: None, ..with.clone() };
-    for form in [render::text::write as super::Form, render::text::write_all, render::text::write_verdict] {
+    for form in [render::text::write as super::Renderer, render::text::write_all, render::text::write_verdict] {
         assert_eq!(text(form, &with, 80), text(form, &without, 80));
     }
     let forms = |diagnosis: &Diagnosis| {
@@ -83,7 +83,7 @@ fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn hostile_words_among_the_reasons_are_harmless() {
-    let diagnosis = hostile_diagnosis::everywhere(explained("lab-snap-corrupt-3.5.1", &EN));
+    let diagnosis = hostile_diagnosis::inject(explained("lab-snap-corrupt-3.5.1", &EN));
     let evil = "\u{1b}[2J\u{202e}<script>`**";
     let code = diagnosis.findings[0].code;
     let evidence = diagnosis.findings[0].evidence.clone();

@@ -25,7 +25,7 @@ pub(crate) fn parsed(page: &str) -> Result<Vec<Node>, String> {
     let mut rest = page.strip_prefix("<!DOCTYPE html>").ok_or("no doctype")?;
     let (mut nodes, mut open): (Vec<Node>, Vec<String>) = (Vec::new(), Vec::new());
     while let Some(at) = rest.find('<') {
-        is_text(&rest[..at])?;
+        check_text(&rest[..at])?;
         let end = rest[at..].find('>').ok_or("a tag without an end")? + at;
         let tag = &rest[at + 1..end];
         rest = &rest[end + 1..];
@@ -45,11 +45,11 @@ pub(crate) fn parsed(page: &str) -> Result<Vec<Node>, String> {
         }
         nodes.push(node);
     }
-    is_text(rest)?;
+    check_text(rest)?;
     if open.is_empty() { Ok(nodes) } else { Err(format!("not closed: {open:?}")) }
 }
 
-fn is_text(text: &str) -> Result<(), String> {
+fn check_text(text: &str) -> Result<(), String> {
     let shown = |text: &str| text.chars().take(80).collect::<String>();
     if text.contains(['>', '"', '\'']) {
         return Err(format!("a sign of mark-up among words: {}", shown(text)));
@@ -83,7 +83,7 @@ fn element(tag: &str) -> Result<Node, String> {
 }
 
 /// Returns the visible text of the page's body, with one line per block element.
-pub(crate) fn read(page: &str) -> String {
+pub(crate) fn visible_text(page: &str) -> String {
     let body = page.split_once("<body>").map_or(page, |(_, body)| body);
     let (mut out, mut rest) = (String::new(), body);
     while let Some((text, after)) = rest.split_once('<') {

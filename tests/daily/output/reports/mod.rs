@@ -4,7 +4,7 @@ mod markup;
 
 use etcd_triage::{diagnosis::Diagnosis, render, words::EN};
 
-use markup::{Node, parsed, read, without_fences};
+use markup::{Node, parsed, visible_text, without_fences};
 
 use super::hostile_diagnosis;
 use crate::fixtures::fixture;
@@ -23,14 +23,14 @@ fn markdown(diagnosis: &Diagnosis) -> String {
 }
 
 /// Returns the visible text of the HTML report, with the program's version masked.
-fn as_read(diagnosis: &Diagnosis) -> String {
-    read(&html(diagnosis)).replace(env!("CARGO_PKG_VERSION"), "VERSION")
+fn html_text(diagnosis: &Diagnosis) -> String {
+    visible_text(&html(diagnosis)).replace(env!("CARGO_PKG_VERSION"), "VERSION")
 }
 
 #[test]
 fn the_page_begins_with_the_answer_and_the_steps() {
     let diagnosis = fixture("cloudos-wal-not-found");
-    let page = as_read(&diagnosis);
+    let page = html_text(&diagnosis);
     let (answer, rest) = page.split_once("Contents").or(page.split_once("Recovered")).expect("there are sections");
     let step = diagnosis.findings[0].steps[0].step.replace('`', "");
     for sentence in ["HEALTHY All 3 members are healthy.", "Impact: none. Clients are not affected.", &step] {
@@ -65,7 +65,7 @@ fn the_ticket_says_the_same_in_few_lines() {
 fn reports_read_as_they_were_read_before() {
     for name in ["cloudos-wal-not-found", "lab-slow-disk-3.5.16", "lab-snap-corrupt-3.5.1"] {
         let diagnosis = fixture(name);
-        insta::assert_snapshot!(format!("{name}.html"), as_read(&diagnosis));
+        insta::assert_snapshot!(format!("{name}.html"), html_text(&diagnosis));
         insta::assert_snapshot!(format!("{name}.md"), markdown(&diagnosis));
     }
 }
@@ -84,7 +84,7 @@ fn the_diagnosis_has_whole_histograms_round_trips_sizes_and_one_axis() {
 }
 
 #[test]
-fn a_stop_stands_behind_its_reason_and_is_told_of_the_member() {
+fn an_exit_follows_its_reason_in_the_timeline_and_names_the_member() {
     let timeline = fixture("lab-disk-full-3.5.1").timeline;
     let place = |what: &str| timeline.iter().position(|event| event.what.starts_with(what)).expect("it is told");
     let (full, exited) = (place("The file system is full"), place("etcd exited with an exit code"));
@@ -113,7 +113,7 @@ fn the_value_by_which_members_are_compared_has_one_column() {
 
 #[test]
 fn each_picture_has_its_numbers_as_text() {
-    let page = as_read(&fixture("lab-slow-disk-3.5.16"));
+    let page = html_text(&fixture("lab-slow-disk-3.5.16"));
     for words in [
         "Timeline of etcd-a, etcd-b, etcd-c",
         "WAL fsync duration of etcd-a",
@@ -128,12 +128,12 @@ fn each_picture_has_its_numbers_as_text() {
 }
 
 #[test]
-fn a_page_is_whole_and_asks_for_nothing() {
+fn a_page_is_well_formed_and_self_contained() {
     for name in ["cloudos-wal-not-found", "lab-quorum-lost-3.5.1", "lab-quota-3.5.16"] {
         let page = html(&fixture(name));
         let nodes = parsed(&page).unwrap_or_else(|wrong| panic!("{name}: {wrong}"));
         assert!(nodes.iter().all(|node| node.name != "script" && node.name != "img" && node.name != "iframe"), "{name}");
-        no_way_out(&nodes);
+        assert_self_contained(&nodes);
         let mut level = 0;
         for node in &nodes {
             let Some(heading) = node.name.strip_prefix('h').and_then(|n| n.parse::<u32>().ok()) else { continue };
@@ -170,7 +170,7 @@ fn every_case_of_every_rule_gives_a_whole_page_with_coordinates_that_are_numbers
 }
 
 /// Asserts that all links stay within the page, and that nothing but the empty icon is loaded.
-fn no_way_out(nodes: &[Node]) {
+fn assert_self_contained(nodes: &[Node]) {
     for node in nodes {
         for (name, value) in &node.attributes {
             let is_address = ["href", "src", "srcset", "action", "data", "style", "xlink:href"].contains(&name.as_str());
@@ -182,13 +182,13 @@ fn no_way_out(nodes: &[Node]) {
 
 #[test]
 fn hostile_words_in_every_field_are_harmless_on_a_page() {
-    let diagnosis = hostile_diagnosis::everywhere(fixture("lab-snap-corrupt-3.5.1"));
+    let diagnosis = hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1"));
     let page = html(&diagnosis);
     assert!(page.len() < 4_000_000, "a page of {} bytes", page.len());
     assert!(!page.chars().any(|c| c != '\n' && etcd_triage::text::is_hostile(c)), "a hostile character is on the page");
     let nodes = parsed(&page).unwrap_or_else(|wrong| panic!("hostile words broke the markup: {wrong}"));
     assert!(nodes.iter().all(|node| !["script", "img", "b-evil"].contains(&node.name.as_str())));
-    no_way_out(&nodes);
+    assert_self_contained(&nodes);
     let plain = parsed(&html(&fixture("lab-snap-corrupt-3.5.1"))).expect("the page without hostile words is whole");
     let kinds = |nodes: &[Node]| nodes.iter().map(|node| node.name.clone()).collect::<std::collections::BTreeSet<_>>();
     assert!(kinds(&nodes).is_subset(&kinds(&plain)), "hostile words made an element that no report has");
@@ -200,7 +200,7 @@ fn hostile_words_in_every_field_are_harmless_on_a_page() {
 
 #[test]
 fn hostile_words_in_every_field_are_harmless_in_a_ticket() {
-    let diagnosis = hostile_diagnosis::everywhere(fixture("lab-snap-corrupt-3.5.1"));
+    let diagnosis = hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1"));
     let ticket = markdown(&diagnosis);
     assert!(ticket.len() < 200_000, "a ticket of {} bytes", ticket.len());
     assert!(!ticket.chars().any(|c| c != '\n' && etcd_triage::text::is_hostile(c)), "a hostile character is in the ticket");

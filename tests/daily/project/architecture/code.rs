@@ -2,27 +2,27 @@
 
 /// A reference from one top-level module to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Arrow {
+pub(crate) struct Dependency {
     /// The module that contains the reference.
     pub(crate) from: String,
     /// The referenced path, relative to `crate`.
     pub(crate) path: Vec<String>,
     /// The location, as `path:line`.
-    pub(crate) place: String,
+    pub(crate) location: String,
     /// Whether the reference is in test code.
     pub(crate) in_tests: bool,
 }
 
 /// The top-level module that a file belongs to; none for `src/lib.rs` and `src/main.rs`.
-pub(crate) fn room_of(path: &str) -> Option<String> {
+pub(crate) fn top_level_module(path: &str) -> Option<String> {
     let inside = path.strip_prefix("src/")?;
-    let room = inside.split('/').next()?.trim_end_matches(".rs");
-    (!["lib", "main"].contains(&room) && !inside.starts_with("bin/")).then(|| room.to_owned())
+    let module = inside.split('/').next()?.trim_end_matches(".rs");
+    (!["lib", "main"].contains(&module) && !inside.starts_with("bin/")).then(|| module.to_owned())
 }
 
 /// Returns a file's references to other top-level modules.
-pub(crate) fn arrows(path: &str, text: &str) -> Vec<Arrow> {
-    let Some(from) = room_of(path) else { return Vec::new() };
+pub(crate) fn find_dependencies(path: &str, text: &str) -> Vec<Dependency> {
+    let Some(from) = top_level_module(path) else { return Vec::new() };
     let tokens = tokens(text);
     let inner = inline_modules(&tokens);
     let is_test_file = path.ends_with("/tests.rs") || path.contains("/tests/");
@@ -31,14 +31,14 @@ pub(crate) fn arrows(path: &str, text: &str) -> Vec<Arrow> {
     let mut out = Vec::new();
     for at in 0..tokens.len() {
         let within = || inner.iter().filter(|m| m.from <= at && at < m.to);
-        let in_crate = is(&tokens, at, "crate") || (is_root && is(&tokens, at, "super") && within().next().is_none());
-        if !in_crate || !is_joined(&tokens, at) {
+        let in_crate = token_is(&tokens, at, "crate") || (is_root && token_is(&tokens, at, "super") && within().next().is_none());
+        if !in_crate || !is_followed_by_colons(&tokens, at) {
             continue;
         }
         let in_tests = is_test_file || within().any(|m| m.is_test);
-        for (line, path_below) in tree(&tokens, at + 3) {
+        for (line, path_below) in use_tree_paths(&tokens, at + 3) {
             if path_below.first() != Some(&from) {
-                out.push(Arrow { from: from.clone(), path: path_below, place: format!("{path}:{line}"), in_tests });
+                out.push(Dependency { from: from.clone(), path: path_below, location: format!("{path}:{line}"), in_tests });
             }
         }
     }
@@ -48,8 +48,8 @@ pub(crate) fn arrows(path: &str, text: &str) -> Vec<Arrow> {
 /// Returns the paths in `text` that begin with `root::`, without that prefix, each with its line number.
 pub(crate) fn paths_below(root: &str, text: &str) -> Vec<(usize, String)> {
     let tokens = tokens(text);
-    let starts = (0..tokens.len()).filter(|at| is(&tokens, *at, root) && is_joined(&tokens, *at));
-    starts.flat_map(|at| tree(&tokens, at + 3)).map(|(line, path)| (line, path.join("::"))).collect()
+    let starts = (0..tokens.len()).filter(|at| token_is(&tokens, *at, root) && is_followed_by_colons(&tokens, *at));
+    starts.flat_map(|at| use_tree_paths(&tokens, at + 3)).map(|(line, path)| (line, path.join("::"))).collect()
 }
 
 /// An identifier or punctuation character, with its line number.
@@ -58,13 +58,13 @@ struct Token<'a> {
     line: usize,
 }
 
-fn is(tokens: &[Token<'_>], at: usize, text: &str) -> bool {
+fn token_is(tokens: &[Token<'_>], at: usize, text: &str) -> bool {
     tokens.get(at).is_some_and(|token| token.text == text)
 }
 
 /// Whether `::` follows.
-fn is_joined(tokens: &[Token<'_>], at: usize) -> bool {
-    is(tokens, at + 1, ":") && is(tokens, at + 2, ":")
+fn is_followed_by_colons(tokens: &[Token<'_>], at: usize) -> bool {
+    token_is(tokens, at + 1, ":") && token_is(tokens, at + 2, ":")
 }
 
 fn is_name(text: &str) -> bool {
@@ -72,7 +72,7 @@ fn is_name(text: &str) -> bool {
 }
 
 /// All paths of a `use` tree, or the one path of an expression.
-fn tree(tokens: &[Token<'_>], at: usize) -> Vec<(usize, Vec<String>)> {
+fn use_tree_paths(tokens: &[Token<'_>], at: usize) -> Vec<(usize, Vec<String>)> {
     let mut out = Vec::new();
     branch(tokens, at, &[], &mut out);
     out
@@ -85,9 +85,9 @@ fn branch(tokens: &[Token<'_>], mut at: usize, before: &[String], out: &mut Vec<
         let Some(token) = tokens.get(at) else { return at };
         if token.text == "{" {
             at += 1;
-            while at < tokens.len() && !is(tokens, at, "}") {
+            while at < tokens.len() && !token_is(tokens, at, "}") {
                 let next = branch(tokens, at, &path, out);
-                at = if is(tokens, next, ",") || next == at { next + 1 } else { next };
+                at = if token_is(tokens, next, ",") || next == at { next + 1 } else { next };
             }
             return at + 1;
         }
@@ -95,31 +95,33 @@ fn branch(tokens: &[Token<'_>], mut at: usize, before: &[String], out: &mut Vec<
             return at;
         }
         path.push(token.text.to_owned());
-        if is_joined(tokens, at) && tokens.get(at + 3).is_some_and(|t| is_name(t.text) || ["{", "*"].contains(&t.text)) {
+        if is_followed_by_colons(tokens, at)
+            && tokens.get(at + 3).is_some_and(|t| is_name(t.text) || ["{", "*"].contains(&t.text))
+        {
             at += 3;
             continue;
         }
         out.push((token.line, path));
         at += 1;
-        return if is(tokens, at, "as") { at + 2 } else { at };
+        return if token_is(tokens, at, "as") { at + 2 } else { at };
     }
 }
 
 /// A module within a file: `mod name { … }`.
-struct Inline {
+struct InlineModule {
     from: usize,
     to: usize,
     is_test: bool,
 }
 
-fn inline_modules(tokens: &[Token<'_>]) -> Vec<Inline> {
-    let starts = (0..tokens.len()).filter(|at| is(tokens, *at, "mod") && is(tokens, at + 2, "{"));
+fn inline_modules(tokens: &[Token<'_>]) -> Vec<InlineModule> {
+    let starts = (0..tokens.len()).filter(|at| token_is(tokens, *at, "mod") && token_is(tokens, at + 2, "{"));
     let is_test = |at: usize| {
         let start = at.saturating_sub(7);
         let before: String = tokens.get(start..at).unwrap_or_default().iter().map(|token| token.text).collect();
         before == "#[cfg(test)]"
     };
-    starts.map(|at| Inline { from: at, to: closing(tokens, at + 2), is_test: is_test(at) }).collect()
+    starts.map(|at| InlineModule { from: at, to: closing(tokens, at + 2), is_test: is_test(at) }).collect()
 }
 
 /// Returns the index of the brace that closes the one at `at`.
@@ -142,7 +144,7 @@ fn tokens(code: &str) -> Vec<Token<'_>> {
     while let Some(c) = rest.chars().next() {
         let skipped = comment(rest).or_else(|| string(rest)).or_else(|| character(rest));
         let length = skipped.unwrap_or_else(|| match c {
-            c if c.is_alphanumeric() || c == '_' => run(rest),
+            c if c.is_alphanumeric() || c == '_' => word_len(rest),
             c => c.len_utf8(),
         });
         let (text, behind) = rest.split_at(length.min(rest.len()));
@@ -156,7 +158,7 @@ fn tokens(code: &str) -> Vec<Token<'_>> {
 }
 
 /// Length of a name or a number.
-fn run(text: &str) -> usize {
+fn word_len(text: &str) -> usize {
     text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len())
 }
 

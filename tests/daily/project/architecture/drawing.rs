@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::code::Arrow;
+use super::code::Dependency;
 
 /// A row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -10,20 +10,20 @@ pub(crate) struct Row {
     name: String,
     /// Marked `(later)`.
     later: bool,
-    may: May,
+    may_use: MayUse,
 }
 
 /// The modules that a module may use: the third cell of its row.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum May {
+enum MayUse {
     /// All rows above.
     All,
     /// The listed modules, each with whether only its types may be used.
-    These(BTreeMap<String, bool>),
+    Only(BTreeMap<String, bool>),
 }
 
 /// Reads the table.
-pub(crate) fn rooms(page: &str) -> Result<Vec<Row>, String> {
+pub(crate) fn parse_module_table(page: &str) -> Result<Vec<Row>, String> {
     let section = page.split("\n## ").map(|part| part.trim_start_matches("## ")).find(|part| part.starts_with("Rooms\n"));
     let section = section.ok_or("docs/architecture.md has no section `## Rooms`")?;
     let rows: Vec<Row> = section.lines().filter(|line| line.starts_with("| `")).map(row).collect::<Result<_, _>>()?;
@@ -38,11 +38,11 @@ fn row(line: &str) -> Result<Row, String> {
         return Err(format!("only (later) can stand behind a module: {line}"));
     }
     let may = match *may {
-        "–" => May::These(BTreeMap::new()),
-        "all" => May::All,
-        cell => May::These(cell.split(',').map(|part| allowed(part.trim())).collect::<Result<_, _>>()?),
+        "–" => MayUse::Only(BTreeMap::new()),
+        "all" => MayUse::All,
+        cell => MayUse::Only(cell.split(',').map(|part| allowed(part.trim())).collect::<Result<_, _>>()?),
     };
-    Ok(Row { name: name.to_owned(), later: mark == "(later)", may })
+    Ok(Row { name: name.to_owned(), later: mark == "(later)", may_use: may })
 }
 
 fn allowed(part: &str) -> Result<(String, bool), String> {
@@ -59,12 +59,12 @@ fn named(cell: &str) -> Option<(&str, &str)> {
     Some((name, mark.trim()))
 }
 
-impl May {
-    fn words(&self) -> String {
+impl MayUse {
+    fn describe(&self) -> String {
         match self {
-            May::All => "all rooms above it".into(),
-            May::These(these) if these.is_empty() => "no room".into(),
-            May::These(these) => {
+            MayUse::All => "all rooms above it".into(),
+            MayUse::Only(these) if these.is_empty() => "no room".into(),
+            MayUse::Only(these) => {
                 let word = |(name, types): (&String, &bool)| if *types { format!("{name} (types)") } else { name.clone() };
                 these.iter().map(word).collect::<Vec<_>>().join(", ")
             }
@@ -73,30 +73,33 @@ impl May {
 }
 
 /// Lists errors in the table, mismatches with the existing modules, and forbidden dependencies.
-pub(crate) fn complaints(rows: &[Row], modules: &BTreeSet<String>, arrows: &[Arrow]) -> Vec<String> {
-    let mut out = of_drawing(rows);
-    out.extend(of_rooms(rows, modules));
-    out.extend(arrows.iter().filter_map(|arrow| of_arrow(rows, arrow)));
-    let all = arrows.iter().filter(|arrow| !is_line_maker(arrow)).filter_map(|a| Some((a.from.clone(), a.path.first()?.clone())));
+pub(crate) fn complaints(rows: &[Row], modules: &BTreeSet<String>, dependencies: &[Dependency]) -> Vec<String> {
+    let mut out = check_table(rows);
+    out.extend(check_modules(rows, modules));
+    out.extend(dependencies.iter().filter_map(|arrow| check_dependency(rows, arrow)));
+    let all = dependencies
+        .iter()
+        .filter(|arrow| !is_test_use_of_source(arrow))
+        .filter_map(|a| Some((a.from.clone(), a.path.first()?.clone())));
     out.extend(
-        circle(&all.collect())
+        find_cycle(&all.collect())
             .map(|round| format!("the rooms name each other in a circle: {round}; one of these arrows must go")),
     );
     out
 }
 
-fn floor(rows: &[Row], name: &str) -> Option<usize> {
+fn row_index(rows: &[Row], name: &str) -> Option<usize> {
     rows.iter().position(|row| row.name == name)
 }
 
-fn of_drawing(rows: &[Row]) -> Vec<String> {
+fn check_table(rows: &[Row]) -> Vec<String> {
     let mut out = Vec::new();
     for (at, row) in rows.iter().enumerate() {
-        if floor(rows, &row.name) != Some(at) {
+        if row_index(rows, &row.name) != Some(at) {
             out.push(format!("docs/architecture.md has the row `{}` twice: take one out", row.name));
         }
-        let May::These(these) = &row.may else { continue };
-        for other in these.keys().filter(|other| floor(rows, other).is_none_or(|below| below >= at)) {
+        let MayUse::Only(these) = &row.may_use else { continue };
+        for other in these.keys().filter(|other| row_index(rows, other).is_none_or(|below| below >= at)) {
             out.push(format!(
                 "docs/architecture.md: `{}` may name `{other}`, which is no row above it: \
 a room names only what stands above it in the table",
@@ -107,8 +110,8 @@ a room names only what stands above it in the table",
     out
 }
 
-fn of_rooms(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
-    let without_row = modules.iter().filter(|module| floor(rows, module).is_none()).map(|module| {
+fn check_modules(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
+    let without_row = modules.iter().filter(|module| row_index(rows, module).is_none()).map(|module| {
         format!("src/{module} is no row of the table `Rooms` in docs/architecture.md: add one, above the rooms that will name it")
     });
     let of_row = |row: &Row| match (row.later, modules.contains(&row.name)) {
@@ -123,64 +126,64 @@ fn of_rooms(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
 }
 
 /// Whether test code uses `bundle::Source`. That is allowed in every module, to create input lines.
-fn is_line_maker(arrow: &Arrow) -> bool {
-    arrow.in_tests && arrow.path.iter().map(String::as_str).eq(["bundle", "Source"])
+fn is_test_use_of_source(dependency: &Dependency) -> bool {
+    dependency.in_tests && dependency.path.iter().map(String::as_str).eq(["bundle", "Source"])
 }
 
-fn of_arrow(rows: &[Row], arrow: &Arrow) -> Option<String> {
-    let to = arrow.path.first()?;
-    let here = format!("{} names crate::{}", arrow.place, arrow.path.join("::"));
+fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
+    let to = dependency.path.first()?;
+    let here = format!("{} names crate::{}", dependency.location, dependency.path.join("::"));
     // A module without a row is reported once, by `check_modules`.
-    let at = floor(rows, &arrow.from)?;
+    let at = row_index(rows, &dependency.from)?;
     let row = rows.get(at)?;
-    if is_line_maker(arrow) {
+    if is_test_use_of_source(dependency) {
         return None;
     }
-    let Some(below) = floor(rows, to) else {
+    let Some(below) = row_index(rows, to) else {
         return Some(format!("{here}, and `{to}` is no row of the table `Rooms` in docs/architecture.md"));
     };
     if below >= at {
         return Some(format!(
             "{here}, and `{to}` stands below `{}` in the table: turn the arrow round, or hand over what is needed as a value",
-            arrow.from
+            dependency.from
         ));
     }
-    let types_only = match &row.may {
-        May::All => return None,
-        May::These(these) => these.get(to),
+    let types_only = match &row.may_use {
+        MayUse::All => return None,
+        MayUse::Only(these) => these.get(to),
     };
     match types_only {
         Some(false) => None,
-        Some(true) if arrow.path.iter().any(|part| part.starts_with(char::is_uppercase)) => None,
+        Some(true) if dependency.path.iter().any(|part| part.starts_with(char::is_uppercase)) => None,
         Some(true) => Some(format!(
             "{here}: `{}` may take only types of `{to}`, not functions or modules; let a room between them do this work",
-            arrow.from
+            dependency.from
         )),
         None => Some(format!(
             "{here}, and `{}` may name {}: \
 do without it, or, if the house is better so, write it into the row in docs/architecture.md",
-            arrow.from,
-            row.may.words()
+            dependency.from,
+            row.may_use.describe()
         )),
     }
 }
 
 /// Finds a dependency cycle and formats it as `a → b → a`.
-pub(crate) fn circle(arrows: &BTreeSet<(String, String)>) -> Option<String> {
-    let starts: BTreeSet<&str> = arrows.iter().map(|(from, _)| from.as_str()).collect();
-    starts.into_iter().find_map(|start| way_back(start, arrows, &mut vec![start])).map(|way| way.join(" → "))
+pub(crate) fn find_cycle(edges: &BTreeSet<(String, String)>) -> Option<String> {
+    let starts: BTreeSet<&str> = edges.iter().map(|(from, _)| from.as_str()).collect();
+    starts.into_iter().find_map(|start| path_to_start(start, edges, &mut vec![start])).map(|way| way.join(" → "))
 }
 
-fn way_back<'a>(start: &str, arrows: &'a BTreeSet<(String, String)>, way: &mut Vec<&'a str>) -> Option<Vec<&'a str>> {
+fn path_to_start<'a>(start: &str, edges: &'a BTreeSet<(String, String)>, way: &mut Vec<&'a str>) -> Option<Vec<&'a str>> {
     let last = *way.last()?;
-    for (_, to) in arrows.iter().filter(|(from, _)| from == last) {
+    for (_, to) in edges.iter().filter(|(from, _)| from == last) {
         if to == start {
             way.push(to);
             return Some(way.clone());
         }
         if !way.contains(&to.as_str()) {
             way.push(to);
-            if let Some(found) = way_back(start, arrows, way) {
+            if let Some(found) = path_to_start(start, edges, way) {
                 return Some(found);
             }
             way.pop();

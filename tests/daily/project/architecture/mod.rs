@@ -8,28 +8,28 @@ mod tree;
 
 use std::collections::BTreeSet;
 
-use code::{Arrow, arrows};
-use drawing::{Row, circle, complaints, rooms};
+use code::{Dependency, find_dependencies};
+use drawing::{Row, complaints, find_cycle, parse_module_table};
 
 /// Fails with all complaints at once, one per line.
-fn nothing_to_say(complaints: &[String]) {
+fn assert_no_complaints(complaints: &[String]) {
     assert!(complaints.is_empty(), "\n- {}\n", complaints.join("\n- "));
 }
 
-fn drawn() -> Vec<Row> {
-    rooms(&tree::text("docs/architecture.md")).expect("the table `Rooms` of docs/architecture.md can be read")
+fn documented_modules() -> Vec<Row> {
+    parse_module_table(&tree::text("docs/architecture.md")).expect("the table `Rooms` of docs/architecture.md can be read")
 }
 
 /// Returns the dependencies of a made-up file.
-fn of(path: &str, text: &str) -> Vec<Arrow> {
-    arrows(path, text)
+fn dependencies_of(path: &str, text: &str) -> Vec<Dependency> {
+    find_dependencies(path, text)
 }
 
-fn made_up(table: &str) -> Vec<Row> {
-    rooms(&format!("## Rooms\n\n| module | owns | may name |\n| --- | --- | --- |\n{table}\n")).expect("a table")
+fn parse_rows(table: &str) -> Vec<Row> {
+    parse_module_table(&format!("## Rooms\n\n| module | owns | may name |\n| --- | --- | --- |\n{table}\n")).expect("a table")
 }
 
-const SMALL: &str =
+const SMALL_TABLE: &str =
     "| `text` | words | – |\n| `parse` | records | `text` |\n| `facts` | facts | `parse` (types) |\n| `cli` | all | all |";
 
 fn modules(names: &[&str]) -> BTreeSet<String> {
@@ -37,25 +37,25 @@ fn modules(names: &[&str]) -> BTreeSet<String> {
 }
 
 /// Returns the complaints about a made-up file in a crate of four modules.
-fn in_small_house(path: &str, text: &str) -> Vec<String> {
-    complaints(&made_up(SMALL), &modules(&["text", "parse", "facts", "cli"]), &of(path, text))
+fn check_in_small_crate(path: &str, text: &str) -> Vec<String> {
+    complaints(&parse_rows(SMALL_TABLE), &modules(&["text", "parse", "facts", "cli"]), &dependencies_of(path, text))
 }
 
 #[test]
-fn the_code_is_built_as_it_is_drawn() {
+fn the_code_follows_the_module_table() {
     let files = tree::rust_files("src");
-    let all: Vec<Arrow> = files.iter().flat_map(|(path, text)| arrows(path, text)).collect();
+    let all: Vec<Dependency> = files.iter().flat_map(|(path, text)| find_dependencies(path, text)).collect();
     assert!(
         all.len() > 50,
         "only {} arrows were found: does tests/daily/project/architecture/code.rs still read the code?",
         all.len()
     );
-    let modules = files.iter().filter_map(|(path, _)| code::room_of(path)).collect();
-    nothing_to_say(&complaints(&drawn(), &modules, &all));
+    let modules = files.iter().filter_map(|(path, _)| code::top_level_module(path)).collect();
+    assert_no_complaints(&complaints(&documented_modules(), &modules, &all));
 }
 
 #[test]
-fn the_program_names_the_command_line_alone() {
+fn main_uses_only_the_cli_module() {
     let paths = code::paths_below("etcd_triage", &tree::text("src/main.rs"));
     assert!(!paths.is_empty(), "src/main.rs should hand over to etcd_triage::cli");
     for (line, path) in paths {
@@ -68,19 +68,21 @@ fn the_program_names_the_command_line_alone() {
 
 #[test]
 fn each_file_opens_with_a_sentence_about_its_subject() {
-    nothing_to_say(&tree::rust_files("src").iter().filter_map(|(path, text)| tree::opening(path, text)).collect::<Vec<_>>());
+    assert_no_complaints(
+        &tree::rust_files("src").iter().filter_map(|(path, text)| tree::check_module_doc(path, text)).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
-fn no_file_is_named_after_nothing() {
-    nothing_to_say(&tree::rust_files("src").iter().filter_map(|(path, _)| tree::empty_name(path)).collect::<Vec<_>>());
+fn no_file_has_a_vague_name() {
+    assert_no_complaints(&tree::rust_files("src").iter().filter_map(|(path, _)| tree::check_file_name(path)).collect::<Vec<_>>());
 }
 
 #[test]
-fn each_page_is_whole() {
+fn each_rule_page_is_complete() {
     let names = tree::names_in("src/rules/pages");
     let gaps = |name: &String| pages::gaps(name, &tree::text(&format!("src/rules/pages/{name}")));
-    nothing_to_say(&names.iter().flat_map(gaps).collect::<Vec<_>>());
+    assert_no_complaints(&names.iter().flat_map(gaps).collect::<Vec<_>>());
 }
 
 #[test]
@@ -89,97 +91,104 @@ fn no_rule_names_another() {
     let names = files.iter().filter_map(|file| file.strip_suffix(".rs")).filter(|name| !["mod", "prelude"].contains(name));
     let names: Vec<String> = names.map(str::to_owned).collect();
     assert!(names.len() > 10, "src/rules/checks has hardly any code: {names:?}");
-    let said = |name: &String| pages::other_rules(name, &tree::text(&format!("src/rules/checks/{name}.rs")), &names);
-    nothing_to_say(&names.iter().flat_map(said).collect::<Vec<_>>());
+    let check = |name: &String| pages::other_rules(name, &tree::text(&format!("src/rules/checks/{name}.rs")), &names);
+    assert_no_complaints(&names.iter().flat_map(check).collect::<Vec<_>>());
 }
 
 // Tests of the checks themselves: each must detect a made-up fault.
 
 #[test]
-fn an_arrow_that_is_drawn_is_let_through() {
+fn a_documented_dependency_is_accepted() {
     let code = "use crate::{parse::{log::Mark, Size as Bytes}};\nfn f(_: &crate::parse::Known<bool>) {}";
-    assert_eq!(in_small_house("src/facts/mod.rs", code), Vec::<String>::new());
-    assert_eq!(in_small_house("src/facts/x.rs", "use crate::facts::Fact;"), Vec::<String>::new());
-    assert_eq!(in_small_house("src/cli/mod.rs", "use crate::{text, facts::join};"), Vec::<String>::new());
+    assert_eq!(check_in_small_crate("src/facts/mod.rs", code), Vec::<String>::new());
+    assert_eq!(check_in_small_crate("src/facts/x.rs", "use crate::facts::Fact;"), Vec::<String>::new());
+    assert_eq!(check_in_small_crate("src/cli/mod.rs", "use crate::{text, facts::join};"), Vec::<String>::new());
 }
 
 #[test]
-fn an_arrow_against_the_drawing_is_told_with_its_place() {
-    let said = in_small_house("src/text.rs", "//! Words.\n\nuse crate::{\n    facts::Facts,\n};");
-    assert_eq!(said.len(), 1, "{said:?}");
-    assert!(said[0].starts_with("src/text.rs:4 names crate::facts::Facts"), "{said:?}");
-    assert!(said[0].contains("`facts` stands below `text`"), "{said:?}");
-    let said = in_small_house("src/facts/mod.rs", "fn f() { crate::text::escape() }");
-    assert!(said[0].contains("`facts` may name parse (types)"), "{said:?}");
+fn a_forbidden_dependency_is_reported_with_its_location() {
+    let errors = check_in_small_crate("src/text.rs", "//! Words.\n\nuse crate::{\n    facts::Facts,\n};");
+    assert_eq!(errors.len(), 1, "{errors:?}");
+    assert!(errors[0].starts_with("src/text.rs:4 names crate::facts::Facts"), "{errors:?}");
+    assert!(errors[0].contains("`facts` stands below `text`"), "{errors:?}");
+    let errors = check_in_small_crate("src/facts/mod.rs", "fn f() { crate::text::escape() }");
+    assert!(errors[0].contains("`facts` may name parse (types)"), "{errors:?}");
 }
 
 #[test]
 fn a_function_is_not_a_type() {
-    let said = in_small_house("src/facts/mod.rs", "use crate::parse::{log::Mark, etcdctl::hex_id};");
-    assert_eq!(said.len(), 1, "{said:?}");
-    assert!(said[0].contains("only types"), "{said:?}");
-    assert_eq!(in_small_house("src/facts/mod.rs", "fn f() { crate::parse::Size::of(3) }"), Vec::<String>::new());
+    let errors = check_in_small_crate("src/facts/mod.rs", "use crate::parse::{log::Mark, etcdctl::hex_id};");
+    assert_eq!(errors.len(), 1, "{errors:?}");
+    assert!(errors[0].contains("only types"), "{errors:?}");
+    assert_eq!(check_in_small_crate("src/facts/mod.rs", "fn f() { crate::parse::Size::of(3) }"), Vec::<String>::new());
 }
 
 #[test]
-fn comments_strings_and_lifetimes_are_no_arrows() {
+fn comments_strings_and_lifetimes_are_not_dependencies() {
     let code = "//! See [`crate::facts::Facts`].\n/* use crate::facts; /* nested */ */\nconst A: &str = \"crate::facts\";\n\
         const B: &str = r#\"\"crate::facts\"#; const C: char = '\"';\n\
 fn f<'a>(x: &'a str) -> &'a str { x }\npub(crate) fn g() {}";
-    assert_eq!(in_small_house("src/text.rs", code), Vec::<String>::new());
+    assert_eq!(check_in_small_crate("src/text.rs", code), Vec::<String>::new());
     let code = "const C: [char; 2] = ['\\'', '\"'];\nuse crate::facts::Facts;";
-    assert_eq!(in_small_house("src/text.rs", code).len(), 1, "what follows a quote character is read");
+    assert_eq!(check_in_small_crate("src/text.rs", code).len(), 1, "what follows a quote character is read");
 }
 
 #[test]
-fn a_room_cannot_be_entered_through_its_parent() {
-    assert_eq!(in_small_house("src/text.rs", "use super::facts::Facts;").len(), 1);
-    assert_eq!(in_small_house("src/facts/mod.rs", "use super::{cli::main, parse::Mark};").len(), 1);
-    assert_eq!(in_small_house("src/text.rs", "mod inner { use super::facts; }"), Vec::<String>::new());
-    assert_eq!(in_small_house("src/facts/join.rs", "use super::cli::main;"), Vec::<String>::new(), "that is facts::cli");
+fn a_dependency_through_super_is_detected() {
+    assert_eq!(check_in_small_crate("src/text.rs", "use super::facts::Facts;").len(), 1);
+    assert_eq!(check_in_small_crate("src/facts/mod.rs", "use super::{cli::main, parse::Mark};").len(), 1);
+    assert_eq!(check_in_small_crate("src/text.rs", "mod inner { use super::facts; }"), Vec::<String>::new());
+    assert_eq!(check_in_small_crate("src/facts/join.rs", "use super::cli::main;"), Vec::<String>::new(), "that is facts::cli");
 }
 
 #[test]
-fn tests_may_make_lines_and_nothing_else_besides() {
+fn tests_may_use_bundle_source_but_no_other_forbidden_item() {
     let table = "| `text` | words | – |\n| `bundle` | doors | – |\n| `render` | forms | `text` |";
-    let say = |code| complaints(&made_up(table), &modules(&["text", "bundle", "render"]), &of("src/render/json.rs", code));
-    assert_eq!(say("#[cfg(test)]\nmod tests { use crate::bundle::Source; }"), Vec::<String>::new());
-    assert_eq!(say("#[cfg(test)]\nmod tests { use crate::bundle::Input; }").len(), 1);
-    assert_eq!(say("use crate::bundle::Source;\n#[cfg(test)]\nmod tests {}").len(), 1);
+    let check = |code| {
+        complaints(&parse_rows(table), &modules(&["text", "bundle", "render"]), &dependencies_of("src/render/json.rs", code))
+    };
+    assert_eq!(check("#[cfg(test)]\nmod tests { use crate::bundle::Source; }"), Vec::<String>::new());
+    assert_eq!(check("#[cfg(test)]\nmod tests { use crate::bundle::Input; }").len(), 1);
+    assert_eq!(check("use crate::bundle::Source;\n#[cfg(test)]\nmod tests {}").len(), 1);
     let of_own = complaints(
-        &made_up(table),
+        &parse_rows(table),
         &modules(&["text", "bundle", "render"]),
-        &of("src/render/tests.rs", "use crate::bundle::Source;"),
+        &dependencies_of("src/render/tests.rs", "use crate::bundle::Source;"),
     );
     assert_eq!(of_own, Vec::<String>::new(), "a file `tests.rs` is a test");
 }
 
 #[test]
-fn a_circle_is_found_and_walked_round() {
+fn a_cycle_is_reported_with_its_path() {
     let arrows = [("a", "b"), ("b", "c"), ("c", "b"), ("c", "a")].map(|(from, to)| (from.to_owned(), to.to_owned()));
-    assert_eq!(circle(&arrows.into()).as_deref(), Some("a → b → c → a"));
-    assert_eq!(circle(&[("a".to_owned(), "b".to_owned())].into()), None);
-    let code = [of("src/text.rs", "use crate::parse::Mark;"), of("src/parse.rs", "use crate::text::Untrusted;")].concat();
-    let said = complaints(&made_up(SMALL), &modules(&["text", "parse", "facts", "cli"]), &code);
-    assert!(said.iter().any(|s| s.contains("circle: parse → text → parse")), "{said:?}");
+    assert_eq!(find_cycle(&arrows.into()).as_deref(), Some("a → b → c → a"));
+    assert_eq!(find_cycle(&[("a".to_owned(), "b".to_owned())].into()), None);
+    let code = [
+        dependencies_of("src/text.rs", "use crate::parse::Mark;"),
+        dependencies_of("src/parse.rs", "use crate::text::Untrusted;"),
+    ]
+    .concat();
+    let errors = complaints(&parse_rows(SMALL_TABLE), &modules(&["text", "parse", "facts", "cli"]), &code);
+    assert!(errors.iter().any(|s| s.contains("circle: parse → text → parse")), "{errors:?}");
 }
 
 #[test]
-fn a_drawing_with_an_arrow_to_a_lower_row_is_refused() {
-    let rows = made_up("| `text` | words | `parse` |\n| `parse` | records | `attic` |");
-    let said = complaints(&rows, &modules(&["text", "parse"]), &[]);
-    assert_eq!(said.len(), 2, "{said:?}");
-    assert!(said[0].contains("`text` may name `parse`") && said[1].contains("`attic`"), "{said:?}");
+fn a_table_that_allows_a_lower_row_is_refused() {
+    let rows = parse_rows("| `text` | words | `parse` |\n| `parse` | records | `attic` |");
+    let errors = complaints(&rows, &modules(&["text", "parse"]), &[]);
+    assert_eq!(errors.len(), 2, "{errors:?}");
+    assert!(errors[0].contains("`text` may name `parse`") && errors[1].contains("`attic`"), "{errors:?}");
 }
 
 #[test]
-fn rooms_and_rows_are_the_same() {
-    let rows =
-        made_up("| `text` | words | – |\n| `redact` (later) | pseudonyms | – |\n| `compare` | two | – |\n| `text` | again | – |");
-    let said = complaints(&rows, &modules(&["text", "redact", "attic"]), &[]);
-    assert_eq!(said.len(), 4, "{said:?}");
+fn modules_and_table_rows_must_match() {
+    let rows = parse_rows(
+        "| `text` | words | – |\n| `redact` (later) | pseudonyms | – |\n| `compare` | two | – |\n| `text` | again | – |",
+    );
+    let errors = complaints(&rows, &modules(&["text", "redact", "attic"]), &[]);
+    assert_eq!(errors.len(), 4, "{errors:?}");
     for part in ["src/attic", "src/compare", "`(later)` off the row of `redact`", "`text` twice"] {
-        assert!(said.iter().any(|s| s.contains(part)), "{part}: {said:?}");
+        assert!(errors.iter().any(|s| s.contains(part)), "{part}: {errors:?}");
     }
 }
 
@@ -188,12 +197,12 @@ fn a_table_that_cannot_be_read_is_no_empty_table() {
     for text in
         ["# Architecture", "## Rooms\n\nnone", "## Rooms\n| `text` | words | text |", "## Rooms\n| `text` | words | `a` (some) |"]
     {
-        assert!(rooms(text).is_err(), "{text}");
+        assert!(parse_module_table(text).is_err(), "{text}");
     }
 }
 
 #[test]
-fn a_page_with_a_hole_is_told_which() {
+fn an_incomplete_page_is_reported_with_the_missing_part() {
     let case = |kind: &str| format!("### {kind}: so\n\n`etcd.log`\n```text\nline\n## no heading\n```\n\n- outcome: x\n\n");
     let cases = ["fires", "quiet", "unknown"].map(case).concat();
     let whole = format!(
@@ -220,13 +229,13 @@ fn a_page_with_a_hole_is_told_which() {
             "order",
         ),
     ] {
-        let said = pages::gaps("a.b-c.md", &broken);
-        assert!(said.iter().any(|s| s.contains(part)), "{part}: {said:?}");
+        let errors = pages::gaps("a.b-c.md", &broken);
+        assert!(errors.iter().any(|s| s.contains(part)), "{part}: {errors:?}");
     }
 }
 
 #[test]
-fn a_rule_that_names_another_is_told() {
+fn a_rule_that_uses_another_is_reported() {
     let names = ["a_b", "c_d"].map(str::to_owned);
     assert_eq!(pages::other_rules("a_b", "use super::{draft::Draft, Rule};", &names), Vec::<String>::new());
     assert_eq!(pages::other_rules("a_b", "use super::{draft::Draft, c_d::RULE};", &names).len(), 1);
@@ -234,13 +243,13 @@ fn a_rule_that_names_another_is_told() {
 }
 
 #[test]
-fn files_without_a_sentence_or_with_an_empty_name_are_told() {
-    assert_eq!(tree::opening("src/a.rs", "//! What a is,\n//! and why.\n\nuse x;"), None);
+fn files_without_a_doc_sentence_or_with_a_vague_name_are_reported() {
+    assert_eq!(tree::check_module_doc("src/a.rs", "//! What a is,\n//! and why.\n\nuse x;"), None);
     for text in ["use x;", "", "//! placeholder\nuse x;", "//!\n//! Late.", "// Not a doc comment.", "\n//! Late."] {
-        assert!(tree::opening("src/a.rs", text).is_some(), "{text:?}");
+        assert!(tree::check_module_doc("src/a.rs", text).is_some(), "{text:?}");
     }
     for path in ["src/util.rs", "src/parse/log_helpers.rs", "src/common/mod.rs", "src/x/misc.rs", "src/disk_manager.rs"] {
-        assert!(tree::empty_name(path).is_some(), "{path}");
+        assert!(tree::check_file_name(path).is_some(), "{path}");
     }
-    assert_eq!(tree::empty_name("src/parse/commands.rs"), None);
+    assert_eq!(tree::check_file_name("src/parse/commands.rs"), None);
 }

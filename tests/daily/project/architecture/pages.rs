@@ -40,11 +40,11 @@ pub(crate) fn gaps(name: &str, text: &str) -> Vec<String> {
     if in_order != headings.iter().copied().filter(|heading| SECTIONS.contains(heading)).collect::<Vec<_>>() {
         out.push(format!("{file}: the order of the sections is {}", SECTIONS.join(", ")));
     }
-    out.extend(section_body(text, "Cases").iter().flat_map(|body| of_cases(&file, body)));
+    out.extend(section_body(text, "Cases").iter().flat_map(|body| check_cases(&file, body)));
     out
 }
 
-fn of_cases(file: &str, body: &str) -> Vec<String> {
+fn check_cases(file: &str, body: &str) -> Vec<String> {
     let mut out = Vec::new();
     let mut kinds = BTreeSet::new();
     let body = format!("\n{body}");
@@ -113,16 +113,17 @@ fn section_body(text: &str, section: &str) -> Option<String> {
 
 /// Lists the references from the rule `name` to other rules.
 pub(crate) fn other_rules(name: &str, text: &str, names: &[String]) -> Vec<String> {
-    let own = paths_below("super", text);
-    let house = paths_below("crate", text)
+    let via_super = paths_below("super", text);
+    let via_crate = paths_below("crate", text)
         .into_iter()
         .filter_map(|(line, p)| Some((line, p.strip_prefix("rules::checks::")?.to_owned())));
     let is_other = |path: &str| {
         let first = path.split("::").next().unwrap_or_default();
         first != name && names.iter().any(|other| other == first)
     };
-    own.into_iter()
-        .chain(house)
+    via_super
+        .into_iter()
+        .chain(via_crate)
         .filter(|(_, path)| is_other(path))
         .map(|(line, path)| {
             format!(

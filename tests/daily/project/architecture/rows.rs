@@ -21,15 +21,15 @@ fn pages(pages: &[(&str, &str)]) -> BTreeMap<String, String> {
     pages.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect()
 }
 
-fn mistakes(text: &str, of_pages: &[(&str, &str)]) -> Vec<String> {
+fn build_errors(text: &str, of_pages: &[(&str, &str)]) -> Vec<String> {
     let known = check::Known { messages: &BTreeSet::from(["known".to_owned()]), signs: &["a-sign".to_owned()], measures: &[] };
-    Rows::read(text, pages(of_pages)).map_or_else(|mistake| vec![mistake], |rows| check::mistakes(&rows, &known))
+    Rows::read(text, pages(of_pages)).map_or_else(|mistake| vec![mistake], |rows| check::errors(&rows, &known))
 }
 
 #[test]
-fn a_wrong_row_is_told_with_its_line_and_what_to_write() {
-    assert_eq!(mistakes(ROW, &[("a.b-c.md", PAGE), ("a.b-c.zh.md", PAGE)]), [""; 0]);
-    for (more, told) in [
+fn an_invalid_row_is_reported_with_its_line_and_a_fix() {
+    assert_eq!(build_errors(ROW, &[("a.b-c.md", PAGE), ("a.b-c.zh.md", PAGE)]), [""; 0]);
+    for (more, message) in [
         ("explain = []", "7: unknown field `explain`, expected one of `severity`, "),
         ("is = [\"slow\"]", "7: unknown variant `slow`, expected one of `state`, "),
         ("fewest = ", "7: "),
@@ -43,20 +43,20 @@ fn a_wrong_row_is_told_with_its_line_and_what_to_write() {
         ("measures = \"a figure\"", "2: a.b-c: `measures` needs its file"),
         ("lines = [{ says = [\"a\"], variant = \"odd\" }]", "2: a.b-c: src/rules/pages/a.b-c.md needs a sentence `- odd: "),
     ] {
-        let said = mistakes(&format!("{ROW}{more}\n"), &[("a.b-c.md", PAGE)]);
-        let told = format!("src/rules/rows.toml:{told}");
-        assert!(said.len() == 1 && said.iter().all(|said| said.starts_with(&told)), "{more}: {said:?}");
+        let errors = build_errors(&format!("{ROW}{more}\n"), &[("a.b-c.md", PAGE)]);
+        let expected = format!("src/rules/rows.toml:{message}");
+        assert!(errors.len() == 1 && errors.iter().all(|said| said.starts_with(&expected)), "{more}: {errors:?}");
     }
 }
 
 #[test]
-fn a_row_without_a_page_and_a_page_without_a_row_are_told() {
-    let said = mistakes(ROW, &[("d.e.zh.md", PAGE)]);
+fn a_row_without_a_page_and_a_page_without_a_row_are_reported() {
+    let errors = build_errors(ROW, &[("d.e.zh.md", PAGE)]);
     let wanted = [
         "src/rules/rows.toml:2: a.b-c: it has no page: write src/rules/pages/a.b-c.md",
         "src/rules/pages/d.e.zh.md has no row: add one to src/rules/rows.toml, or take the page out",
     ];
-    assert_eq!(said, wanted);
+    assert_eq!(errors, wanted);
 }
 
 #[test]

@@ -8,18 +8,21 @@ use std::{
 };
 
 /// The project's folder.
-fn top() -> &'static Path {
+fn project_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
 /// Reads a file of the project.
 pub(crate) fn text(path: &str) -> String {
-    fs::read_to_string(top().join(path)).unwrap_or_else(|e| format!("{path} cannot be read: {e}"))
+    fs::read_to_string(project_root().join(path)).unwrap_or_else(|e| format!("{path} cannot be read: {e}"))
 }
 
 /// Names of the files in a folder, sorted.
 pub(crate) fn names_in(folder: &str) -> Vec<String> {
-    children(&top().join(folder)).iter().map(|path| path.file_name().unwrap_or_default().to_string_lossy().into_owned()).collect()
+    children(&project_root().join(folder))
+        .iter()
+        .map(|path| path.file_name().unwrap_or_default().to_string_lossy().into_owned())
+        .collect()
 }
 
 /// All `.rs` files below a folder, with their text, sorted by path.
@@ -27,8 +30,10 @@ pub(crate) fn rust_files(folder: &str) -> Vec<(String, String)> {
     let mut out = Vec::new();
     let mut open = vec![PathBuf::from(folder)];
     while let Some(path) = open.pop() {
-        if top().join(&path).is_dir() {
-            open.extend(children(&top().join(&path)).into_iter().map(|child| path.join(child.file_name().unwrap_or_default())));
+        if project_root().join(&path).is_dir() {
+            open.extend(
+                children(&project_root().join(&path)).into_iter().map(|child| path.join(child.file_name().unwrap_or_default())),
+            );
         } else if path.extension().is_some_and(|e| e == "rs") {
             let path = path.to_string_lossy().replace('\\', "/");
             let content = text(&path);
@@ -47,7 +52,7 @@ fn children(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns a complaint if the file does not begin with a `//!` sentence.
-pub(crate) fn opening(path: &str, text: &str) -> Option<String> {
+pub(crate) fn check_module_doc(path: &str, text: &str) -> Option<String> {
     let lines = text.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
     let first = lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ");
     let is_sentence = first.ends_with(['.', ':', '?', '`']) && first.contains(' ');
@@ -55,10 +60,10 @@ pub(crate) fn opening(path: &str, text: &str) -> Option<String> {
 }
 
 /// Names that do not identify a subject.
-const EMPTY: &[&str] = &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
+const VAGUE_NAMES: &[&str] = &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
 
 /// Returns a complaint if the file or one of its folders has a vague name.
-pub(crate) fn empty_name(path: &str) -> Option<String> {
-    let word = path.split(['/', '_', '-', '.']).find(|word| EMPTY.contains(word))?;
+pub(crate) fn check_file_name(path: &str) -> Option<String> {
+    let word = path.split(['/', '_', '-', '.']).find(|word| VAGUE_NAMES.contains(word))?;
     Some(format!("{path}: `{word}` could stand on anything; name the file after its subject"))
 }
