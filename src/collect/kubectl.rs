@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::{
     Options, Plan, Site, Step, StepAction, Stop, When,
-    plan::{self, file_name, reach::wildcard_to_loopback, table::PlanValues},
+    plan::{self, connection::wildcard_to_loopback, file_name, table::PlanValues},
     process::{Ended, Program, Sink, run},
 };
 

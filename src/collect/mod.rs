@@ -2,23 +2,23 @@
 //!
 //! This module makes no diagnosis. The archive is analysed like any other input.
 
+mod budget;
 mod cost;
 mod files;
 mod intake;
 mod kubectl;
 mod learners;
 mod newest_first;
-mod others;
+mod other_members;
 mod pace;
 mod plan;
 mod process;
 mod record;
-mod room;
 mod row;
 mod script;
 mod share;
-mod silence;
 mod site;
+mod skip_unanswered;
 mod spool;
 mod ssh;
 mod stop;
@@ -32,10 +32,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+pub use budget::ByteBudget;
 pub use kubectl::{Pod, Pods, is_kubernetes_name, local_time_to_unix_seconds};
 pub use plan::{Options, Plan, Step, StepAction, When};
 pub use record::Keep;
-pub use room::ByteBudget;
 pub use script::{script, with_login};
 pub use share::{Choice, PreviewFile, Sharing};
 pub use site::{Container, Engine, Found, Process, Site};
@@ -50,11 +50,11 @@ use crate::{
     redact::{Masks, Redactor},
     text::{escape_path, hex, without_errno},
 };
-use others::OtherMembers;
+use other_members::OtherMembers;
 use pace::Pace;
 use row::{Conditions, Runner};
 use share::Shared;
-use silence::FailedRequests;
+use skip_unanswered::FailedRequests;
 use spool::Spool;
 
 /// The `nice` value of the collector and of every program that it starts.

@@ -16,7 +16,7 @@ use super::{
     Job,
     files::{BackgroundReader, Part, contents},
     learners::{LEARNER, are_learners, restrict_to_endpoints, voters},
-    others::{HEALTHY, HEALTHY_MEMBER_REASON, Membership, NO_OTHER_MEMBERS_REASON, OtherMembers},
+    other_members::{HEALTHY, HEALTHY_MEMBER_REASON, Membership, NO_OTHER_MEMBERS_REASON, OtherMembers},
     plan::{Step, StepAction, When, table::AT_REVISION},
     process::{Ended, Program, Sink, exit_code_and_signal, failure, run},
     record::{Keep, Recorded, Recorder},

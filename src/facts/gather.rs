@@ -6,9 +6,9 @@ mod host_owner;
 mod hosts;
 mod logged_members;
 mod order;
-mod other_cluster;
 mod other_clusters;
 mod other_programs;
+mod other_token;
 mod present;
 mod zones;
 

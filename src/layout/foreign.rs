@@ -1,6 +1,6 @@
 //! A table of third-party bundle formats: the paths that identify each, where it records its version, and the evidence that it never contains. `pods.rs` assigns files to nodes. The files themselves are recognized by their content.
 
-use super::{Layout, shape::match_path};
+use super::{Layout, path_pattern::match_path};
 
 /// A kind of evidence that a bundle format never contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use super::{
     opening::is_opening,
     prompt::prompt,
     tables, task,
-    wrapped::{Wraps, spread::starts_pretty_record},
+    wrapped::{Wraps, pretty_json::starts_pretty_record},
 };
 use crate::{
     bundle::OwnedLine,

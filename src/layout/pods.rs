@@ -1,6 +1,6 @@
 //! Finds a file's node from the paths that Kubernetes and its collectors use for nodes and pods, and recognizes logs of a container's previous run.
 
-use super::shape::match_path;
+use super::path_pattern::match_path;
 use crate::address::is_loopback;
 
 /// Path patterns of etcd's pods and of per-node files, grouped by the tool that writes them.

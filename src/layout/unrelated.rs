@@ -1,6 +1,6 @@
 //! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd problems.
 
-use super::shape::match_path;
+use super::path_pattern::match_path;
 
 /// Logs of package managers. They come with any copy of `/var/log`, and have alarming words such as `half-configured` and `existing cache`.
 const PACKAGE_LOGS: &[&str] =

@@ -1,6 +1,6 @@
 //! Rejoins records that were split over several lines, by a terminal's wrapping or by hand.
 
-pub(super) mod spread;
+pub(super) mod pretty_json;
 mod whole;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,8 +112,8 @@ impl Wraps {
     /// Joins the record that starts at the first line. Returns `None` if it does not continue on the next line.
     pub(super) fn join(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
-        if spread::starts_pretty_record(first, next) {
-            return spread::join(lines);
+        if pretty_json::starts_pretty_record(first, next) {
+            return pretty_json::join(lines);
         }
         if let Some(joined) = self.whole_text.and_then(|way| way.join(lines)) {
             return Some(joined);

@@ -3,22 +3,22 @@
 //! The parser is custom because the available ones either reject a whole text for one garbled line or drop such lines silently.
 
 mod agents;
-mod asked;
+mod cache;
 mod columns;
 pub(super) mod diagnosis_report;
-mod dressed;
+mod embedded;
 pub(super) mod exposition;
 pub mod histogram;
 mod influx;
+mod json;
 pub(super) mod names;
-mod queried;
 mod stored;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
 
-use asked::HistogramCache;
+use cache::HistogramCache;
 
 use columns::Columns;
 use influx::ShellTable;
@@ -31,7 +31,7 @@ use crate::{
 use exposition::{Labels, Parsed, Plain, PreviousSample};
 use histogram::{Histogram, Parts};
 
-pub use queried::Unread;
+pub use json::Unread;
 pub use stored::{Instance, MemberMetrics};
 
 pub use super::metrics::exposition::{is_progress_meter, json_behind_meter};

@@ -8,8 +8,8 @@ use super::{
     answer::Answer,
     instant::in_sentence,
     lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, lines},
+    member_table::MemberTable,
     names::lookup_text,
-    who::MemberTable,
     why::{Item, parts},
     wrap,
 };

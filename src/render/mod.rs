@@ -1,7 +1,7 @@
 //! Renders a diagnosis, with one file or folder for each output format. Renderers print only the contents of the diagnosis and look nothing up.
 
 mod answer;
-mod certain;
+mod certainty;
 mod cluster;
 mod commands;
 mod fsync;
@@ -11,11 +11,11 @@ mod instant;
 pub mod json;
 mod lines;
 pub mod markdown;
+mod member_table;
 mod names;
 pub mod table;
 pub mod text;
 pub mod units;
 pub mod upgrade;
-mod who;
 mod why;
 pub mod wrap;

@@ -1,6 +1,6 @@
 //! Damages evidence by truncating it, flipping bytes, or dropping, duplicating or moving a part to a block boundary. The damage is seeded, so failures are reproducible.
 
-/// The size of the blocks in which lines are read (`src/bundle/lines.rs`).
+/// The size of the blocks in which lines are read (`src/bundle/decode/lines.rs`).
 const BLOCK: usize = 128 * 1024;
 
 /// A seeded random number generator (SplitMix64).

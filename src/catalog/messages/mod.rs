@@ -2,7 +2,6 @@
 //!
 //! Rules refer to messages by id. Only this module knows the wordings, which differ between versions.
 
-mod alike;
 mod automaton;
 mod beginnings;
 mod catalogue;
@@ -10,27 +9,28 @@ mod claim;
 pub(crate) mod compare;
 mod find;
 mod fit;
+mod hit;
 mod landmark;
+mod prefix_cache;
 mod quoted;
 mod reason;
-mod said;
 mod template;
 #[cfg(test)]
 mod tests;
 
 use super::MessageId;
 
-pub use alike::{PrefixCache, Scope, stable_zap_fit};
 pub(crate) use automaton::Automaton;
 pub use claim::is_guide;
 pub use find::{
     Lookup, MsgCapture, Wordings, find_exit, find_fallback, find_fit, find_text, find_zap, word_before_colon, wordings_of_zap,
 };
 pub use fit::{Fit, PlaceholderSpan, SameWording};
+pub use hit::{Hit, MeasureIndexes, Measures, MessageMatch, NAMING, Role, peer_among};
 pub use landmark::Landmarks;
+pub use prefix_cache::{PrefixCache, Scope, stable_zap_fit};
 pub use quoted::{find_embedded, find_quoted, may_quote};
 pub use reason::{Reason, reason_of};
-pub use said::{Hit, MeasureIndexes, Measures, MessageMatch, NAMING, Role, peer_among};
 
 /// The general meaning of a message, independent of any rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

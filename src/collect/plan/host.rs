@@ -1,12 +1,12 @@
 //! Resolves the variables and actions of the plan table for the local host.
 
 use super::{
-    Options, Site, Step, StepAction, file_name,
-    reach::Connection,
-    run,
+    Options, Site, Step, StepAction,
+    connection::Connection,
+    file_name, run,
     table::{PlanValues, members_placeholder},
 };
-use crate::collect::others::port_of;
+use crate::collect::other_members::port_of;
 
 /// The units of etcd clients. Their log lines about etcd show the impact on them.
 pub(in crate::collect) const CLIENTS: &[&str] = &["kube-apiserver", "kube-proxy"];

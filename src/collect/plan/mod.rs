@@ -1,7 +1,7 @@
 //! The collection plan: the commands to run and the files to read, as data. `--dry-run` prints the same plan that a real run executes.
 
+pub(in crate::collect) mod connection;
 mod host;
-pub(in crate::collect) mod reach;
 pub(in crate::collect) mod table;
 #[cfg(test)]
 mod tests;
@@ -9,14 +9,14 @@ mod tests;
 use std::{borrow::Cow, collections::BTreeMap, path::PathBuf, time::Duration};
 
 use super::{
-    others::OtherMembers,
+    other_members::OtherMembers,
     record::Keep,
     site::{Found, Site},
     window::Window,
 };
+use connection::Connection;
 use host::Host;
 pub(in crate::collect) use host::{CLIENTS, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
-use reach::Connection;
 
 /// The caller's options for a plan.
 #[derive(Clone, Debug, Default)]

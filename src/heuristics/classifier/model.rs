@@ -1,6 +1,6 @@
 //! The classifier's model: the weight of each sign, idea and word for each cause.
 //!
-//! `classifier.tsv` holds the weights of a logistic regression over public reports with known causes. `tests/daily/diagnoses/likeness/` trains them and measures their accuracy on held-out reports.
+//! `classifier.tsv` holds the weights of a logistic regression over public reports with known causes. `tests/daily/diagnoses/classifier/` trains them and measures their accuracy on held-out reports.
 
 use std::{
     borrow::Cow,

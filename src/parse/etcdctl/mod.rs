@@ -4,9 +4,9 @@ mod answer;
 mod columns;
 mod fields;
 mod json;
-mod mixed;
 mod report;
 mod scan;
+mod stderr;
 mod table;
 mod talos;
 mod v2;
@@ -69,9 +69,9 @@ impl Reader {
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         self.is_alarm_list = line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
-        if mixed::is_zap(text) {
+        if stderr::is_zap(text) {
             // Warnings from stderr can appear in the middle of any output.
-            return self.push_answer(line.with_text(text), mixed::zap_warning(text));
+            return self.push_answer(line.with_text(text), stderr::zap_warning(text));
         }
         if self.json.is_some() && text.is_empty() {
             return true;
@@ -174,7 +174,7 @@ impl Reader {
 
 /// Parses a single-line answer.
 fn single_line_answer(text: &str) -> Option<Answer> {
-    v2::answer(text).or_else(|| v3::answer(text)).or_else(|| mixed::error(text)).or_else(|| mixed::grpc_warning(text))
+    v2::answer(text).or_else(|| v3::answer(text)).or_else(|| stderr::error(text)).or_else(|| stderr::grpc_warning(text))
 }
 
 #[cfg(test)]

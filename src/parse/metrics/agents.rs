@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{
     exposition::{Labels, label_name},
-    queried::json_number,
+    json::json_number,
 };
 
 /// The identifying keys of formats whose values are not used, because they are rounded, aggregated over members, or not attributed to a member.

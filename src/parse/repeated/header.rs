@@ -5,11 +5,11 @@ use std::{cell::Cell, rc::Rc};
 use std::net::Ipv4Addr;
 
 use super::{
-    after::AfterDate,
+    after_date::AfterDate,
     date::{Dates, Layout},
     docker,
     shape::{ReservedBucket, Shape, ShapeMeaning, ShapeMessage, Shapes},
-    telling::HashKey,
+    shape_hash::HashKey,
     varying_parts::VaryingParts,
 };
 use crate::{

@@ -4,23 +4,23 @@
 //!
 //! A line that does not match falls back to the previous step, and finally to the full parse. This module therefore affects only speed; a test compares both paths on all recordings.
 
-mod after;
+mod after_date;
 mod bare;
 mod date;
 mod docker;
 mod header;
-mod here;
+mod literal;
 mod meaning;
 mod other_digits;
-mod places;
 mod quotes;
 mod record;
+mod run_line;
 mod samples;
 mod sequence;
 mod shape;
-mod telling;
+mod shape_hash;
+mod sighting_cache;
 mod varying_parts;
-mod words;
 
 use std::{cell::Cell, ops::Range, rc::Rc};
 
@@ -29,14 +29,14 @@ use date::Dates;
 use docker::Unwrapped;
 pub(super) use header::Wrap;
 use header::{Header, RAFT, RecordFormat};
-use here::{LinePosition, Run, RunLine};
 use meaning::Known;
-use places::SightingCache;
 use record::Records;
+use run_line::{LinePosition, Run, RunLine};
 pub(super) use samples::Sample;
 use samples::{Beginning, Samples};
 use sequence::Sequence;
 use shape::{Found, Shape, ShapeId, ShapeMeaning, ShapeMessage};
+use sighting_cache::SightingCache;
 use varying_parts::{VaryingParts, mark_message, mark_placeholders, mark_stack_frame};
 
 use super::{

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::{
-    here::{LinePosition, Run},
-    telling::mask_digits,
+    run_line::{LinePosition, Run},
+    shape_hash::mask_digits,
 };
 
 /// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot crowd out etcd.

@@ -10,13 +10,13 @@ use super::{
         logbook::{Amounts, NamedValues, RepeatedLine},
     },
     docker,
+    literal::{CHUNK, Literal},
     other_digits::DigitPattern,
-    places::SightingSlot,
     quotes::{quote_or_escape, text_before},
     record::value_end,
     samples::KindIndex,
-    telling::{BUCKETS, HashKey},
-    words::{CHUNK, Literal},
+    shape_hash::{BUCKETS, HashKey},
+    sighting_cache::SightingSlot,
 };
 use crate::{
     catalog::messages::{Fit, SameWording},

@@ -12,12 +12,12 @@ mod iostat;
 mod kubelet;
 mod load;
 mod memory;
-mod old_data;
 mod perf;
 mod pod;
 mod sockets;
 mod stored;
 mod usage;
+mod v2store;
 mod vmstat;
 
 use crate::bundle::{Line, Quote};
@@ -136,7 +136,7 @@ impl ToolOutputParser {
             || self.memory.line(line, out)
             || self.fio.line(line, out)
             || perf::line(line, command, out)
-            || old_data::line(line, out)
+            || v2store::line(line, out)
             || auth_status::line(line, out)
             || self.sockets.line(line, out)
             || self.clock.line(line, command, out)

@@ -4,8 +4,8 @@ use super::{Html, Report, histogram, matrix, sizes};
 use crate::{
     diagnosis::{Diagnosis, Measurement},
     render::{
+        member_table::member_p99,
         units::{bucket, seconds},
-        who::member_p99,
     },
     text::Untrusted,
     words::{Values, fill},

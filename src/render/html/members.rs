@@ -3,7 +3,7 @@
 use super::{Html, Report, findings, lookup_text, to_the_second};
 use crate::{
     diagnosis::{Gap, Impact},
-    render::{cluster, instant::in_sentence, who::MemberTable},
+    render::{cluster, instant::in_sentence, member_table::MemberTable},
     text::Untrusted,
     words::{Values, fill},
 };

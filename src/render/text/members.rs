@@ -7,8 +7,8 @@ use anstyle::Style;
 use super::{BAD, FAINT, HEAD, Page};
 use crate::{
     render::{
+        member_table::{MemberTable, Row},
         table::{self, Cell},
-        who::{MemberTable, Row},
     },
     text::escape,
 };

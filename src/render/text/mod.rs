@@ -1,6 +1,6 @@
 //! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v` prints everything.
 
-mod around;
+mod context;
 mod detail;
 mod evidence;
 mod finding;

@@ -1,11 +1,11 @@
 //! Weighs the evidence that a cluster is healthy, for the verdicts `healthy` and `healthy.transient`.
 
-mod bare;
-mod figures;
-mod last_words;
+mod last_log_line;
 mod members;
+mod metrics;
 mod unexplained;
 mod unsettled;
+mod without_certificates;
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -36,7 +36,7 @@ pub use unexplained::{are_all_brief_spikes, complaints};
 pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     let (all, proof) = (facts.all_healthy(), proof(facts));
     let expected = facts.expected().count();
-    let bare = bare::missing_certificates_gap(facts, words);
+    let bare = without_certificates::missing_certificates_gap(facts, words);
     let trouble = unexplained::first_trouble(facts, words).filter(|_| bare.is_none());
     let is_troubled = trouble.is_some() || !open.is_empty();
     let is_contradicted = unexplained::is_beyond_logs(facts, words)

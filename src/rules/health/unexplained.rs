@@ -6,9 +6,8 @@ use std::{
 };
 
 use super::{
-    figures,
-    last_words::{message_text, unexplained_exit},
-    members,
+    last_log_line::{message_text, unexplained_exit},
+    members, metrics,
 };
 
 use crate::{
@@ -68,10 +67,10 @@ const CHECKS: &[(Check, bool)] = &[
     (not_ready, true),
     (busy, true),
     (error, true),
-    (figures::measured, true),
-    (figures::unreachable_peer, true),
-    (figures::frequent_elections, true),
-    (figures::late_heartbeats, false),
+    (metrics::measured, true),
+    (metrics::unreachable_peer, true),
+    (metrics::frequent_elections, true),
+    (metrics::late_heartbeats, false),
     (failed_perf_check, true),
     (leaderless, true),
     (unexplained_exit, false),

@@ -4,7 +4,7 @@ use jiff::SignedDuration;
 
 use super::{
     client_certificates::{API_SERVER, CLIENT},
-    screens::{self, member_of},
+    tool_output::{self, member_of},
 };
 use crate::{
     diagnosis::Severity,
@@ -35,7 +35,7 @@ pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: O
         drafts.retain(|draft| !is_clients(draft));
         others.extend(of_api_server);
     } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
-        let line = screens::line(facts, shown);
+        let line = tool_output::line(facts, shown);
         let mut draft =
             drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| FindingBuilder::new("api-server", line.clone()));
         draft.confirmed_if(draft.has_variant(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
@@ -63,14 +63,14 @@ pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: O
         });
         if let Some(draft) = found {
             // The verifier's error and the certificate's dates are independent evidence.
-            draft.confirm([screens::line(facts, shown)]).reword_active("active");
+            draft.confirm([tool_output::line(facts, shown)]).reword_active("active");
             continue;
         }
         let is_etcds = is_of_etcd(shown, certificate) || member.is_some();
         if is_well && !is_etcds {
             continue;
         }
-        let mut draft = FindingBuilder::new("shown", screens::line(facts, shown));
+        let mut draft = FindingBuilder::new("shown", tool_output::line(facts, shown));
         // Open connections outlive a certificate.
         draft.for_host(member, shown.host.as_ref().filter(|_| !is_remote(shown))).uncertain_if(!is_etcds);
         if is_well {

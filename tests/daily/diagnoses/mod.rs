@@ -1,18 +1,18 @@
 //! Evidence leads to the right diagnosis, and to no other.
 
+mod classifier;
 mod defects;
-mod disguises;
 mod first_customer;
 mod healthy;
-mod likeness;
 mod look_alikes;
-mod names;
+mod member_file_names;
 mod new_year;
-mod not_of_etcd;
 mod pages;
 mod questions;
+mod reformatted_pastes;
 mod samples;
-mod times;
+mod successive_bundles;
+mod unrelated_input;
 mod upgrade;
 mod verdicts;
 mod whole_cluster;

@@ -250,7 +250,7 @@ const SOURCES_WITH_MESSAGES: &[&str] = &[
     "src/collect",
     "src/collect/plan/host.rs",
     "src/collect/plan/mod.rs",
-    "src/collect/plan/reach.rs",
+    "src/collect/plan/connection.rs",
     "src/collect/site/mod.rs",
     "src/sandbox",
 ];

@@ -8,4 +8,4 @@ mod procedures;
 mod report;
 mod reports;
 mod schema;
-mod sentences;
+mod wording;

@@ -1,8 +1,9 @@
 //! Extracts a container's last log lines from `kubectl describe pod`, where they follow `Message:` verbatim and unindented.
 
 use super::{
-    Visibility, pod,
-    words::{LogTail, Value},
+    Visibility,
+    log_tail::{LogTail, Value},
+    pod,
 };
 use crate::{bundle::Line, parse::tool_output::container::is_etcd, text::Untrusted};
 

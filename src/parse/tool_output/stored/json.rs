@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use super::{Segment, Visibility, pod, words::Value, yaml::closing};
+use super::{Segment, Visibility, log_tail::Value, pod, yaml::closing};
 use crate::bundle::Line;
 
 /// The keys with which a Kubernetes object can begin.

@@ -4,8 +4,8 @@
 
 mod described;
 mod json;
+mod log_tail;
 mod pod;
-mod words;
 mod yaml;
 
 pub use pod::Pod;

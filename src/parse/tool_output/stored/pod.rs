@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::{
     Segment, Visibility,
-    words::{LogTail, Value, unescaped},
+    log_tail::{LogTail, Value, unescaped},
 };
 use crate::{
     bundle::{Line, OwnedLine, Quote},

@@ -1,6 +1,6 @@
 //! Tracks the path to each value in kubectl's YAML, line by line, using indentation.
 
-use super::{Segment, Visibility, pod, words::Value};
+use super::{Segment, Visibility, log_tail::Value, pod};
 use crate::bundle::Line;
 
 /// The keys that begin an object, or an excerpt with its container statuses.

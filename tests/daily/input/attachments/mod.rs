@@ -5,8 +5,8 @@
 
 mod cases;
 mod recording;
-mod screens;
 mod terminals;
+mod tool_output;
 
 use std::{fs, path::Path, process::Command};
 
@@ -17,7 +17,7 @@ use serde_json::Value;
 use crate::program;
 
 fn all_cases() -> impl Iterator<Item = &'static Case> {
-    CASES.iter().chain(terminals::CASES).chain(screens::CASES)
+    CASES.iter().chain(terminals::CASES).chain(tool_output::CASES)
 }
 
 /// Runs the program on a case's only file, or on the folder if there are several. Returns the diagnosis, the exit code and the output of `inspect`.

@@ -11,8 +11,8 @@ use flate2::{Compression, write::GzEncoder};
 
 use super::{
     inputs::{GOOD_LINE, gzip},
+    nested_archives::entry,
     tarball::{Header, archive, blocks, end, file, long_name},
-    within::entry,
     zipfile::{self, deflated},
 };
 

@@ -35,7 +35,7 @@ pub(crate) fn gzip(bytes: &[u8]) -> Vec<u8> {
 
 /// Returns all inputs that are small enough to be stored in the repository.
 pub(crate) fn small() -> Vec<SmallInput> {
-    [names(), tars(), zips(), within::small(), mislabeled_and_damaged_files(), texts()].concat()
+    [names(), tars(), zips(), nested_archives::small(), mislabeled_and_damaged_files(), texts()].concat()
 }
 
 fn names() -> Vec<SmallInput> {

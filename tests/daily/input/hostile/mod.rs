@@ -5,8 +5,8 @@
 
 mod bombs;
 mod inputs;
+mod nested_archives;
 mod tarball;
-mod within;
 mod zipfile;
 
 use std::{

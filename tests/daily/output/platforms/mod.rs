@@ -1,7 +1,7 @@
 //! Checks that steps fit the platform that runs etcd. Each common platform gets a short log with its typical paths.
 
+mod config_locations;
 mod pages;
-mod places;
 
 use std::process::Command;
 

@@ -1,15 +1,15 @@
 //! Checks the code against the module table in `docs/architecture.md`, and the structure of the rule pages.
 
-mod code;
-mod drawing;
+mod imports;
+mod module_table;
 mod pages;
 mod rows;
-mod tree;
+mod source_files;
 
 use std::collections::BTreeSet;
 
-use code::{Dependency, find_dependencies};
-use drawing::{Row, complaints, find_cycle, parse_module_table};
+use imports::{Dependency, find_dependencies};
+use module_table::{Row, complaints, find_cycle, parse_module_table};
 
 /// Fails with all complaints at once, one per line.
 fn assert_no_complaints(complaints: &[String]) {
@@ -17,7 +17,8 @@ fn assert_no_complaints(complaints: &[String]) {
 }
 
 fn documented_modules() -> Vec<Row> {
-    parse_module_table(&tree::text("docs/architecture.md")).expect("the table `Rooms` of docs/architecture.md can be read")
+    parse_module_table(&source_files::text("docs/architecture.md"))
+        .expect("the table `Rooms` of docs/architecture.md can be read")
 }
 
 /// Returns the dependencies of a made-up file.
@@ -43,20 +44,20 @@ fn check_in_small_crate(path: &str, text: &str) -> Vec<String> {
 
 #[test]
 fn the_code_follows_the_module_table() {
-    let files = tree::rust_files("src");
+    let files = source_files::rust_files("src");
     let all: Vec<Dependency> = files.iter().flat_map(|(path, text)| find_dependencies(path, text)).collect();
     assert!(
         all.len() > 50,
-        "only {} arrows were found: does tests/daily/project/architecture/code.rs still read the code?",
+        "only {} arrows were found: does tests/daily/project/architecture/imports.rs still read the code?",
         all.len()
     );
-    let modules = files.iter().filter_map(|(path, _)| code::top_level_module(path)).collect();
+    let modules = files.iter().filter_map(|(path, _)| imports::top_level_module(path)).collect();
     assert_no_complaints(&complaints(&documented_modules(), &modules, &all));
 }
 
 #[test]
 fn main_uses_only_the_cli_module() {
-    let paths = code::paths_below("etcd_triage", &tree::text("src/main.rs"));
+    let paths = imports::paths_below("etcd_triage", &source_files::text("src/main.rs"));
     assert!(!paths.is_empty(), "src/main.rs should hand over to etcd_triage::cli");
     for (line, path) in paths {
         assert!(
@@ -69,29 +70,34 @@ fn main_uses_only_the_cli_module() {
 #[test]
 fn each_file_opens_with_a_sentence_about_its_subject() {
     assert_no_complaints(
-        &tree::rust_files("src").iter().filter_map(|(path, text)| tree::check_module_doc(path, text)).collect::<Vec<_>>(),
+        &source_files::rust_files("src")
+            .iter()
+            .filter_map(|(path, text)| source_files::check_module_doc(path, text))
+            .collect::<Vec<_>>(),
     );
 }
 
 #[test]
 fn no_file_has_a_vague_name() {
-    assert_no_complaints(&tree::rust_files("src").iter().filter_map(|(path, _)| tree::check_file_name(path)).collect::<Vec<_>>());
+    assert_no_complaints(
+        &source_files::rust_files("src").iter().filter_map(|(path, _)| source_files::check_file_name(path)).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
 fn each_rule_page_is_complete() {
-    let names = tree::names_in("src/rules/pages");
-    let gaps = |name: &String| pages::gaps(name, &tree::text(&format!("src/rules/pages/{name}")));
+    let names = source_files::names_in("src/rules/pages");
+    let gaps = |name: &String| pages::gaps(name, &source_files::text(&format!("src/rules/pages/{name}")));
     assert_no_complaints(&names.iter().flat_map(gaps).collect::<Vec<_>>());
 }
 
 #[test]
 fn no_rule_names_another() {
-    let files = tree::names_in("src/rules/checks");
+    let files = source_files::names_in("src/rules/checks");
     let names = files.iter().filter_map(|file| file.strip_suffix(".rs")).filter(|name| !["mod", "prelude"].contains(name));
     let names: Vec<String> = names.map(str::to_owned).collect();
     assert!(names.len() > 10, "src/rules/checks has hardly any code: {names:?}");
-    let check = |name: &String| pages::other_rules(name, &tree::text(&format!("src/rules/checks/{name}.rs")), &names);
+    let check = |name: &String| pages::other_rules(name, &source_files::text(&format!("src/rules/checks/{name}.rs")), &names);
     assert_no_complaints(&names.iter().flat_map(check).collect::<Vec<_>>());
 }
 
@@ -244,12 +250,12 @@ fn a_rule_that_uses_another_is_reported() {
 
 #[test]
 fn files_without_a_doc_sentence_or_with_a_vague_name_are_reported() {
-    assert_eq!(tree::check_module_doc("src/a.rs", "//! What a is,\n//! and why.\n\nuse x;"), None);
+    assert_eq!(source_files::check_module_doc("src/a.rs", "//! What a is,\n//! and why.\n\nuse x;"), None);
     for text in ["use x;", "", "//! placeholder\nuse x;", "//!\n//! Late.", "// Not a doc comment.", "\n//! Late."] {
-        assert!(tree::check_module_doc("src/a.rs", text).is_some(), "{text:?}");
+        assert!(source_files::check_module_doc("src/a.rs", text).is_some(), "{text:?}");
     }
     for path in ["src/util.rs", "src/parse/log_helpers.rs", "src/common/mod.rs", "src/x/misc.rs", "src/disk_manager.rs"] {
-        assert!(tree::check_file_name(path).is_some(), "{path}");
+        assert!(source_files::check_file_name(path).is_some(), "{path}");
     }
-    assert_eq!(tree::check_file_name("src/parse/commands.rs"), None);
+    assert_eq!(source_files::check_file_name("src/parse/commands.rs"), None);
 }

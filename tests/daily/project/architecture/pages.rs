@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::code::paths_below;
+use super::imports::paths_below;
 
 /// The sections of a page, in their order.
 const SECTIONS: &[&str] = &["Says", "Means", "Confirm", "Do", "Do afterwards", "Last resort", "Ask", "Misleads when", "Cases"];

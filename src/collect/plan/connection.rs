@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Options, Step, StepAction, host::Host, run, table::members_placeholder};
 use crate::collect::{
-    others::host_of,
+    other_members::host_of,
     site::{Container, Engine, Found, Site},
 };
 

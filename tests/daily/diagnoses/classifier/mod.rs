@@ -1,10 +1,10 @@
 //! Trains `src/heuristics/classifier/classifier.tsv` on reports with known causes. Training is incremental: it starts from the current table.
 //!
-//! To rewrite the table, run `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::likeness -- --nocapture`. Each `PLACE` is a folder or a table.
+//! To rewrite the table, run `ETCD_TRIAGE_REPORTS=PLACE:… cargo test --release --test daily diagnoses::classifier -- --nocapture`. Each `PLACE` is a folder or a table.
 //!
 //! A folder has one subfolder per report, with the texts in `input/` and the code of the cause as `primary` in `expected.toml`. `accept` may list further correct codes.
 //!
-//! A table has the columns of those in `tests/daily/diagnoses/likeness/written/`: code, accepted codes, and the text with ` / ` for a line break. Its reports are assumed to be written by a model.
+//! A table has the columns of those in `tests/daily/diagnoses/classifier/written/`: code, accepted codes, and the text with ` / ` for a line break. Its reports are assumed to be written by a model.
 
 #![expect(clippy::disallowed_methods, reason = "a test of files reads and writes them, where the environment asks for it")]
 #![expect(clippy::disallowed_macros, reason = "who learns a table wants to know how often it is right")]

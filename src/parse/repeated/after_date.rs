@@ -1,6 +1,6 @@
 //! Matches the text between a line's date and its record: host, process, and a PID that changes with each start.
 
-use super::words::Literal;
+use super::literal::Literal;
 use crate::{catalog::messages::compare::strip_prefix, line::digits::leading_digits};
 
 /// Maximum number of digits in a PID.

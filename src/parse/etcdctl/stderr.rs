@@ -4,8 +4,10 @@ use serde::Deserialize;
 
 use crate::text::{Untrusted, is_number};
 
-use super::words::{host_port, nonempty};
-use super::{Answer, Client};
+use super::{
+    Answer, Client,
+    words::{host_port, nonempty},
+};
 
 /// Phrases that identify an etcdctl error. `Error: ` with one space is not enough: it also starts prose and the errors of many other programs.
 const ERROR_WORDS: [&str; 22] = [

@@ -1,11 +1,13 @@
 //! Caches which sighting of which log the lines of a run belong to, and defers updating their last lines.
 
 use super::{
-    super::logbook::{Amounts, CurrentLine, Logbook, NamedValues, RepeatedLine},
     header::Header,
-    here::{LinePosition, Run, RunLine},
+    run_line::{LinePosition, Run, RunLine},
 };
-use crate::catalog::messages::{Message, MessageMatch, Reason};
+use crate::{
+    catalog::messages::{Message, MessageMatch, Reason},
+    parse::logbook::{Amounts, CurrentLine, Logbook, NamedValues, RepeatedLine},
+};
 
 /// Maximum number of tracked last lines. Beyond it, lines are parsed in full.
 const MAX_LAST_LINES: usize = 1024;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::code::Dependency;
+use super::imports::Dependency;
 
 /// A row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]

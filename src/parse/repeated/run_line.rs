@@ -1,14 +1,13 @@
 //! The position and date of the current line of a run.
 
-use super::{
-    super::{
+use super::{date::Dates, docker};
+use crate::{
+    bundle::Source,
+    parse::{
         log::{Span, Stamp, When, read_date, within_minute},
         logbook::{CurrentLine, Mark},
     },
-    date::Dates,
-    docker,
 };
-use crate::bundle::Source;
 
 /// The position of a line in a run.
 #[derive(Clone, Copy, Debug, Default)]

@@ -135,7 +135,8 @@ impl Membership {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::site::made_up, *};
+    use super::*;
+    use crate::collect::site::made_up;
 
     /// Lines in both of etcd's log formats, including one escaped by a container engine.
     const LOG: &[&str] = &[
