@@ -18,7 +18,7 @@ fn assert_no_complaints(complaints: &[String]) {
 
 fn documented_modules() -> Vec<Row> {
     parse_module_table(&source_files::text("docs/architecture.md"))
-        .expect("the table `Rooms` of docs/architecture.md can be read")
+        .expect("the table `Modules` of docs/architecture.md can be read")
 }
 
 /// Returns the dependencies of a made-up file.
@@ -27,7 +27,7 @@ fn dependencies_of(path: &str, text: &str) -> Vec<Dependency> {
 }
 
 fn parse_rows(table: &str) -> Vec<Row> {
-    parse_module_table(&format!("## Rooms\n\n| module | owns | may name |\n| --- | --- | --- |\n{table}\n")).expect("a table")
+    parse_module_table(&format!("## Modules\n\n| module | owns | may use |\n| --- | --- | --- |\n{table}\n")).expect("a table")
 }
 
 const SMALL_TABLE: &str =
@@ -118,7 +118,7 @@ fn a_forbidden_dependency_is_reported_with_its_location() {
     assert!(errors[0].starts_with("src/text.rs:4 names crate::facts::Facts"), "{errors:?}");
     assert!(errors[0].contains("`facts` stands below `text`"), "{errors:?}");
     let errors = check_in_small_crate("src/facts/mod.rs", "fn f() { crate::text::escape() }");
-    assert!(errors[0].contains("`facts` may name parse (types)"), "{errors:?}");
+    assert!(errors[0].contains("`facts` may use parse (types)"), "{errors:?}");
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn a_table_that_allows_a_lower_row_is_refused() {
     let rows = parse_rows("| `text` | words | `parse` |\n| `parse` | records | `attic` |");
     let errors = complaints(&rows, &modules(&["text", "parse"]), &[]);
     assert_eq!(errors.len(), 2, "{errors:?}");
-    assert!(errors[0].contains("`text` may name `parse`") && errors[1].contains("`attic`"), "{errors:?}");
+    assert!(errors[0].contains("`text` may use `parse`") && errors[1].contains("`attic`"), "{errors:?}");
 }
 
 #[test]
@@ -201,7 +201,7 @@ fn modules_and_table_rows_must_match() {
 #[test]
 fn a_table_that_cannot_be_read_is_no_empty_table() {
     for text in
-        ["# Architecture", "## Rooms\n\nnone", "## Rooms\n| `text` | words | text |", "## Rooms\n| `text` | words | `a` (some) |"]
+        ["# Architecture", "## Modules\n\nnone", "## Modules\n| `text` | words | text |", "## Modules\n| `text` | words | `a` (some) |"]
     {
         assert!(parse_module_table(text).is_err(), "{text}");
     }

@@ -1,4 +1,4 @@
-//! Parses the module table (`Rooms`) in `docs/architecture.md` and checks the code against it.
+//! Parses the module table (`Modules`) in `docs/architecture.md` and checks the code against it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,10 +24,10 @@ enum MayUse {
 
 /// Reads the table.
 pub(crate) fn parse_module_table(page: &str) -> Result<Vec<Row>, String> {
-    let section = page.split("\n## ").map(|part| part.trim_start_matches("## ")).find(|part| part.starts_with("Rooms\n"));
-    let section = section.ok_or("docs/architecture.md has no section `## Rooms`")?;
+    let section = page.split("\n## ").map(|part| part.trim_start_matches("## ")).find(|part| part.starts_with("Modules\n"));
+    let section = section.ok_or("docs/architecture.md has no section `## Modules`")?;
     let rows: Vec<Row> = section.lines().filter(|line| line.starts_with("| `")).map(row).collect::<Result<_, _>>()?;
-    if rows.is_empty() { Err("the table `Rooms` has no row that begins with | `".into()) } else { Ok(rows) }
+    if rows.is_empty() { Err("the table `Modules` has no row that begins with | `".into()) } else { Ok(rows) }
 }
 
 fn row(line: &str) -> Result<Row, String> {
@@ -101,7 +101,7 @@ fn check_table(rows: &[Row]) -> Vec<String> {
         let MayUse::Only(these) = &row.may_use else { continue };
         for other in these.keys().filter(|other| row_index(rows, other).is_none_or(|below| below >= at)) {
             out.push(format!(
-                "docs/architecture.md: `{}` may name `{other}`, which is no row above it: \
+                "docs/architecture.md: `{}` may use `{other}`, which is no row above it: \
 a room names only what stands above it in the table",
                 row.name
             ));
@@ -112,7 +112,7 @@ a room names only what stands above it in the table",
 
 fn check_modules(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
     let without_row = modules.iter().filter(|module| row_index(rows, module).is_none()).map(|module| {
-        format!("src/{module} is no row of the table `Rooms` in docs/architecture.md: add one, above the rooms that will name it")
+        format!("src/{module} is no row of the table `Modules` in docs/architecture.md: add one, above the rooms that will name it")
     });
     let of_row = |row: &Row| match (row.later, modules.contains(&row.name)) {
         (false, false) => Some(format!(
@@ -140,7 +140,7 @@ fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
         return None;
     }
     let Some(below) = row_index(rows, to) else {
-        return Some(format!("{here}, and `{to}` is no row of the table `Rooms` in docs/architecture.md"));
+        return Some(format!("{here}, and `{to}` is no row of the table `Modules` in docs/architecture.md"));
     };
     if below >= at {
         return Some(format!(
@@ -160,7 +160,7 @@ fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
             dependency.from
         )),
         None => Some(format!(
-            "{here}, and `{}` may name {}: \
+            "{here}, and `{}` may use {}: \
 do without it, or, if the house is better so, write it into the row in docs/architecture.md",
             dependency.from,
             row.may_use.describe()
