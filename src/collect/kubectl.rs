@@ -354,7 +354,7 @@ impl Pod {
 
 fn curl(options: &Options) -> Vec<String> {
     let mut words: Vec<String> = ["curl", "-q", "-sS", "--max-time"].map(str::to_owned).to_vec();
-    words.push(plan::reach::whole_seconds(options.command_timeout));
+    words.push(plan::connection::whole_seconds(options.command_timeout));
     words
 }
 
