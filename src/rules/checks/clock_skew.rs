@@ -21,8 +21,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, clock) in facts.clocks() {
         let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= MIN_SKEW_US) else { continue };
-        let line = screens::line(facts, shown).note("status of its time service");
-        let member = screens::member_of(facts, shown);
+        let line = tool_output::line(facts, shown).note("status of its time service");
+        let member = tool_output::member_of(facts, shown);
         if let Some(draft) = drafts.iter_mut().find(|draft| member.is_some_and(|at| draft.members.contains(&at))) {
             // The time service shows which of the two clocks is wrong.
             if draft.values.remove("unclear").is_some() {
@@ -31,7 +31,7 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             draft.confirm([line]);
             continue;
         }
-        let mut draft = screens::draft(facts, if ahead_us > 0 { "ahead" } else { "behind" }, shown, line);
+        let mut draft = tool_output::draft(facts, if ahead_us > 0 { "ahead" } else { "behind" }, shown, line);
         draft.harms(Harm::None).number("ahead_us", ahead_us);
         draft.value("seconds", format!("{:.1}", ahead_us.unsigned_abs() as f64 / 1e6));
         drafts.push(draft);

@@ -26,7 +26,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             if !lacks(host, row, true) {
                 freed(facts, host, row, line, &mut drafts);
             }
-        } else if let Some(draft) = screens::finding_on_host(facts, host, &mut drafts) {
+        } else if let Some(draft) = tool_output::finding_on_host(facts, host, &mut drafts) {
             draft.confirm([line]).value("mount", row.mount.escaped());
             if draft.is_over() {
                 draft.recovered_if(false).reword("active").harms(Harm::None);

@@ -303,13 +303,13 @@ fn by_fio(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     let is_measured = facts.measured.iter().any(|measured| wal_syncs::newest(facts, measured).is_some());
     let slowest = facts.sync_tails().filter(|(_, tail)| tail.p99 >= FIO_SLOW).max_by_key(|(_, tail)| tail.p99);
     if let Some((shown, tail)) = slowest.filter(|_| drafts.is_empty() && !is_measured && facts.all_healthy().is_none()) {
-        let mut draft = screens::draft(facts, "fio", shown, screens::line(facts, shown));
+        let mut draft = tool_output::draft(facts, "fio", shown, tool_output::line(facts, shown));
         draft.uncertain_if(true).at_most(Severity::Warning).value("p99", seconds(tail.p99.as_secs_f64()));
         return drafts.push(draft);
     }
     for (shown, tail) in facts.sync_tails().filter(|(_, tail)| tail.p99 > FIO_RECOMMENDED_P99) {
-        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) {
-            draft.confirm([screens::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
+        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
+            draft.confirm([tool_output::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
         }
     }
 }

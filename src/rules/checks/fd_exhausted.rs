@@ -79,7 +79,7 @@ fn member_ignoring_clients(facts: &Facts) -> Option<MemberIndex> {
     };
     // Open file counts from another host do not apply.
     let is_counted =
-        |at: MemberIndex| facts.open_files().any(|(shown, _)| screens::member_of(facts, shown).is_none_or(|of| of == at));
+        |at: MemberIndex| facts.open_files().any(|(shown, _)| tool_output::member_of(facts, shown).is_none_or(|of| of == at));
     facts.expected().filter(|at| is_silent(at) && !is_counted(*at)).find(|at| facts.takes_part(*at))
 }
 
@@ -98,15 +98,15 @@ fn by_queue(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         return None;
     }
     let is_of_etcd = |listener: &Listener| listener.process.as_ref().is_some_and(|process| process.raw() == "etcd");
-    let mut queues = facts.listeners().filter(|(shown, _)| screens::member_of(facts, shown) == Some(at));
+    let mut queues = facts.listeners().filter(|(shown, _)| tool_output::member_of(facts, shown) == Some(at));
     let (queued, listener) = queues.find(|(_, listener)| listener.waiting > 0 && is_of_etcd(listener))?;
     let limits =
-        facts.open_files().filter(|(shown, files)| screens::member_of(facts, shown) == Some(at) && !files.is_shell_limit);
+        facts.open_files().filter(|(shown, files)| tool_output::member_of(facts, shown) == Some(at) && !files.is_shell_limit);
     let (limited, limit) =
         limits.filter_map(|(shown, files)| Some((shown, files.limit?))).find(|(_, limit)| *limit <= LOW_FD_LIMIT)?;
-    let mut draft = FindingBuilder::new("queue", screens::line(facts, queued));
+    let mut draft = FindingBuilder::new("queue", tool_output::line(facts, queued));
     draft
-        .show([screens::line(facts, limited).note("the limit")])
+        .show([tool_output::line(facts, limited).note("the limit")])
         .for_members([at])
         .harms(Harm::Missing)
         .at_most(Severity::Warning);
@@ -128,7 +128,7 @@ fn by_long_queue(facts: &Facts) -> Option<FindingBuilder> {
     if is_limited || (0..facts.members.len()).any(|at| facts.halted(at).is_some()) {
         return None;
     }
-    let mut draft = screens::draft(facts, "queue-alone", shown, screens::line(facts, shown));
+    let mut draft = tool_output::draft(facts, "queue-alone", shown, tool_output::line(facts, shown));
     draft.uncertain_if(true).harms(Harm::Slow).at_most(Severity::Warning).value("waiting", listener.waiting);
     Some(draft)
 }
@@ -141,8 +141,8 @@ fn by_count(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, files) in facts.open_files() {
         // `ulimit` shows the limit of the shell, not of etcd.
         let Some(limit) = files.limit.filter(|_| !files.is_shell_limit) else { continue };
-        let line = screens::line(facts, shown).note("the limit");
-        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) {
+        let line = tool_output::line(facts, shown).note("the limit");
+        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
             draft.show([line]);
             continue;
         }
@@ -151,8 +151,8 @@ fn by_count(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         if open.saturating_mul(100) < limit.saturating_mul(NEARLY_FULL_PERCENT) {
             continue;
         }
-        let mut draft = screens::draft(facts, "at-limit", shown, screens::line(facts, counted));
-        let serves = screens::member_of(facts, shown).is_some_and(|at| facts.healthy_answer(at).is_some());
+        let mut draft = tool_output::draft(facts, "at-limit", shown, tool_output::line(facts, counted));
+        let serves = tool_output::member_of(facts, shown).is_some_and(|at| facts.healthy_answer(at).is_some());
         draft.show([line]).harms(if serves { Harm::None } else { Harm::Untold }).at_most(Severity::Warning);
         draft.value("open", open).value("limit", limit);
         drafts.push(draft);

@@ -26,11 +26,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // `kubectl get pods` while the container has not been started again.
     for (shown, service) in facts.services().filter(|(_, service)| service.oom_killed) {
         let row = Evidence::of(service.quote.clone());
-        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), &mut drafts) {
+        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), &mut drafts) {
             draft.show([row]);
             continue;
         }
-        let mut draft = screens::draft(facts, "container", shown, row);
+        let mut draft = tool_output::draft(facts, "container", shown, row);
         draft.harms(Harm::Missing);
         drafts.push(draft);
     }
@@ -71,7 +71,7 @@ fn excessive_memory(facts: &Facts) -> Option<OpenQuestion> {
     let counts = "process_resident|heap_inuse|mvcc_(keys|watcher|slow_watcher)_total|client_grpc_sent_bytes";
     values.insert("ask", format!("{{metrics}} | grep -E '{counts}'; {{full-logs}} | grep 'took too long' | tail -50"));
     let open = OpenQuestion::new("swollen", values, vec!["metrics", "etcd log"]);
-    Some(open.for_host(facts, screens::member_of(facts, shown), shown.host.as_ref()))
+    Some(open.for_host(facts, tool_output::member_of(facts, shown), shown.host.as_ref()))
 }
 
 fn is_etcd(sighting: &Sighting) -> bool {
@@ -127,14 +127,14 @@ fn by_container(
     ended: &Termination,
     drafts: &mut Vec<FindingBuilder>,
 ) {
-    let end = Evidence::of(ended.quote.clone()).member(screens::line(facts, shown).member);
-    if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) {
+    let end = Evidence::of(ended.quote.clone()).member(tool_output::line(facts, shown).member);
+    if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
         draft.confirm([end]);
         return;
     }
     let is_back = container.run == RunState::Running && container.ready != Some(false);
-    let mut draft = screens::draft(facts, if is_back { "container-back" } else { "container" }, shown, end);
-    draft.show([screens::line(facts, shown).note("present state")]).harms(Harm::Missing).recovered_if(is_back);
+    let mut draft = tool_output::draft(facts, if is_back { "container-back" } else { "container" }, shown, end);
+    draft.show([tool_output::line(facts, shown).note("present state")]).harms(Harm::Missing).recovered_if(is_back);
     draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
     let at = ended.at.as_ref().map(|(when, as_read)| Moment { at: when.instant(), as_read: as_read.clone() });
     draft.time_range(at.clone(), at);

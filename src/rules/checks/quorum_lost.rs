@@ -172,7 +172,7 @@ fn at_the_end(facts: &Facts) -> RuleResult {
         draft.show([member_evidence(facts, furthest.member, &furthest.quote).note("its last log entry")]);
     }
     draft.for_members(missing);
-    soonest::order_by_recovery_time(facts, &mut draft);
+    restart_order::order_by_recovery_time(facts, &mut draft);
     RuleResult::Fail(vec![draft])
 }
 

@@ -44,16 +44,16 @@ pub(super) fn by_neighbour(facts: &Facts, at: MemberIndex) -> Option<FindingBuil
 pub(super) fn by_kubelet(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, restart) in facts.restarts() {
         let container = facts.containers().find(|(other, _)| other.host == shown.host);
-        let is_served = screens::member_of(facts, shown).is_some_and(|at| facts.healthy_answer(at).is_some());
+        let is_served = tool_output::member_of(facts, shown).is_some_and(|at| facts.healthy_answer(at).is_some());
         let is_ready = container.and_then(|(_, container)| container.ready);
         let is_back = is_served || is_ready != Some(false) && !restart.recurs;
-        let line = || screens::line(facts, shown);
-        if screens::finding_on_host(facts, shown.host.as_ref(), drafts).is_none() {
-            let mut draft = screens::draft(facts, "probed-back", shown, line());
+        let line = || tool_output::line(facts, shown);
+        if tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).is_none() {
+            let mut draft = tool_output::draft(facts, "probed-back", shown, line());
             draft.recovered_if(is_back);
             drafts.push(draft);
         }
-        let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) else { continue };
+        let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) else { continue };
         if !is_back {
             draft.reword_active("probed");
         }
@@ -61,7 +61,7 @@ pub(super) fn by_kubelet(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         add_pod_name(draft, restart.pod.as_ref(), restart.namespace.as_ref());
         let Some((other, container)) = container else { continue };
         let end = container.ended.as_ref().map(|ended| Evidence::of(ended.quote.clone()).note("how it last ended"));
-        draft.show([screens::line(facts, other).note("present state")]).show(end);
+        draft.show([tool_output::line(facts, other).note("present state")]).show(end);
         draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
     }
 }
@@ -82,21 +82,21 @@ fn is_of_pod(container: &Container) -> bool {
 /// Reports containers that are stopped or waiting to restart after a failure.
 pub(super) fn by_container(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, container) in facts.containers().filter(|(_, container)| container.run == RunState::Down) {
-        let member = screens::member_of(facts, shown);
+        let member = tool_output::member_of(facts, shown);
         // The member responded, so the output shows another container or another time.
         if member.is_some_and(|at| facts.healthy_answer(at).is_some() || has_left(facts, at)) {
             continue;
         }
         let end = container.ended.as_ref().map(|ended| Evidence::of(ended.quote.clone()).note("how it last ended"));
         let lines = end.into_iter().chain(container.probe.clone().map(Evidence::of));
-        if let Some(draft) = screens::finding_on_host(facts, shown.host.as_ref(), drafts) {
+        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
             draft.show(lines);
             if is_of_pod(container) {
                 add_pod_name(draft, container.name.as_ref(), container.namespace.as_ref());
             }
             continue;
         }
-        let mut draft = screens::draft(facts, "container", shown, screens::line(facts, shown));
+        let mut draft = tool_output::draft(facts, "container", shown, tool_output::line(facts, shown));
         draft.show(lines).values.extend(container.reason.as_ref().map(|reason| ("reason", reason.escaped().to_string())));
         draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
         if is_of_pod(container) {
@@ -111,14 +111,14 @@ pub(super) fn by_past_end(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, container) in facts.containers() {
         let is_well = container.run == RunState::Running && container.ready == Some(true);
         let failed = container.ended.as_ref().filter(|end| !end.oom_killed && end.exit_code.is_some_and(|code| code != 0));
-        let Some(ended) = failed.filter(|_| is_well && screens::finding_on_host(facts, shown.host.as_ref(), drafts).is_none())
+        let Some(ended) = failed.filter(|_| is_well && tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).is_none())
         else {
             continue;
         };
         let mut draft =
-            screens::draft(facts, "container-back", shown, Evidence::of(ended.quote.clone()).note("how it last ended"));
+            tool_output::draft(facts, "container-back", shown, Evidence::of(ended.quote.clone()).note("how it last ended"));
         let at = ended.at.as_ref().map(|(when, as_read)| Moment { at: when.instant(), as_read: as_read.clone() });
-        draft.show([screens::line(facts, shown).note("present state")]).recovered_if(true).time_range(at.clone(), at);
+        draft.show([tool_output::line(facts, shown).note("present state")]).recovered_if(true).time_range(at.clone(), at);
         add_pod_name(&mut draft, container.name.as_ref(), container.namespace.as_ref());
         drafts.push(draft);
     }
@@ -134,12 +134,12 @@ fn has_left(facts: &Facts, at: MemberIndex) -> bool {
 /// Reports failures shown by systemd, Kubernetes or Docker on hosts that have no other finding.
 pub(super) fn by_manager(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, _) in facts.services().filter(|(_, service)| service.failed) {
-        let member = screens::member_of(facts, shown).and_then(|at| Some((at, facts.member(at)?)));
+        let member = tool_output::member_of(facts, shown).and_then(|at| Some((at, facts.member(at)?)));
         let lives = member.is_some_and(|(at, member)| member.runs.is_some() || facts.healthy_answer(at).is_some());
         // The list may show an old container next to the running one.
         let runs = facts.services().any(|(other, service)| service.running && other.host == shown.host);
-        if !lives && !runs && screens::finding_on_host(facts, shown.host.as_ref(), drafts).is_none() {
-            drafts.push(screens::draft(facts, "managed", shown, screens::line(facts, shown)));
+        if !lives && !runs && tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).is_none() {
+            drafts.push(tool_output::draft(facts, "managed", shown, tool_output::line(facts, shown)));
         }
     }
 }
