@@ -6,7 +6,7 @@ use crate::line::{
     metric::starts_like_metric,
 };
 
-/// What lines of commands and logs begin with, beside dates.
+/// The prefixes, other than dates, of lines of command output and logs.
 const BEGINNINGS: &[&str] = &[
     "```",
     "~~~",

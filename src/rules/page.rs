@@ -1,7 +1,7 @@
 //! A rule's page: the text of a diagnosis in one language, and its test cases.
 //!
-//! The same text is printed by `explain`, fills the words of findings, and is run by the tests; so it cannot drift from what the rule
-//! does. Placeholders are those of [`crate::words::fill`]; those of commands are filled for the platform and the evidence.
+//! One text is printed by `explain`, supplies the wording of findings, and is run by the tests, so it cannot drift from the rule's
+//! behavior. Placeholders follow [`crate::words::fill`]; placeholders in commands are filled from the platform and the evidence.
 
 use std::collections::BTreeMap;
 

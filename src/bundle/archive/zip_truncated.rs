@@ -177,7 +177,7 @@ mod tests {
 
     /// `a/one.log` and `a/two.log`, containing `one` and `two`. Written to a stream by Python's zipfile, so each has a data descriptor.
     const SUMS_FOLLOW: &[u8] = include_bytes!("zip_truncated/sums-follow.zip");
-    /// The same two logs written to a file, without data descriptors.
+    /// The two logs of `SUMS_FOLLOW`, written to a file, so without data descriptors.
     const SIZED: &[u8] = include_bytes!("zip_truncated/sized.zip");
 
     fn read(bytes: &[u8]) -> Result<Contents<String>, String> {

@@ -51,7 +51,7 @@ pub(super) fn script(program: &Command) -> String {
     };
     let all = std::iter::once(("", program)).chain(commands(program).map(|command| (command.get_name(), command)));
     for (name, command) in all {
-        // What all commands take is told once.
+        // Global options are listed once, not for each command.
         let is_own = |option: &&Arg| name.is_empty() || !option.is_global_set();
         let before = if name.is_empty() { "*" } else { name };
         let mut free = Vec::new();

@@ -98,7 +98,7 @@ impl Dates {
         self.point.is_none().then_some(self.minute.len() + 2 + self.zone.len())
     }
 
-    /// What distinguishes one layout from another.
+    /// Returns the properties that distinguish one date layout from another.
     pub(super) fn layout(&self) -> Layout<'_> {
         (self.minute.len(), self.point, &self.zone)
     }

@@ -35,7 +35,7 @@ fn is_of_collection(facts: &Facts, failure: &Failure<'_>) -> bool {
 pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quote) -> bool {
     // If a unit starts etcd through a shell, the first lines carry the shell's name.
     const STARTERS: &[&str] = &["bash", "sh"];
-    // The same error from an API server on that host would be a real problem.
+    // This error would be a real problem if an API server on that host logged it.
     let is_etcds = |process: &Untrusted| process.raw().starts_with("etcd") || STARTERS.contains(&process.raw());
     if !log.writer.process.as_ref().is_none_or(is_etcds) {
         return false;
