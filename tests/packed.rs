@@ -19,7 +19,7 @@ fn output_lines(program: &str, arguments: &[&str]) -> BTreeSet<String> {
     String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned).collect()
 }
 
-/// Files that the compiler reads along with this source file.
+/// Returns the paths that a source file includes through `include!`, `include_str!`, `include_bytes!` or `#[path]`.
 fn includes(path: &str, source: &str) -> Vec<String> {
     let behind = |mark: &'static str| source.split(mark).skip(1).filter_map(|rest| rest.split('"').next());
     let names = ["include_str!(\"", "include_bytes!(\"", "include!(\"", "#[path = \""].into_iter().flat_map(behind);
@@ -27,7 +27,7 @@ fn includes(path: &str, source: &str) -> Vec<String> {
     names.map(|name| plain(&folder.join(name))).collect()
 }
 
-/// The path without `..`.
+/// Resolves the `..` components of a path.
 fn plain(path: &Path) -> String {
     let mut out = PathBuf::new();
     for part in path.components() {

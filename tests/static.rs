@@ -40,7 +40,9 @@ fn bundle_in(folder: &std::path::Path) -> PathBuf {
     bundles.into_iter().next().expect("one bundle")
 }
 
-/// Returns the networking symbols in a symbol list: name resolution and Rust's socket types. Without LTO, unused libc functions stay in the binary, so `release/build` checks for `connect` in the released one.
+/// Returns the networking symbols in a symbol list: name resolution and Rust's socket types.
+///
+/// libc's `connect` is not matched, because without LTO unused libc functions stay in the binary. `release/build` checks the released binary for it.
 fn network_symbols(symbols: &str) -> Vec<&str> {
     let names = symbols.lines().filter_map(|line| line.split_whitespace().next_back());
     let is_one = |name: &&str| {

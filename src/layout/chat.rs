@@ -87,7 +87,7 @@ fn last_word(text: &str) -> Option<(&str, &str)> {
     text.split_at_checked(at).filter(|(_, word)| !word.is_empty())
 }
 
-/// `14:03`, `14:03:05`, `下午2:03`, `2:03PM`.
+/// Whether a word is a time of day: `14:03`, `14:03:05`, `下午2:03`, `2:03PM`.
 fn is_clock(word: &str) -> bool {
     let word = PARTS_OF_DAY.iter().find_map(|part| word.strip_prefix(part)).unwrap_or(word);
     let word = word.strip_suffix("AM").or_else(|| word.strip_suffix("PM")).unwrap_or(word);

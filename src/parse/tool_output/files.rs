@@ -93,7 +93,7 @@ fn interpret_number(command: &str, number: u64) -> Option<OpenFiles> {
     }
 }
 
-/// A row of `ulimit -a`: `stack size                  (kbytes, -s) 8192`.
+/// Whether a line is a row of `ulimit -a`: `stack size                  (kbytes, -s) 8192`.
 fn is_ulimit(text: &str) -> bool {
     let Some((_, rest)) = text.split_once('(') else { return false };
     let Some((inside, value)) = rest.split_once(") ") else { return false };

@@ -16,7 +16,7 @@ use zip::CompressionMethod;
 
 use crate::archives::{Files, folder, gzip, tar, zip};
 
-/// Three healthy answers and a harmless log.
+/// Returns `etcdctl endpoint health` output for three healthy members, followed by a harmless log.
 fn healthy() -> Vec<u8> {
     let answer = |n| format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n");
     let line = |n| format!("2026-11-22 15:46:38.{n:06} I | mvcc: store.index: compact {}\n", n * 7919 % 100_003);

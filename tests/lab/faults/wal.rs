@@ -1,4 +1,4 @@
-//! Write-ahead log files that are gone when a member starts.
+//! Faults that remove WAL files before a member starts.
 
 use crate::cluster::{Cluster, DATA};
 
@@ -13,7 +13,7 @@ pub(crate) enum Gone {
     Second,
 }
 
-/// Moves log files of a member, which must be down, out of the data directory.
+/// Moves WAL files out of a stopped member's data directory and returns a description of the action.
 pub(crate) fn move_away(cluster: &Cluster, who: usize, gone: Gone) -> String {
     let node = &cluster.members[who].node;
     let (which, words) = match gone {

@@ -1,4 +1,4 @@
-//! Members that are down, removed, of another cluster, of another version, or behind.
+//! Scenarios in which a member is down, removed, lagging, downgraded or in a different cluster.
 
 use std::time::Duration;
 

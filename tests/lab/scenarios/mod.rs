@@ -39,9 +39,9 @@ impl Recording {
     }
 }
 
-/// Text logs, the v2 API, and a prober that logs no reasons.
+/// Text logs, the v2 API, and a peer health prober that does not log why a probe failed.
 const T23: Plan = Plan::of("2.3.8");
-/// Text logs, and a prober that logs no reasons.
+/// Text logs, and a peer health prober that does not log why a probe failed.
 const T30: Plan = Plan::of("3.0.17");
 /// Text logs, configured by flags.
 const T33: Plan = Plan::of("3.3.25");
