@@ -5,8 +5,8 @@ use std::io::Write;
 use flate2::{Compression, write::GzEncoder};
 
 use super::{
+    nested_archives,
     tarball::{Header, archive, blocks, end, file, link, long_name, pax},
-    within,
     zipfile::{self, deflated, stored, with_data_descriptor},
 };
 

@@ -200,9 +200,12 @@ fn modules_and_table_rows_must_match() {
 
 #[test]
 fn a_table_that_cannot_be_read_is_no_empty_table() {
-    for text in
-        ["# Architecture", "## Modules\n\nnone", "## Modules\n| `text` | words | text |", "## Modules\n| `text` | words | `a` (some) |"]
-    {
+    for text in [
+        "# Architecture",
+        "## Modules\n\nnone",
+        "## Modules\n| `text` | words | text |",
+        "## Modules\n| `text` | words | `a` (some) |",
+    ] {
         assert!(parse_module_table(text).is_err(), "{text}");
     }
 }

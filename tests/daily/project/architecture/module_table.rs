@@ -112,7 +112,9 @@ a room names only what stands above it in the table",
 
 fn check_modules(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
     let without_row = modules.iter().filter(|module| row_index(rows, module).is_none()).map(|module| {
-        format!("src/{module} is no row of the table `Modules` in docs/architecture.md: add one, above the rooms that will name it")
+        format!(
+            "src/{module} is no row of the table `Modules` in docs/architecture.md: add one, above the rooms that will name it"
+        )
     });
     let of_row = |row: &Row| match (row.later, modules.contains(&row.name)) {
         (false, false) => Some(format!(
