@@ -11,7 +11,7 @@ use crate::{
     words::Words,
 };
 
-/// Longest line that is repeated, in characters: what etcd ends over stands in front.
+/// The maximum number of characters quoted from a line. The reason for an exit is at the start of the line.
 const MOST_WORDS: usize = 200;
 
 /// Returns the last line of a log that ends with an unexplained exit. It usually gives the reason.

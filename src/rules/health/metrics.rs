@@ -16,7 +16,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Most peers whose round trips are looked at; a cluster has at most seven members.
+/// The maximum number of peers examined. A cluster has at most seven members.
 const MOST_PEERS: usize = 16;
 
 /// Reports slow commits or round trips, from recent samples if available and otherwise since the start.

@@ -168,7 +168,7 @@ fn ends_during_startup(facts: &Facts) -> bool {
         else {
             return false;
         };
-        // A log that was rotated goes on in the next file.
+        // A rotated log continues in the next file.
         let own =
             facts.logs.iter().filter(|other| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member);
         !own.filter_map(|own| latest(own, &lives)).any(|lives| begins.is_before(&lives))
@@ -195,7 +195,7 @@ fn has_recovered_container(facts: &Facts) -> bool {
 enum Proof {
     /// Logs of all members, normal recent metrics, no alarm and one leader.
     Whole,
-    /// Like `Whole`, but some WAL fsyncs were slow.
+    /// Like `Complete`, but some WAL fsyncs were slow.
     Slow,
     /// Some of that evidence is missing.
     Part,
@@ -253,7 +253,7 @@ fn grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
     out
 }
 
-/// Most kinds of harmless lines that are told, the most frequent first.
+/// The maximum number of kinds of harmless lines that are reported, most frequent first.
 const MOST_HARMLESS: usize = 6;
 
 /// Lists alarming lines that are harmless. Users often send logs because of them.

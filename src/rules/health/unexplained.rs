@@ -53,7 +53,7 @@ pub(super) struct Trouble {
     pub(super) shown: Option<Quote>,
 }
 
-/// Looks for one kind of trouble.
+/// A function that looks for one kind of problem.
 type Check = fn(&Facts, &Words) -> Option<Trouble>;
 
 /// The checks, most serious first. The flag marks those that rest on more than a single log line, which no known harmless line can excuse.
@@ -110,7 +110,7 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(trouble_at(facts, words.trouble.alarm, &alarm.quote, None, [("kind", kind)]))
 }
 
-/// Answers of one `endpoint status` that cannot all be true of one healthy cluster.
+/// Reports responses of one `endpoint status` that cannot all come from one healthy cluster.
 fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
     // If a member was queried twice, the later response counts.
     let mut texts: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> = BTreeMap::new();
@@ -138,7 +138,7 @@ fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
     None
 }
 
-/// A member that loses its leader again and again.
+/// Reports a member that repeatedly loses its leader.
 fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark, count) =
         leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES).or_else(|| leaderless_again(facts))?;
@@ -165,7 +165,7 @@ fn is_asked_anew(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
         && facts.all_healthy().is_some_and(|answers| answers.iter().all(is_below))
 }
 
-/// A request of etcdctl that the cluster failed.
+/// Reports an etcdctl request that failed because of the cluster.
 fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
     const BY_CLUSTER: &[&str] =
         &["may be unhealthy", "request timed out", "no leader", "leader changed", "too many requests", "unavailable", "corrupt"];
@@ -177,7 +177,7 @@ fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_patient = |text: &Untrusted| says(text, &["learner member which is in sync with leader"]);
     let warnings = facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_patient(text));
     let is_well = facts.all_healthy().is_some();
-    // A command for the API of etcd 2, which is no longer there.
+    // The command uses the etcd 2 API, which is no longer served.
     let is_absent = || facts.is_served() && errors.clone().any(|(text, _)| says(text, &["unexpected status code 404"]));
     let is_old = |text: &Untrusted| says(text, &["failed to list members"]) && (is_well || is_absent());
     let (text, quote) = errors
@@ -283,7 +283,7 @@ fn failed_election(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(trouble_at(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
 }
 
-/// A container that runs and whose readiness probe fails.
+/// Reports a running container whose readiness probe fails.
 fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (shown, _) =
         facts.containers().find(|(_, container)| container.run == RunState::Running && container.ready == Some(false))?;

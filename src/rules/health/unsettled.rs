@@ -25,7 +25,7 @@ struct Doubt {
     at: Option<MemberIndex>,
 }
 
-/// Looks for one kind of doubt.
+/// A function that looks for one kind of doubt.
 type Check = fn(&Facts) -> Option<Doubt>;
 
 const CHECKS: &[Check] = &[lost_member_without_log, slower, stalled_leader, restart_without_data_check];

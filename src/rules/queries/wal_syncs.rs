@@ -17,15 +17,15 @@ use crate::{
     },
 };
 
-/// The line that etcd 3.0 and later write for one sync of more than a second. 2.x writes none.
+/// The message that etcd 3.0 and later log for an fsync of more than a second. etcd 2.x does not log it.
 pub(in crate::rules) const SLOW_LINE: MessageId = msg::WAL_SLOW_FSYNC;
 
-/// The newest measurement of one member's syncs.
+/// A measurement of one member's WAL fsyncs, with its classification.
 pub(in crate::rules) struct Syncs {
     pub(in crate::rules) histogram: Histogram,
     pub(in crate::rules) window: Window,
     pub(in crate::rules) tail: Bounds,
-    /// The median, where it is slow.
+    /// The median, if it is slow.
     pub(in crate::rules) slow_median: Option<Bounds>,
     /// The p90, if it is slow and neither the p99 nor the median is.
     pub(in crate::rules) slow_tenth: Option<Bounds>,
@@ -39,13 +39,13 @@ pub(in crate::rules) struct Syncs {
 /// The classification of a member's fsyncs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::rules) enum Kind {
-    /// Many syncs are slow.
+    /// Many fsyncs are slow.
     Slow,
-    /// Nearly all are fast, and a few take half a second and more.
+    /// Nearly all fsyncs are fast, but a few take half a second or more.
     Stalls,
     /// Slow only because the process waited for CPU: the host hardly waited for the disk.
     Starved,
-    /// In bounds.
+    /// The fsyncs are within the thresholds.
     Fine,
 }
 
@@ -55,7 +55,7 @@ fn has_slow_half(histogram: &Histogram) -> bool {
         && histogram.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_OF_FEW_SECS)
 }
 
-/// Whether no sync took between 128 and 512 ms.
+/// Whether no fsync took between 128 and 512 ms.
 fn has_gap(histogram: &Histogram) -> bool {
     histogram.within(0.128).zip(histogram.within(0.512)).is_some_and(|((fast, _), (below, _))| fast == below)
 }
@@ -68,7 +68,7 @@ pub(in crate::rules) fn newest(facts: &Facts, measured: &SampledMetrics) -> Opti
     classify(facts, measured, histogram, window)
 }
 
-/// Syncs that were slow before the first sample, where those between the samples are in bounds: the disk was slow, and is not any more.
+/// Returns the fsyncs before the first sample if they were slow and those between the samples are normal: the disk has recovered.
 pub(in crate::rules) fn slow_before(facts: &Facts, measured: &SampledMetrics) -> Option<Syncs> {
     let is_fine = newest(facts, measured).is_some_and(|syncs| syncs.window == Window::BetweenSamples && syncs.kind == Kind::Fine);
     let before = measured.before(Metric::WalFsync).filter(|before| is_fine && before.count() >= 100)?;
@@ -97,7 +97,7 @@ fn classify(facts: &Facts, measured: &SampledMetrics, histogram: Histogram, wind
             && slow_median.is_none()
     });
     let slow_mean = histogram.mean().filter(|mean| histogram.buckets().is_empty() && *mean >= SLOW_FSYNC_MEDIAN_SECS);
-    // Half a second lies within the bucket from 256 to 512 ms; only a bucket that begins above it is surely slower.
+    // Half a second is in the bucket from 256 to 512 ms, so only a bucket that begins above it is certainly slower.
     let kind = if slow_mean.is_some() {
         Kind::Slow
     } else if tail.gt < SLOW_FSYNC_P99_SECS && slow_median.is_none() && slow_tenth.is_none() {
@@ -127,11 +127,11 @@ pub(in crate::rules) fn waited_for_cpu(facts: &Facts, measured: &SampledMetrics)
     let took = measured.difference(Metric::WalFsync)?.sum()?;
     let machine = facts.machine_of(measured.member?)?;
     let [cpu, disk] = [machine.stall_time(Resource::Cpu)?, machine.stall_time(Resource::Io)?];
-    // Readings of a shorter time than that between the samples would show too little.
+    // Readings that cover less than the time between the samples would understate the waits.
     (cpu.time.as_secs_f64() >= took && disk.time.as_secs_f64() < took * MIN_DISK_WAIT_SHARE).then_some([cpu, disk])
 }
 
-/// The highest median of the other members, where all of them are fast.
+/// Returns the highest fsync median of the other members, if all of them are fast.
 fn peers(facts: &Facts, measured: &SampledMetrics) -> Option<f64> {
     let others = facts.measured.iter().filter(|other| other.member.is_some() && other.member != measured.member);
     let median = |other: &SampledMetrics| {
