@@ -18,8 +18,8 @@ pub(super) fn files(rows: &Rows) -> Vec<(String, String)> {
 
 /// Writes the catalog and returns the message ids.
 pub(super) fn compile(files: &[(String, String)]) -> BTreeSet<String> {
-    let (code, mistakes) = constants(files);
-    mistakes.iter().for_each(|mistake| fail_build(mistake));
+    let (code, errors) = constants(files);
+    errors.iter().for_each(|error| fail_build(error));
     write("messages.rs", &code);
     let ids = files.iter().flat_map(|(_, text)| text.lines()).filter_map(|line| line.strip_prefix('[')?.split_once(']'));
     ids.map(|(id, _)| id.to_owned()).collect()

@@ -28,17 +28,17 @@ const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
 pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());
-    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|mistake| {
-        fail_build(&format!("{FOLDER}/{mistake}"));
+    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|error| {
+        fail_build(&format!("{FOLDER}/{error}"));
         Vec::new()
     });
     match constants(&kinds, &read("texts.tsv"), generated, rows) {
         Ok(code) => write("texts.rs", &code),
-        Err(mistake) => fail_build(&mistake),
+        Err(error) => fail_build(&error),
     }
     match Classifier::read(CLASSIFIER, &super::files::read(CLASSIFIER)) {
         Ok(table) => write("likeness.rs", &classifier_constant(&table)),
-        Err(mistake) => fail_build(&mistake.to_string()),
+        Err(error) => fail_build(&error.to_string()),
     }
     kinds.into_iter().map(|kind| kind.name.into()).collect()
 }
@@ -97,7 +97,7 @@ fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &R
         pattern::read_row(sign, degree, text, &signs, table::Place { file: row.path, line: row.line })
     };
     let texts = merged(&path, texts, generated).and_then(|all| all.iter().map(read_row).collect::<Result<Vec<_>, _>>());
-    let mut texts = texts.map_err(|mistake| mistake.to_string())?;
+    let mut texts = texts.map_err(|error| error.to_string())?;
     index::choose_words(&mut texts);
     let own = rows.texts().map(|(file, line, sign, words)| {
         let place = table::Place { file, line };
@@ -109,7 +109,7 @@ fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &R
             None => Ok(own),
         }
     });
-    let mut own = own.collect::<Result<Vec<_>, _>>().map_err(|mistake| mistake.to_string())?;
+    let mut own = own.collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?;
     index::choose_words(&mut own);
     texts.append(&mut own);
     Ok(format!("&[\n{}]\n", texts.iter().map(constant).collect::<String>()))

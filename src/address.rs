@@ -4,8 +4,8 @@ use std::net::Ipv6Addr;
 
 /// Returns the `host:port` of a URL or of an endpoint without a scheme, excluding any credentials.
 pub fn address_of(url: &str) -> &str {
-    let behind = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let at = behind.split('/').next().unwrap_or_default();
+    let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let at = after_scheme.split('/').next().unwrap_or_default();
     at.rsplit_once('@').map_or(at, |(_, at)| at)
 }
 

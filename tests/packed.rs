@@ -9,26 +9,26 @@ use std::{
     process::Command,
 };
 
-const TOP: &str = env!("CARGO_MANIFEST_DIR");
+const REPO_ROOT: &str = env!("CARGO_MANIFEST_DIR");
 /// Maximum size of the packed crate, in bytes.
 const MAX_CRATE_BYTES: u64 = 2 << 20;
 
 fn output_lines(program: &str, arguments: &[&str]) -> BTreeSet<String> {
-    let output = Command::new(program).args(arguments).current_dir(TOP).output().expect("cargo and git are installed");
+    let output = Command::new(program).args(arguments).current_dir(REPO_ROOT).output().expect("cargo and git are installed");
     assert!(output.status.success(), "{program} {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned).collect()
 }
 
 /// Returns the paths that a source file includes through `include!`, `include_str!`, `include_bytes!` or `#[path]`.
 fn includes(path: &str, source: &str) -> Vec<String> {
-    let behind = |mark: &'static str| source.split(mark).skip(1).filter_map(|rest| rest.split('"').next());
-    let names = ["include_str!(\"", "include_bytes!(\"", "include!(\"", "#[path = \""].into_iter().flat_map(behind);
+    let paths_after = |mark: &'static str| source.split(mark).skip(1).filter_map(|rest| rest.split('"').next());
+    let names = ["include_str!(\"", "include_bytes!(\"", "include!(\"", "#[path = \""].into_iter().flat_map(paths_after);
     let folder = Path::new(path).parent().unwrap_or(Path::new(""));
-    names.map(|name| plain(&folder.join(name))).collect()
+    names.map(|name| normalize_path(&folder.join(name))).collect()
 }
 
 /// Resolves the `..` components of a path.
-fn plain(path: &Path) -> String {
+fn normalize_path(path: &Path) -> String {
     let mut out = PathBuf::new();
     for part in path.components() {
         if part == Component::ParentDir {
@@ -60,7 +60,7 @@ fn the_crate_has_every_file_it_needs_and_is_small() {
     let sources: Vec<&String> = packed.iter().filter(|path| path.ends_with(".rs")).collect();
     assert!(sources.len() > 100, "{packed:?}");
     for path in sources {
-        let source = fs::read_to_string(Path::new(TOP).join(path)).unwrap();
+        let source = fs::read_to_string(Path::new(REPO_ROOT).join(path)).unwrap();
         for file in includes(path, &source) {
             assert!(packed.contains(&file), "{path} includes {file}, which is not in the crate: see `include` in Cargo.toml");
         }

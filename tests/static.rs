@@ -11,9 +11,9 @@ use std::{
 use serde_json::Value;
 
 /// Returns a strace option that fails every system call missing from Linux 3.10 (RHEL 7 and CentOS 7), whose last one on x86-64 is 313. The question mark makes strace skip numbers that it does not know.
-fn as_on_linux_3_10() -> String {
-    let young: Vec<String> = (314..=600).map(|number| format!("?{number}")).collect();
-    format!("inject={}:error=ENOSYS", young.join(","))
+fn strace_option_for_linux_3_10() -> String {
+    let newer_syscalls: Vec<String> = (314..=600).map(|number| format!("?{number}")).collect();
+    format!("inject={}:error=ENOSYS", newer_syscalls.join(","))
 }
 
 fn binary() -> PathBuf {
@@ -45,14 +45,14 @@ fn bundle_in(folder: &std::path::Path) -> PathBuf {
 /// libc's `connect` is not matched, because without LTO unused libc functions stay in the binary. `release/build` checks the released binary for it.
 fn network_symbols(symbols: &str) -> Vec<&str> {
     let names = symbols.lines().filter_map(|line| line.split_whitespace().next_back());
-    let is_one = |name: &&str| {
+    let is_network_symbol = |name: &&str| {
         let plain = name.split('@').next().unwrap_or(name).trim_start_matches('_');
         matches!(plain, "getaddrinfo" | "gethostbyname" | "getnameinfo")
             || ["TcpStream", "UdpSocket", "UnixDatagram", "lookup_host", "UnixStream7connect"]
                 .iter()
-                .any(|way| name.contains(way))
+                .any(|pattern| name.contains(pattern))
     };
-    names.filter(is_one).collect()
+    names.filter(is_network_symbol).collect()
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn it_has_no_way_to_look_up_a_name_or_to_connect() {
 
 #[test]
 #[ignore = "needs the static binary, unshare and chroot: tests/run runs it"]
-fn on_a_host_without_any_tool_it_ends_with_a_bundle_that_says_so_and_another_such_host_reads_it_alike() {
+fn in_an_empty_chroot_collect_reports_missing_tools_and_analyze_gives_the_same_result() {
     let root = tempfile::tempdir().unwrap();
     fs::copy(binary(), root.path().join("etcd-triage")).unwrap();
     let path = root.path().to_string_lossy().into_owned();
@@ -118,7 +118,7 @@ fn its_version_names_the_commit_and_the_target() {
 }
 
 /// Runs `release/pack` after the given shell settings, and returns the names and contents of the packages.
-fn packed_after(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
+fn build_packages_with(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
     let top = env!("CARGO_MANIFEST_DIR");
     let out = tempfile::tempdir().expect("a folder");
     let pack = format!("{settings}; exec '{top}/release/pack' x86_64 \"$0\" '{top}/LICENSE' \"$1\"");
@@ -133,7 +133,8 @@ fn packed_after(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
 #[test]
 #[ignore = "needs the static binary, nfpm and git: tests/run runs it"]
 fn its_packages_have_the_same_bytes_whenever_and_by_whomever_they_are_made() {
-    let (one, other) = (packed_after("umask 022"), packed_after("umask 077; export TZ=Asia/Tokyo LANG=zh_CN.UTF-8"));
+    let (one, other) =
+        (build_packages_with("umask 022"), build_packages_with("umask 077; export TZ=Asia/Tokyo LANG=zh_CN.UTF-8"));
     assert_eq!(one.len(), 3);
     for ((name, bytes), again) in one.iter().zip(&other) {
         assert!((name, bytes) == (&again.0, &again.1), "{} differs from {}", name.display(), again.0.display());
@@ -141,7 +142,7 @@ fn its_packages_have_the_same_bytes_whenever_and_by_whomever_they_are_made() {
 }
 
 /// Lists the files that remain under `root`, and the folders named after the package.
-fn left_in(root: &str) -> String {
+fn leftover_files(root: &str) -> String {
     let found = run("find", &[&format!("{root}/usr"), "!", "-type", "d", "-o", "-name", "*etcd-triage*"]);
     String::from_utf8_lossy(&found.stdout).into_owned()
 }
@@ -190,18 +191,18 @@ fn its_packages_install_work_and_remove_themselves_whole() {
         let completes = run("bash", &["-c", &completes]);
         assert_eq!(String::from_utf8_lossy(&completes.stdout), "--format\n", "{manager}: {}", describe_output(&completes));
         manage(&remove);
-        assert_eq!(left_in(&root), "", "{manager}");
+        assert_eq!(leftover_files(&root), "", "{manager}");
     }
 }
 
 #[test]
 #[ignore = "needs the static binary and strace: tests/run runs it"]
-fn on_a_kernel_of_2014_the_diagnosis_is_the_same() {
+fn on_linux_3_10_the_diagnosis_is_the_same() {
     let fixture = format!("{}/fixtures/cloudos-wal-not-found", env!("CARGO_MANIFEST_DIR"));
     let binary = binary().to_string_lossy().into_owned();
     let analyze = [binary.as_str(), "analyze", "--format", "json", &fixture];
     let trace = tempfile::NamedTempFile::new().unwrap();
-    let inject = as_on_linux_3_10();
+    let inject = strace_option_for_linux_3_10();
     let old = run("strace", &[&["-f", "-qq", "-o", &trace.path().to_string_lossy(), "-e", &inject], &analyze[..]].concat());
     let refused = fs::read_to_string(trace.path()).unwrap().lines().filter(|line| line.contains("INJECTED")).count();
     assert!(refused > 0, "no call was refused: {}", describe_output(&old));
@@ -211,10 +212,10 @@ fn on_a_kernel_of_2014_the_diagnosis_is_the_same() {
 
 #[test]
 #[ignore = "needs the static binary and strace: tests/run runs it"]
-fn on_a_kernel_of_2014_it_ends_with_a_bundle() {
+fn on_linux_3_10_collect_writes_a_bundle() {
     let out = tempfile::tempdir().unwrap();
     let trace = out.path().join("trace");
-    let inject = as_on_linux_3_10();
+    let inject = strace_option_for_linux_3_10();
     let (binary, folder) = (binary(), out.path().join("out"));
     fs::create_dir(&folder).unwrap();
     let output = run(

@@ -101,9 +101,9 @@ impl EtcdctlSetup {
 
 /// Returns the only member that uses this certificate, if other members use different files.
 fn owner(facts: &Facts, file: &str) -> Option<String> {
-    let of = |at: usize| facts.flag_of(at, "cert-file").map(Untrusted::raw);
-    let known: Vec<usize> = (0..facts.members.len()).filter(|at| of(*at).is_some()).collect();
-    let mut own = known.iter().filter(|at| of(**at) == Some(file));
+    let cert_file_of = |at: usize| facts.flag_of(at, "cert-file").map(Untrusted::raw);
+    let known: Vec<usize> = (0..facts.members.len()).filter(|at| cert_file_of(*at).is_some()).collect();
+    let mut own = known.iter().filter(|at| cert_file_of(**at) == Some(file));
     let (at, None) = (own.next()?, own.next()) else { return None };
     (known.len() > 1).then(|| facts.key(*at).escaped().to_string())
 }
@@ -162,14 +162,14 @@ pub(super) fn prepare_steps(
         };
     }
     if let Some(at) = first {
-        let mut told = Step {
+        let mut setup_step = Step {
             step: setup.sentence(shell_host, words),
             command: Some(setup.lines.join("\n")),
             risk: Risk::None,
             is_setup: true,
         };
-        explain_placeholders(&mut told, facts, words);
-        steps.insert(at, told);
+        explain_placeholders(&mut setup_step, facts, words);
+        steps.insert(at, setup_step);
     }
 }
 
@@ -281,9 +281,9 @@ fn exports(facts: &Facts) -> Vec<String> {
     let api = (!facts.is_api_2() && (facts.has_older([3, 4, 0]) || facts.typed_commands.iter().any(is_of_api_2)))
         .then(|| "3".to_owned());
     let [cacert, cert, key] = facts.connection.files().map(|file| file.map(str::to_owned));
-    let usual = |name: &str| rules::usual_path(facts, name);
+    let default_path = |name: &str| rules::usual_path(facts, name);
     let has_own = cacert.is_some() || cert.is_some() || facts.connection.is_plain_http();
-    let files = if !has_own { [usual("ca"), usual("cert"), usual("key")] } else { [cacert, cert, key] };
+    let files = if !has_own { [default_path("ca"), default_path("cert"), default_path("key")] } else { [cacert, cert, key] };
     let endpoints = facts.connection.endpoints().map(|urls| answering(facts, urls)).or_else(|| loopback_url(facts));
     let [cacert, cert, key] = files;
     let names = if facts.is_api_2() { ["CA_FILE", "CERT_FILE", "KEY_FILE"] } else { ["CACERT", "CERT", "KEY"] };
@@ -340,8 +340,8 @@ fn a_lone_endpoint_is_prefixed_to_each_command() {
 
 #[test]
 fn commands_do_not_repeat_exported_endpoints() {
-    let told = "https://10.0.0.1:2379,https://10.0.0.2:2379";
-    let without = |command| without_urls(command, told);
+    let exported = "https://10.0.0.1:2379,https://10.0.0.2:2379";
+    let without = |command| without_urls(command, exported);
     assert_eq!(
         without("ETCDCTL_ENDPOINTS=https://10.0.0.2:2379,https://10.0.0.1:2379 etcdctl member list"),
         "etcdctl member list"

@@ -17,7 +17,7 @@ impl ContainerMembers {
     pub(super) fn from_texts<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)> + Clone) -> Self {
         let containers: BTreeSet<String> =
             texts.clone().filter(|(path, _)| is_previous(path)).map(|(path, _)| container_of(path)).collect();
-        let of = |(path, extract): (&str, &Extract)| {
+        let container_run_of = |(path, extract): (&str, &Extract)| {
             let container = Some(container_of(path)).filter(|container| containers.contains(container))?;
             let names: BTreeSet<&str> = extract
                 .logbook
@@ -28,7 +28,7 @@ impl ContainerMembers {
             let name = names.first().filter(|_| names.len() == 1)?;
             Some((container, (*name).to_owned()))
         };
-        Self(texts.filter(|(path, _)| !containers.is_empty() && !is_previous(path)).filter_map(of).collect())
+        Self(texts.filter(|(path, _)| !containers.is_empty() && !is_previous(path)).filter_map(container_run_of).collect())
     }
 
     /// Returns the member of a previous run's log, if the current run's log names it.
@@ -48,7 +48,7 @@ pub(super) fn merge_signs(all: Vec<(String, ObservedSigns)>) -> ObservedSigns {
         }
         merged.add(signs);
     }
-    present.into_iter().for_each(|(_, said)| merged.add(said));
+    present.into_iter().for_each(|(_, current_signs)| merged.add(current_signs));
     merged
 }
 

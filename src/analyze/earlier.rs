@@ -24,11 +24,11 @@ pub struct Earlier {
 pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
     let mut times = collection_rounds(texts);
     times.pop();
-    let of = |time: CollectionRound<'_>| {
+    let analyze_round = |time: CollectionRound<'_>| {
         let own = texts.iter().filter(|(path, ..)| time.folders.iter().any(|folder| is_below(path, folder)));
         Earlier { until: time.until, facts: FactsBuilder::gather(own.cloned().collect()) }
     };
-    times.into_iter().map(of).collect()
+    times.into_iter().map(analyze_round).collect()
 }
 
 /// Returns the causes that only earlier collections show, marked as past.

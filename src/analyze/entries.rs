@@ -44,13 +44,13 @@ impl EntryRow {
         let extract = &entry.content.extract;
         let hosts = extract.passages.iter().filter_map(|passage| passage.host.clone());
         let written = || extract.logbook.logs();
-        let mut whose: BTreeSet<Untrusted> = node.map(Untrusted::from).into_iter().chain(hosts).collect();
-        whose.extend(written().filter_map(|(writer, _)| writer.host.clone()));
-        if whose.is_empty() {
-            whose.extend(written().flat_map(|(_, log)| log.names.iter().cloned()));
+        let mut owners: BTreeSet<Untrusted> = node.map(Untrusted::from).into_iter().chain(hosts).collect();
+        owners.extend(written().filter_map(|(writer, _)| writer.host.clone()));
+        if owners.is_empty() {
+            owners.extend(written().flat_map(|(_, log)| log.names.iter().cloned()));
         }
-        if whose.is_empty() {
-            whose.extend(written().flat_map(|(_, log)| log.ids.iter().cloned()));
+        if owners.is_empty() {
+            owners.extend(written().flat_map(|(_, log)| log.ids.iter().cloned()));
         }
         // Dates of one kind can be compared, and one text rarely has two kinds.
         let mut marks: Vec<&Mark> = written().flat_map(|(_, log)| [&log.first, &log.last]).flatten().collect();
@@ -66,7 +66,7 @@ impl EntryRow {
             understood: extract.understood,
             missed: extract.missed.clone(),
             kinds: kinds(extract),
-            whose: whose.into_iter().collect(),
+            whose: owners.into_iter().collect(),
             window: read(marks.first()).zip(read(marks.last())),
         }
     }

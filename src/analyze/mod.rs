@@ -88,7 +88,7 @@ impl Evidence {
     fn case(&self) -> Case<'_> {
         Case {
             facts: &self.facts,
-            heard: &self.heard,
+            observed: &self.heard,
             knowledge: &self.knowledge,
             is_chosen: self.layout.is_hand_picked(),
             texts: self.entries.len(),
@@ -185,7 +185,8 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let writer = form.and_then(|form| host_reports::version(form, entries()));
     // Free the paths: there may be very many, and `cited` builds them again.
     drop(placed);
-    let (mut entries, mut texts, mut heard, mut mentions) = (Vec::new(), Vec::new(), Vec::new(), PlatformHints::default());
+    let (mut entries, mut texts, mut signs_by_path, mut mentions) =
+        (Vec::new(), Vec::new(), Vec::new(), PlatformHints::default());
     let (read, unread) = parts.cited();
     for (path, entry) in read {
         let of_pod = || node_by_pod(&path);
@@ -194,24 +195,38 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         let by_name = || named_in(&path, names.iter().map(String::as_str));
         let node = node_of(&path).or_else(of_pod).or_else(of_report).or_else(by_name).or_else(of_run).map(str::to_owned);
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
-        if let Some(said) = entry.content.observations {
-            heard.push((path.clone(), said.signs));
-            mentions.add(said.mentions);
+        if let Some(observations) = entry.content.observations {
+            signs_by_path.push((path.clone(), observations.signs));
+            mentions.add(observations.mentions);
         }
         texts.push((path, node, entry.content.extract));
     }
     let (knowledge, earlier) = (knowledge.clone(), earlier::gather(&texts));
     let gathered = FactsBuilder::gather(texts);
-    heard.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
-    let heard = container_runs::merge_signs(heard);
+    signs_by_path.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
+    let observed = container_runs::merge_signs(signs_by_path);
     let (refused_program, data_root) = (mentions.program.clone(), mentions.data_root.clone());
     let platform = mentions.resolve(gathered.platform.clone());
-    let is_headless = heard.lacks_majority();
-    let defects = heard.defects(&knowledge);
+    let is_headless = observed.lacks_majority();
+    let defects = observed.defects(&knowledge);
     let mut facts = Facts { defects, platform, refused_program, data_root, is_quorum_loss_reported: is_headless, ..gathered };
     facts.detect_missing_systemd();
     container_runs::extend_previous_logs(&mut facts.logs);
-    Evidence { heard, knowledge, facts, earlier, digest, layout, form, writer, inputs, is_one_cluster, archives, entries, unread }
+    Evidence {
+        heard: observed,
+        knowledge,
+        facts,
+        earlier,
+        digest,
+        layout,
+        form,
+        writer,
+        inputs,
+        is_one_cluster,
+        archives,
+        entries,
+        unread,
+    }
 }
 
 /// Applies the rules and heuristics to the evidence and returns the diagnosis.

@@ -12,8 +12,8 @@ use crate::{
 pub(super) fn names<'a>(extracts: impl Iterator<Item = &'a Extract>) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for extract in extracts {
-        for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-            if let Answer::Member { name, peer_urls, .. } = &said.value {
+        for answer in extract.passages.iter().flat_map(|passage| &passage.answers) {
+            if let Answer::Member { name, peer_urls, .. } = &answer.value {
                 add_name_and_host(&mut names, name, peer_urls.first());
             }
         }

@@ -145,13 +145,13 @@ impl Parts {
     /// Groups the parts if they certainly come from several clusters. Otherwise returns them all as `Err`, with whether IDs prove a single cluster.
     pub(super) fn by_cluster(self) -> Result<Vec<ClusterParts>, (Self, bool)> {
         let (mut part_indices, clusters) = {
-            let (told, all) = self.cluster_identities();
+            let (indices, all) = self.cluster_identities();
             let Some(clusters) = clusters(&all) else {
                 let is_one = all.split_first().is_none_or(|(one, others)| others.iter().all(|other| one.is_same(other)));
                 return Err((self, is_one));
             };
             // Maps the indices in `clusters` to indices of parts.
-            (told, clusters)
+            (indices, clusters)
         };
         let numbered = self.numbers();
         let mut parts: Vec<Option<Part>> = self.all.into_iter().map(Some).collect();
@@ -178,10 +178,11 @@ impl Parts {
 
     /// Returns the index and cluster identifiers of each part, ordered by input and then by archive path.
     fn cluster_identities(&self) -> (Vec<usize>, Vec<ClusterIdentity>) {
-        let of = |part: &Part| ClusterIdentity::from_extracts(part.contents.entries.iter().map(|entry| &*entry.content.extract));
+        let identity_of =
+            |part: &Part| ClusterIdentity::from_extracts(part.contents.entries.iter().map(|entry| &*entry.content.extract));
         let mut sorted: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
         sorted.sort_by(|(_, a), (_, b)| (a.input_index, &a.archive).cmp(&(b.input_index, &b.archive)));
-        sorted.into_iter().map(|(at, part)| (at, of(part))).unzip()
+        sorted.into_iter().map(|(at, part)| (at, identity_of(part))).unzip()
     }
 
     /// Returns whether IDs prove that all parts come from one cluster. Fails if they certainly come from several.
@@ -189,7 +190,7 @@ impl Parts {
         let (part_indices, all) = self.cluster_identities();
         let parts: Vec<&Part> = part_indices.iter().filter_map(|at| self.all.get(*at)).collect();
         if let Some(clusters) = clusters(&all) {
-            let of = |members: &[usize]| {
+            let list_names = |members: &[usize]| {
                 let names: Vec<String> = members.iter().filter_map(|at| Some(parts.get(*at)?.name(inputs))).collect();
                 let more = names.len().saturating_sub(MAX_LISTED_NAMES);
                 let shown = names.get(..MAX_LISTED_NAMES).unwrap_or(&names).join(", ");
@@ -199,7 +200,7 @@ impl Parts {
                 let ids: Vec<String> = ids.iter().map(|id| format!("{id:x}")).collect();
                 let label =
                     if ids.is_empty() { "of none that shows".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
-                format!("  {label}: {}\n", of(members))
+                format!("  {label}: {}\n", list_names(members))
             });
             let hint = match parts.iter().any(|part| part.archive.is_some()) {
                 true => {

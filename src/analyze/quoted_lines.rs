@@ -32,8 +32,8 @@ fn key_of(facts: &Facts, name: &Untrusted) -> Untrusted {
     let member = by_name.or_else(|| facts.members.iter().find(|member| has_name(&member.host)));
     // A log may name its host only by address, which several members on one machine share.
     let at_address = || {
-        let mut there = facts.members_at(name.raw());
-        there.next().filter(|_| there.next().is_none())
+        let mut members_on_host = facts.members_at(name.raw());
+        members_on_host.next().filter(|_| members_on_host.next().is_none())
     };
     member.or_else(at_address).map_or_else(|| name.clone(), |member| member.key.clone())
 }

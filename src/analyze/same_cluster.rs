@@ -27,8 +27,8 @@ impl ClusterIdentity {
     pub(super) fn from_extracts<'a>(extracts: impl Iterator<Item = &'a Extract>) -> Self {
         let mut all = Self::default();
         for extract in extracts {
-            for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-                all.answer(&said.value);
+            for quoted in extract.passages.iter().flat_map(|passage| &passage.answers) {
+                all.answer(&quoted.value);
             }
             for flags in extract.passages.iter().flat_map(|passage| &passage.flags) {
                 all.add_addresses(flags.value.initial_cluster.iter().map(|(_, url)| url));
@@ -131,25 +131,33 @@ pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
 mod tests {
     use super::*;
 
-    fn of(clusters: &[u64], places: &[&str]) -> ClusterIdentity {
+    fn cluster_identity(clusters: &[u64], places: &[&str]) -> ClusterIdentity {
         let places = places.iter().map(|place| (*place).to_owned()).collect();
         ClusterIdentity { clusters: clusters.iter().copied().collect(), addresses: places, ..ClusterIdentity::default() }
     }
 
     #[test]
     fn inputs_are_grouped_by_cluster_with_unknown_ones_last() {
-        let all = [of(&[2], &["b"]), of(&[], &[]), of(&[1], &["a"]), of(&[], &["b"]), of(&[1], &["c"])];
-        let told = clusters(&all).unwrap();
+        let all = [
+            cluster_identity(&[2], &["b"]),
+            cluster_identity(&[], &[]),
+            cluster_identity(&[1], &["a"]),
+            cluster_identity(&[], &["b"]),
+            cluster_identity(&[1], &["c"]),
+        ];
+        let groups = clusters(&all).unwrap();
         let expected = [(vec![2], vec![0, 3]), (vec![1], vec![2, 4]), (vec![], vec![1])];
-        assert_eq!(told, expected.map(|(ids, places)| (ids.into_iter().collect(), places)));
+        assert_eq!(groups, expected.map(|(ids, places)| (ids.into_iter().collect(), places)));
         assert_eq!(clusters(&all[2..]), None);
         // A member that was bootstrapped again by mistake: another ID, the same addresses.
-        assert_eq!(clusters(&[of(&[1], &["a", "b"]), of(&[2], &["b"])]), None);
+        assert_eq!(clusters(&[cluster_identity(&[1], &["a", "b"]), cluster_identity(&[2], &["b"])]), None);
     }
 
     #[test]
     fn an_input_that_names_both_clusters_does_not_hide_the_two_that_differ() {
-        let told = clusters(&[of(&[1], &["a"]), of(&[1, 2], &["a", "b"]), of(&[2], &["b"])]).unwrap();
-        assert_eq!(told, [(BTreeSet::from([1]), vec![0]), (BTreeSet::from([2]), vec![2])]);
+        let groups =
+            clusters(&[cluster_identity(&[1], &["a"]), cluster_identity(&[1, 2], &["a", "b"]), cluster_identity(&[2], &["b"])])
+                .unwrap();
+        assert_eq!(groups, [(BTreeSet::from([1]), vec![0]), (BTreeSet::from([2]), vec![2])]);
     }
 }

@@ -42,7 +42,8 @@ fn of_name(read: &str) -> Option<&'static Source> {
 
 /// Returns the kinds of evidence that a rule reads, split into present and missing.
 pub(super) fn present_and_missing(rule: &Rule, evidence: &Evidence) -> (Vec<&'static str>, Vec<&'static str>) {
-    let read = |source: &Source| rule.reads.iter().filter_map(|read| of_name(read)).any(|its| its.name == source.name);
+    let read =
+        |source: &Source| rule.reads.iter().filter_map(|read| of_name(read)).any(|rule_source| rule_source.name == source.name);
     let is_there = |source: &Source| evidence.entries.iter().any(|e| e.kinds.iter().any(|kind| source.kinds.contains(kind)));
     let (there, missing): (Vec<&Source>, Vec<&Source>) = SOURCES.iter().filter(|source| read(source)).partition(|s| is_there(s));
     let names = |sources: Vec<&Source>| sources.into_iter().map(|source| source.name).collect();

@@ -19,7 +19,7 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
     };
     let happenings = facts.timeline_events();
     let key = When::sort_key_among(&mut happenings.iter().filter_map(|h| h.mark.when));
-    let axis = Axis::of(&happenings.iter().filter_map(|h| corrected_time(h, key)).collect::<Vec<_>>());
+    let axis = Axis::from_places(&happenings.iter().filter_map(|h| corrected_time(h, key)).collect::<Vec<_>>());
     let event = |h: LogEvent| {
         let cited = h.mark.quote.citation();
         Event {
@@ -55,7 +55,7 @@ struct Axis {
 }
 
 impl Axis {
-    fn of(places: &[(u8, DateTime)]) -> Option<Self> {
+    fn from_places(places: &[(u8, DateTime)]) -> Option<Self> {
         let how_many = |knows: u8| places.iter().filter(|(of, _)| *of == knows).count();
         // In a tie, prefer the more complete dates, which have the lower key.
         let knows = places.iter().map(|(knows, _)| *knows).max_by_key(|knows| (how_many(*knows), u8::MAX - knows))?;

@@ -169,8 +169,8 @@ impl Reader<'_> {
                 self.archive(Archive::Zip, Some(packing), &mut inner, None, each)
             }
             Content::Other(what) => {
-                let what = what.split([':', ',']).next().unwrap_or(what);
-                Err(format!("{what} within {name} is not read; give it as an input of its own"))
+                let short_description = what.split([':', ',']).next().unwrap_or(what);
+                Err(format!("{short_description} within {name} is not read; give it as an input of its own"))
             }
         }
     }

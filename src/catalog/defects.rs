@@ -241,23 +241,23 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
         None => one_of(NEEDS, word, "need", place),
     };
     let needs = row.get("needs").split(',').map(str::trim).filter(|word| !word.is_empty()).map(need).collect::<Result<_, _>>()?;
-    let (mut state, mut told) = (None, None);
-    let mut said = Vec::new();
-    for (column, is_its_own) in [("signs", true), ("hints", false)] {
+    let (mut state, mut sign_name) = (None, None);
+    let mut defect_texts = Vec::new();
+    for (column, is_unique_column) in [("signs", true), ("hints", false)] {
         for text in row.get(column).split(";;").map(str::trim).filter(|text| !text.is_empty()) {
             if text.starts_with('(') {
                 state = Some(one_of(STATES, text, "state", place)?);
             } else if let Some(sign) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
-                told = Some(sign.into());
+                sign_name = Some(sign.into());
             } else {
-                said.push(DefectText { text, is_unique: is_its_own });
+                defect_texts.push(DefectText { text, is_unique: is_unique_column });
             }
         }
     }
     let (id, harm, cure) = (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
     let source = row.get("source").into();
-    let defect = Defect { id, since, fixed, harms, needs, state, reported_sign: told, harm, cure, source };
-    Ok(DefectRow { defect, texts: said, place })
+    let defect = Defect { id, since, fixed, harms, needs, state, reported_sign: sign_name, harm, cure, source };
+    Ok(DefectRow { defect, texts: defect_texts, place })
 }
 
 fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>) -> Result<T, TableError> {
@@ -289,9 +289,7 @@ mod tests {
 
     fn one(row: &str) -> Result<Defect, String> {
         let table = format!("{HEAD}{row}");
-        read("site.tsv", &table, &table::columns(&table))
-            .map(|mut rows| rows.remove(0).defect)
-            .map_err(|mistake| mistake.to_string())
+        read("site.tsv", &table, &table::columns(&table)).map(|mut rows| rows.remove(0).defect).map_err(|error| error.to_string())
     }
 
     #[test]
@@ -312,8 +310,8 @@ mod tests {
             ("a\t3.5.1\t\tstart\t\t(moody)\t\tx\ty", "the state `(moody)` is none of (differ)"),
             ("a\t3.5.1\t\tstart\t\t\t\t\ty", "the column `harm` is empty"),
         ] {
-            let said = one(row).unwrap_err();
-            assert!(said.starts_with(&format!("site.tsv:2: {what}")), "{said}");
+            let message = one(row).unwrap_err();
+            assert!(message.starts_with(&format!("site.tsv:2: {what}")), "{message}");
         }
     }
 }

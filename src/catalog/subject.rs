@@ -19,8 +19,8 @@ fn after_host_name(line: &str) -> Option<&str> {
     let mut words = line.splitn(5, ' ');
     // `aug 28 09:36:01` or `2026-08-28t09:36:01+0000`
     let time = words.by_ref().take(3).find(|word| word.matches(':').count() >= 2)?;
-    let behind = line.split_once(time)?.1.trim_start();
-    let (host, rest) = behind.split_once(' ')?;
+    let after_time = line.split_once(time)?.1.trim_start();
+    let (host, rest) = after_time.split_once(' ')?;
     let is_host = host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
     let (program, _) = rest.split_once(' ')?;
     (is_host && (program.ends_with("]:") || program == "kernel:")).then_some(rest)

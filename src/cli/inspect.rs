@@ -41,9 +41,10 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
 fn print_all(shares: &[Share], arguments: &Arguments, width: usize, out: &mut dyn Write) -> io::Result<()> {
     for (at, Share { ids, evidence }) in shares.iter().enumerate() {
         if shares.len() > 1 {
-            let whose = if ids.is_empty() { "unknown cluster".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
+            let cluster_label =
+                if ids.is_empty() { "unknown cluster".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
             let before = if at > 0 { "\n" } else { "" };
-            writeln!(out, "{before}{} of {}: {whose}", at + 1, shares.len())?;
+            writeln!(out, "{before}{} of {}: {cluster_label}", at + 1, shares.len())?;
         }
         print(evidence, arguments, width, out)?;
     }

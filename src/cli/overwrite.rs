@@ -22,7 +22,7 @@ struct Identity {
 }
 
 impl Identity {
-    fn of(file: &Metadata) -> Self {
+    fn from_metadata(file: &Metadata) -> Self {
         Self { device: file.dev(), inode: file.ino() }
     }
 }
@@ -35,7 +35,7 @@ pub(super) fn is_input(output: &Path, read: &[&Path]) -> bool {
     if is_earlier_report(output) {
         return false;
     }
-    let file = Identity::of(&file);
+    let file = Identity::from_metadata(&file);
     read.iter().any(|path| if *path == Path::new("-") { stdin() == Some(file) } else { contains_file(path, file) })
 }
 
@@ -56,14 +56,14 @@ fn stdin() -> Option<Identity> {
 fn contains_file(path: &Path, file: Identity) -> bool {
     let Ok(top) = fs::metadata(path) else { return false };
     if !top.is_dir() {
-        return Identity::of(&top) == file;
+        return Identity::from_metadata(&top) == file;
     }
     let mut folders: Vec<PathBuf> = vec![path.to_owned()];
     while let Some(folder) = folders.pop() {
         for child in fs::read_dir(folder).into_iter().flatten().flatten() {
             let Ok(kind) = child.file_type() else { continue };
             // Look up the device only if the inode matches.
-            let is_same_file = || child.metadata().is_ok_and(|found| Identity::of(&found) == file);
+            let is_same_file = || child.metadata().is_ok_and(|found| Identity::from_metadata(&found) == file);
             if kind.is_dir() {
                 folders.push(child.path());
             } else if kind.is_file() && child.ino() == file.inode && is_same_file() {

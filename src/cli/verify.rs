@@ -64,8 +64,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         found.map_err(|error| output.usage_error(format!("cannot look into {}: {error}", escape_path(folder))))?;
     }
     if fixtures.is_empty() {
-        let what = "no fixture found: a fixture is a folder with expected.json beside its input, input.tar.gz or input.txt";
-        return Err(output.usage_error(what));
+        let message = "no fixture found: a fixture is a folder with expected.json beside its input, input.tar.gz or input.txt";
+        return Err(output.usage_error(message));
     }
     let mut count = Count::default();
     output.data(|out| {

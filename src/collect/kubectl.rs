@@ -80,12 +80,13 @@ const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace
 
 impl Pods {
     fn places(&self) -> Vec<(String, String)> {
-        let usual = || DEFAULT_SELECTORS.iter().map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()));
+        let default_selectors =
+            || DEFAULT_SELECTORS.iter().map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()));
         match (&self.namespace, &self.selector) {
-            (None, None) => usual().collect(),
-            (Some(own), None) => match usual().find(|(namespace, _)| namespace == own) {
+            (None, None) => default_selectors().collect(),
+            (Some(own), None) => match default_selectors().find(|(namespace, _)| namespace == own) {
                 Some(place) => vec![place],
-                None => usual().map(|(_, selector)| (own.clone(), selector)).collect(),
+                None => default_selectors().map(|(_, selector)| (own.clone(), selector)).collect(),
             },
             (namespace, Some(selector)) => {
                 vec![(namespace.clone().unwrap_or_else(|| "kube-system".to_owned()), selector.clone())]

@@ -116,8 +116,8 @@ impl Membership {
         let text = String::from_utf8_lossy(line);
         let words: Vec<&str> = text.split(['"', '\\', ',', ' ']).filter(|word| !word.is_empty()).collect();
         let is_id = |word: &&&str| word.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let behind = |name: fn(&str) -> bool, far: usize| words.get(words.iter().position(|word| name(word))? + far);
-        let id = behind(|word| word.ends_with("-peer-id"), 2).or_else(|| behind(|word| word == "member", 1));
+        let word_after = |name: fn(&str) -> bool, far: usize| words.get(words.iter().position(|word| name(word))? + far);
+        let id = word_after(|word| word.ends_with("-peer-id"), 2).or_else(|| word_after(|word| word == "member", 1));
         let Some(id) = id.filter(is_id) else { return };
         if is_removed {
             self.removed.insert((*id).to_owned());

@@ -383,8 +383,8 @@ fn record_output(out: Recorded, row: &mut Row) {
 
 /// Sets the state of a row from the program's exit status and output.
 fn record_outcome(step: &Step, ended: &Ended, cut_on_purpose: bool, out: &Recorded, err: &Recorded, row: &mut Row) {
-    let complaint = err.head.to_ascii_lowercase();
-    let hints = |words: &[&str]| words.iter().any(|words| complaint.contains(words));
+    let stderr_head = err.head.to_ascii_lowercase();
+    let hints = |words: &[&str]| words.iter().any(|words| stderr_head.contains(words));
     // etcdctl prints its error last, after the JSON warnings of its client library.
     let error_lines = || err.head.lines().map(str::trim).filter(|line| !line.is_empty());
     let first_words = || {
@@ -430,8 +430,8 @@ fn has_users(metrics: &str) -> bool {
 
 /// Parses `{"etcdserver":"3.5.16","etcdcluster":"3.5.0"}`, or `etcd 2.0.13` from etcd 2.0.
 fn server_version(text: &str) -> Option<(u32, u32)> {
-    let behind = text.split_once("\"etcdserver\"").map(|(_, rest)| rest).or_else(|| text.strip_prefix("etcd "))?;
-    major_minor(behind)
+    let version_text = text.split_once("\"etcdserver\"").map(|(_, rest)| rest).or_else(|| text.strip_prefix("etcd "))?;
+    major_minor(version_text)
 }
 
 /// Parses `etcdctl version: 3.5.16` or `etcdctl version 2.3.8`.

@@ -227,8 +227,8 @@ fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'
             Choice::Drop(numbers) => numbers,
         };
         for path in numbers.iter().filter_map(|number| shown.get(*number)).map(|file| &file.path) {
-            let is_its = |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
-            if let Some(row) = manifest.rows.iter_mut().find(is_its) {
+            let is_row_of_file = |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
+            if let Some(row) = manifest.rows.iter_mut().find(is_row_of_file) {
                 withhold(spool, row, path, DROPPED)?;
             }
         }
@@ -255,8 +255,8 @@ fn preview_files(manifest: &Manifest) -> io::Result<Vec<PreviewFile>> {
 
 /// Writes the pseudonym map to the requested path, or next to the archive.
 fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
-    let beside = || target.folder.join(format!("{}.map.json", target.name));
-    let path = job.sharing.map.clone().unwrap_or_else(beside);
+    let default_map_path = || target.folder.join(format!("{}.map.json", target.name));
+    let path = job.sharing.map.clone().unwrap_or_else(default_map_path);
     write_atomically(&path, &masks.to_text()?)?;
     Ok(path)
 }

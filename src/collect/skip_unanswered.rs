@@ -54,11 +54,13 @@ impl FailedRequests {
         }
         let outputs = [row.path.clone(), format!("{}{STDERR}", row.path)].map(|path| spool.read(&path).unwrap_or_default());
         let contains_any =
-            |words: &[&str]| words.iter().any(|words| outputs.iter().any(|said| said.to_ascii_lowercase().contains(words)));
+            |words: &[&str]| words.iter().any(|words| outputs.iter().any(|output| output.to_ascii_lowercase().contains(words)));
         self.refused += usize::from(is_version && contains_any(CERTIFICATE_REFUSED));
         self.is_login_required |= is_of_login && contains_any(NO_USER);
         self.is_login_refused |= row.kind == "etcdctl" && contains_any(LOGIN_REFUSED);
-        if row.ms.unwrap_or_default() >= SLOW_MS && !ANSWERS.iter().any(|words| outputs.iter().any(|said| said.contains(words))) {
+        if row.ms.unwrap_or_default() >= SLOW_MS
+            && !ANSWERS.iter().any(|words| outputs.iter().any(|output| output.contains(words)))
+        {
             self.rows.insert(row.path.clone());
         }
     }

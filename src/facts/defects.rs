@@ -61,15 +61,17 @@ impl Facts {
 
     /// Returns the release and member of each log in the file that contains `line`, as of its latest start.
     pub fn releases_at(&self, line: &Quote) -> Vec<(Release, Option<MemberIndex>)> {
-        let is_its = |path: &str| path == line.citation().path();
-        let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));
+        let is_same_file = |path: &str| path == line.citation().path();
+        let logs =
+            self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path())));
         logs.filter_map(|log| Some((release(log.log.start.version.as_ref()?.raw())?, log.member))).collect()
     }
 
     /// Returns the member that wrote the file containing `line`, if there is exactly one.
     pub fn writer_of(&self, line: &Quote) -> Option<MemberIndex> {
-        let is_its = |path: &str| path == line.citation().path();
-        let logs = self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_its(mark.quote.citation().path())));
+        let is_same_file = |path: &str| path == line.citation().path();
+        let logs =
+            self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path())));
         let mut members = logs.filter_map(|log| log.member);
         let first = members.next()?;
         members.all(|other| other == first).then_some(first)

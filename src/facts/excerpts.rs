@@ -28,12 +28,12 @@ pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
     let mut by_line: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     let mut parts = BTreeSet::new();
     for (at, MemberLog { member, writer, log, .. }) in longest {
-        let of = |list: Option<&Vec<usize>>| list.into_iter().flatten().filter_map(|at| whole.get(*at)).collect::<Vec<_>>();
+        let items_at = |list: Option<&Vec<usize>>| list.into_iter().flatten().filter_map(|at| whole.get(*at)).collect::<Vec<_>>();
         let is_part = match member {
-            Some(member) => of(by_member.get(&(*member, writer))).iter().any(|whole| whole.has(log)),
+            Some(member) => items_at(by_member.get(&(*member, writer))).iter().any(|whole| whole.has(log)),
             None => {
                 let first = log.sightings().next().map(|sighting| line(&sighting.first));
-                of(first.and_then(|first| by_line.get(first))).iter().any(|whole| whole.has_same_lines(log))
+                items_at(first.and_then(|first| by_line.get(first))).iter().any(|whole| whole.has_same_lines(log))
             }
         };
         if is_part {
@@ -98,8 +98,8 @@ impl<'l> IndexedLog<'l> {
 
 /// Whether `part` falls within the period of `whole`. Returns false if the times are unknown.
 fn is_within(part: &Sighting, whole: &Sighting) -> bool {
-    let of = |sighting: &Sighting| sighting.first.when.zip(sighting.last.when);
-    let (Some(part), Some(whole)) = (of(part), of(whole)) else { return false };
+    let time_span_of = |sighting: &Sighting| sighting.first.when.zip(sighting.last.when);
+    let (Some(part), Some(whole)) = (time_span_of(part), time_span_of(whole)) else { return false };
     let is_not_before = |a: &When, b: &When| order(a, b).is_some_and(|order| order != Ordering::Less || is_same_second(a, b));
     is_not_before(&part.0, &whole.0) && is_not_before(&whole.1, &part.1)
 }

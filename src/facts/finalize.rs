@@ -30,16 +30,16 @@ pub(super) fn note_membership(
     asked: &[(MemberRef, Quote, bool)],
     place: &impl Fn(MemberRef) -> usize,
 ) {
-    let of = |wanted: bool| -> Vec<(MemberRef, Quote)> {
+    let rows_by_scope = |wanted: bool| -> Vec<(MemberRef, Quote)> {
         let rows = asked.iter().filter(|(_, _, of_cluster)| *of_cluster == wanted);
         rows.map(|(member, quote, _)| (*member, quote.clone())).collect()
     };
-    let merely = of(false);
+    let merely = rows_by_scope(false);
     let mut distinct: Vec<usize> = merely.iter().map(|(member, _)| place(*member)).collect();
     distinct.sort_unstable();
     distinct.dedup();
     let merely = if distinct.len() < 2 { Vec::new() } else { merely };
-    let lists = listed.into_iter().chain([of(true), merely]);
+    let lists = listed.into_iter().chain([rows_by_scope(true), merely]);
     let Some((rank, list)) = lists.enumerate().find(|(_, list)| !list.is_empty()) else { return };
     facts.is_membership_inferred = rank == 5;
     for (member, quote) in list {
@@ -84,7 +84,7 @@ const WRITE_FAILED: &[&str] = &["Unable to fetch the alarm list", "etcdserver: r
 /// Drops healthy `/health` answers of members that etcdctl found unable to write at the same time or later. `/health` only reads, so it passes on a disk that is too slow for any write.
 pub(super) fn drop_mere_reads(facts: &mut Facts) {
     let has_timed_out = |bad: &HealthAnswer| {
-        let is_well_asked = || {
+        let has_correct_options = || {
             let is_other =
                 |good: &HealthAnswer| good.member != bad.member && good.asked_by == bad.asked_by && good.took.is_some();
             // The etcdctl options were correct if there is no TLS, or if another member answered.
@@ -93,7 +93,7 @@ pub(super) fn drop_mere_reads(facts: &mut Facts) {
             !serves_tls && bad.quote.excerpt().raw().contains("http://") || facts.health.iter().any(is_other)
         };
         let is_late = bad.error.as_ref().is_some_and(|error| error.raw().contains("context deadline exceeded"));
-        is_late && bad.asked_by == Some(bad.member) && is_well_asked()
+        is_late && bad.asked_by == Some(bad.member) && has_correct_options()
     };
     let has_failed = |bad: &&HealthAnswer| {
         let is_write = |error: &Untrusted| WRITE_FAILED.iter().any(|words| error.raw().contains(words));
@@ -150,7 +150,7 @@ pub(super) fn drop_answers_without_certs(facts: &mut Facts) {
 pub(super) fn add_logged_health(facts: &mut Facts) {
     const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_mins(1);
     let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
-    let told = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
+    let logged_answers = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
         let (member, last) = (log.member?, log.log.sightings().find(|s| s.message.id == msg::HEALTH_OK).map(|s| &s.last)?);
         let is_late = |end: When| last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > MAX_PROBE_AGE);
         let is_fine = |class| matches!(class, Class::Serving | Class::PeerUp | Class::Harmless | Class::Context);
@@ -169,11 +169,11 @@ pub(super) fn add_logged_health(facts: &mut Facts) {
         };
         (is_last && facts.answers_of(member).next().is_none()).then_some(answer)
     });
-    let told: Vec<HealthAnswer> = told.collect();
-    let is_heard = |at| facts.answers_of(at).next().is_some() || told.iter().any(|answer| answer.member == at);
+    let logged_answers: Vec<HealthAnswer> = logged_answers.collect();
+    let has_answer = |at| facts.answers_of(at).next().is_some() || logged_answers.iter().any(|answer| answer.member == at);
     // A failed query, whatever its reason, means that the member is not known to be healthy.
-    if facts.asked_without_certs.is_none() && facts.expected().all(is_heard) {
-        facts.health.extend(told);
+    if facts.asked_without_certs.is_none() && facts.expected().all(has_answer) {
+        facts.health.extend(logged_answers);
     }
 }
 
@@ -293,7 +293,7 @@ enum Owner {
 }
 
 impl Owner {
-    fn of(log: &MemberLog) -> Option<Self> {
+    fn from_log(log: &MemberLog) -> Option<Self> {
         let container = log.writer.process.as_ref().and_then(|process| process.raw().split_once(" ["));
         container.map(|(name, _)| Self::Container(log.writer.host.clone(), name.into())).or_else(|| log.member.map(Self::Member))
     }
@@ -303,12 +303,12 @@ impl Owner {
 pub(super) fn set_log_ends(logs: &mut [MemberLog]) {
     let end = |log: &MemberLog| log.log.last.as_ref().and_then(|mark| mark.when);
     let mut ends: BTreeMap<Owner, When> = BTreeMap::new();
-    for (owner, end) in logs.iter().filter_map(|log| Some((Owner::of(log)?, end(log)?))) {
+    for (owner, end) in logs.iter().filter_map(|log| Some((Owner::from_log(log)?, end(log)?))) {
         ends.entry(owner).and_modify(|known| *known = later(*known, end)).or_insert(end);
     }
     for log in logs {
         let own = end(log);
-        let all = Owner::of(log).and_then(|owner| ends.get(&owner).copied());
+        let all = Owner::from_log(log).and_then(|owner| ends.get(&owner).copied());
         log.until = own.map(|own| all.map_or(own, |all| later(own, all))).or(all);
     }
 }

@@ -170,8 +170,8 @@ impl FactsBuilder {
             if let Some(planned) = &extract.planned {
                 all.enter_plan(path, planned);
             }
-            for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-                if let Answer::Member { id, name, client_urls, peer_urls, .. } = &said.value {
+            for quoted in extract.passages.iter().flat_map(|passage| &passage.answers) {
+                if let Answer::Member { id, name, client_urls, peer_urls, .. } = &quoted.value {
                     for url in client_urls.iter().chain(peer_urls) {
                         listed.entry(url).or_default().insert((*id, name.as_ref()));
                     }
@@ -279,7 +279,7 @@ impl FactsBuilder {
         // Events describe the past, not the current state.
         let is_history = name.starts_with("events");
         for mut passage in extract.passages {
-            passage.http.retain(|said| !is_history || !matches!(said.value, Body::UnavailableMember { .. }));
+            passage.http.retain(|body| !is_history || !matches!(body.value, Body::UnavailableMember { .. }));
             let mut setting = row_setting.clone();
             if passage.host.is_some() {
                 setting.host.clone_from(&passage.host);
@@ -363,18 +363,18 @@ impl FactsBuilder {
             self.facts.no_alarms = passage.command.clone().or(self.facts.no_alarms.take());
         }
         self.facts.lists.extend(MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()));
-        let told = answers::shown_endpoints(&passage.answers);
-        for said in passage.answers {
-            self.enter_answer(said, setting);
+        let shown_endpoints = answers::shown_endpoints(&passage.answers);
+        for answer in passage.answers {
+            self.enter_answer(answer, setting);
         }
-        self.enter_unshown(&told, setting);
-        for said in passage.http {
-            self.enter_body(said, setting);
+        self.enter_unshown(&shown_endpoints, setting);
+        for body in passage.http {
+            self.enter_body(body, setting);
         }
         let shows_no_etcd = passage.ps.shows_no_etcd(passage.typed.as_ref()) && !setting.is_filtered();
         self.enter_processes(&passage.ps.etcd, passage.ps.header.clone().filter(|_| shows_no_etcd), setting);
-        for said in &passage.flags {
-            self.enter_flags(said, setting);
+        for quoted_flags in &passage.flags {
+            self.enter_flags(quoted_flags, setting);
         }
         // A text that configures several members cannot be attributed to one member's host.
         let own_host = setting.host.clone().filter(|_| passage.setups.len() == 1);

@@ -140,11 +140,11 @@ fn receives_from_all_peers(measured: &SampledMetrics, id: u64) -> bool {
     let is = |sample: &Sample, label: &str, id: u64| sample.label(label).and_then(|word| hex_id(word.raw())) == Some(id);
     let peers = measured.last().map_or(0, |last| last.label_values(Metric::PeerSentBytes, "To").len());
     let sent = measured.rise(Metric::PeerSentBytes, &|sample| is(sample, "To", id)).filter(|sent| *sent > 0.0);
-    let heard = measured.rise(Metric::PeerReceivedBytes, &|sample| is(sample, "From", 0));
+    let received = measured.rise(Metric::PeerReceivedBytes, &|sample| is(sample, "From", 0));
     let is_long = measured.between.is_some_and(|between| between >= MIN_HEARTBEAT_WINDOW);
     // A member that died in between was sent less than each of the others sent.
-    let is_equal = |sent: f64, heard: f64| heard >= sent * MIN_HEARTBEAT_SHARE && sent >= heard * MIN_HEARTBEAT_SHARE;
-    is_long && sent.zip(heard).is_some_and(|(sent, heard)| is_equal(sent * peers as f64, heard))
+    let is_equal = |sent: f64, received: f64| received >= sent * MIN_HEARTBEAT_SHARE && sent >= received * MIN_HEARTBEAT_SHARE;
+    is_long && sent.zip(received).is_some_and(|(sent, heard)| is_equal(sent * peers as f64, heard))
 }
 
 impl Facts {

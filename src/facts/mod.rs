@@ -385,9 +385,9 @@ impl Facts {
     /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no longer in the membership.
     pub fn is_removed(&self, member: &Member) -> bool {
         let is_it = |log: &MemberLog| {
-            let told = &log.log.membership;
-            let is_at = |id: &Untrusted| told.urls_of(id).iter().any(|url| member.peers.contains(url));
-            told.removed().any(|(id, _)| hex_id(id.raw()).is_some_and(|id| Some(id) == member.id) || is_at(id))
+            let membership = &log.log.membership;
+            let is_at = |id: &Untrusted| membership.urls_of(id).iter().any(|url| member.peers.contains(url));
+            membership.removed().any(|(id, _)| hex_id(id.raw()).is_some_and(|id| Some(id) == member.id) || is_at(id))
         };
         !member.expected && self.logs.iter().any(is_it)
     }

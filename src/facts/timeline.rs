@@ -80,7 +80,7 @@ impl Facts {
                 let clock_offset_us = offset
                     .map(|(_, us)| us)
                     .filter(|us| !covered.is_some_and(|covered| predates_clock_offset(&sighting.first, *us, covered)));
-                let told = |mark: &Mark, count, lasted| LogEvent {
+                let event_at = |mark: &Mark, count, lasted| LogEvent {
                     mark: mark.clone(),
                     member,
                     message,
@@ -89,10 +89,10 @@ impl Facts {
                     lasted,
                     not_before: None,
                 };
-                let is_told_twice = sighting.count > 1 && !matches!(sighting.message.class, Class::Fault | Class::Symptom);
-                out.push(told(&sighting.first, sighting.count, if is_told_twice { None } else { lasted(sighting) }));
-                if is_told_twice {
-                    out.push(told(&sighting.last, 1, None));
+                let shows_first_and_last = sighting.count > 1 && !matches!(sighting.message.class, Class::Fault | Class::Symptom);
+                out.push(event_at(&sighting.first, sighting.count, if shows_first_and_last { None } else { lasted(sighting) }));
+                if shows_first_and_last {
+                    out.push(event_at(&sighting.last, 1, None));
                 }
             }
         }

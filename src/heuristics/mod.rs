@@ -60,15 +60,14 @@ pub struct Health {
 }
 
 /// Runs the heuristics on the observed signs and the facts.
-pub fn judge(heard: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
-    let signs = signs::signs(heard, facts, knowledge);
-    let harmless =
-        signs.values().filter(|standing| !standing.kind.why.is_empty()).map(|standing| harmless(standing, words)).collect();
+pub fn judge(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
+    let signs = signs::signs(observed, facts, knowledge);
+    let harmless = signs.values().filter(|state| !state.kind.why.is_empty()).map(|standing| harmless(standing, words)).collect();
     let mut out = Judgement { harmless, ..Judgement::default() };
     let lead = |cause: &Rule| cause.question(&lines(cause.signs.own().chain(cause.signs.accounts_for), &signs), facts, words);
     let leads = |causes: &[&Rule]| causes.iter().filter_map(|cause| lead(cause)).collect();
-    let is_of_asker = [sign::ASKS_AT_HOME, sign::OLD_COMMAND].iter().any(|at| signs.contains_key(at));
-    let is_answer = signs.values().any(|standing| standing.kind.is_question);
+    let is_user_side = [sign::ASKS_AT_HOME, sign::OLD_COMMAND].iter().any(|at| signs.contains_key(at));
+    let is_answer = signs.values().any(|state| state.kind.is_question);
     match rank::judge(&signs) {
         Opinion::Named { cause, degree, leads: others } => {
             out.finding = finding(cause, degree, &signs, facts, words);
@@ -77,10 +76,10 @@ pub fn judge(heard: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, words:
         }
         Opinion::Open { leads: others } => out.leads = leads(&others),
         Opinion::Recovered => {
-            out.health = Some(Health { code: Code::TRANSIENT, is_shown: true, is_answer: false, is_client_problem: is_of_asker })
+            out.health = Some(Health { code: Code::TRANSIENT, is_shown: true, is_answer: false, is_client_problem: is_user_side })
         }
         Opinion::Healthy { is_shown } => {
-            out.health = Some(Health { code: Code::HEALTHY, is_shown, is_answer, is_client_problem: is_of_asker })
+            out.health = Some(Health { code: Code::HEALTHY, is_shown, is_answer, is_client_problem: is_user_side })
         }
         Opinion::NoSigns => {}
     }
@@ -101,24 +100,24 @@ pub struct CauseSupport {
 }
 
 /// All causes that account for any sign of trouble, the likelier first.
-pub fn weigh(heard: &ObservedSigns, facts: &Facts, knowledge: &Knowledge) -> Vec<CauseSupport> {
-    let signs = signs::signs(heard, facts, knowledge);
+pub fn weigh(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge) -> Vec<CauseSupport> {
+    let signs = signs::signs(observed, facts, knowledge);
     let (of, causes) = rank::weigh(&signs);
-    let weighed = |(cause, its): (&Rule, BTreeSet<SignId>)| {
-        let quotes = its.iter().filter_map(|at| signs.get(at)?.sign.quotes.first().cloned());
-        CauseSupport { code: cause.code, signs: its.len(), total_signs: of, evidence: quotes.map(Evidence::of).collect() }
+    let weighed = |(cause, sign_ids): (&Rule, BTreeSet<SignId>)| {
+        let quotes = sign_ids.iter().filter_map(|at| signs.get(at)?.sign.quotes.first().cloned());
+        CauseSupport { code: cause.code, signs: sign_ids.len(), total_signs: of, evidence: quotes.map(Evidence::of).collect() }
     };
     causes.into_iter().map(weighed).collect()
 }
 
-fn harmless(standing: &SignState<'_>, words: &Words) -> Ground {
-    let evidence = standing.sign.quotes.iter().cloned().map(Evidence::of).collect();
-    Ground { says: words.translate(&standing.kind.why), weight: Weight::Support, evidence, is_excuse: true }
+fn harmless(state: &SignState<'_>, words: &Words) -> Ground {
+    let evidence = state.sign.quotes.iter().cloned().map(Evidence::of).collect();
+    Ground { says: words.translate(&state.kind.why), weight: Weight::Support, evidence, is_excuse: true }
 }
 
 /// Filters `ids` to the signs of ongoing problems.
 fn active<'s, 'k>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s SignState<'k>> {
-    ids.filter_map(|at| signs.get(at)).filter(|standing| standing.is_active())
+    ids.filter_map(|at| signs.get(at)).filter(|state| state.is_active())
 }
 
 /// Maximum number of lines shown in a finding.
@@ -127,7 +126,7 @@ const MAX_EVIDENCE_LINES: usize = 6;
 /// Returns the first distinct lines of the active signs among `ids`.
 fn lines<'s>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'_>) -> Vec<Evidence> {
     let mut lines: Vec<Evidence> = Vec::new();
-    for quote in active(ids, signs).flat_map(|standing| &standing.sign.quotes) {
+    for quote in active(ids, signs).flat_map(|state| &state.sign.quotes) {
         if lines.len() < MAX_EVIDENCE_LINES && lines.iter().all(|shown| shown.quote.excerpt() != quote.excerpt()) {
             lines.push(Evidence::of(quote.clone()));
         }
@@ -138,11 +137,11 @@ fn lines<'s>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'_>) -> Vec
 /// Builds the finding for a cause, with its evidence.
 fn finding(cause: &Rule, degree: Strength, signs: &Signs<'_>, facts: &Facts, words: &Words) -> Option<Finding> {
     let all = || cause.signs.own().chain(cause.signs.accounts_for);
-    let is_told = active(all(), signs).all(|standing| standing.sign.is_from_prose);
+    let is_only_prose = active(all(), signs).all(|state| state.sign.is_from_prose);
     let (shown, every) = (lines(cause.signs.own(), signs), lines(all(), signs));
     // A state seen in only one line may be momentary, as during an election.
     let is_once = cause.has_trait(Trait::State) && every.len() == 1;
-    let sure = confidence(degree, is_told || is_once);
+    let sure = confidence(degree, is_only_prose || is_once);
     let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(SignState::is_active));
     // Show the consequences only if the cause has no lines of its own.
     cause.likely(
@@ -161,9 +160,9 @@ fn confidence(degree: Strength, is_weak: bool) -> Confidence {
 
 /// Returns the client impact that the signs show, regardless of the cause.
 fn observed_impact(signs: &Signs<'_>) -> Impact {
-    if signs.get(&sign::OUTAGE_TOLD).is_some_and(|standing| !standing.is_over) {
+    if signs.get(&sign::OUTAGE_TOLD).is_some_and(|state| !state.is_over) {
         Impact::Outage
-    } else if signs.values().any(|standing| !standing.is_over && standing.kind.affects_clients) {
+    } else if signs.values().any(|state| !state.is_over && state.kind.affects_clients) {
         Impact::Degraded
     } else {
         Impact::Unknown

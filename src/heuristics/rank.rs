@@ -44,7 +44,7 @@ struct Ranking<'s, 'k> {
 /// Returns the signs of ongoing problems, or none if all are mild and other signs excuse them. A serving member does not excuse requests that failed after it began serving and before it was stopped.
 fn active_problems(signs: &Signs<'_>) -> BTreeSet<SignId> {
     let has = |at: SignId| signs.contains_key(&at);
-    let is_bad = |(at, standing): (&SignId, &SignState<'_>)| (standing.is_bad && !standing.is_over).then_some(*at);
+    let is_bad = |(at, state): (&SignId, &SignState<'_>)| (state.is_bad && !state.is_over).then_some(*at);
     let mut bad: BTreeSet<SignId> = signs.iter().filter_map(is_bad).collect();
     // "Requests are slow, but otherwise it works" is still a complaint.
     let is_calm_otherwise = !serves(signs) && REASSURING_SIGNS.iter().all(|at| *at == sign::SAYS_IT_WORKS || !has(*at));
@@ -92,21 +92,21 @@ pub(crate) fn judge(signs: &Signs<'_>) -> Opinion {
     if bad.is_empty() {
         let is_past = |s: &SignState<'_>| s.is_bad && s.is_over && !s.kind.is_forgiven && s.sign.strength < Strength::Weak;
         // A question with a known answer explains the unrecognized complaint.
-        let is_read = !has(sign::UNREAD) || signs.values().any(|standing| standing.kind.is_question);
-        let has_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && is_read;
+        let is_read = !has(sign::UNREAD) || signs.values().any(|state| state.kind.is_question);
+        let has_excused = signs.values().any(|state| !state.kind.why.is_empty()) && is_read;
         let is_plain = NEUTRAL_SIGNS.iter().any(|at| has(*at)) && !has(sign::UNREAD);
         return if signs.values().any(is_past) || has(sign::SAYS_IT_IS_OVER) {
             Opinion::Recovered
         } else if serves || has_excused || is_plain || HEALTHY_SIGNS.iter().any(|at| has(*at)) {
-            let has_noise = signs.values().any(|standing| !standing.kind.is_good && !standing.is_bad);
+            let has_noise = signs.values().any(|state| !state.kind.is_good && !state.is_bad);
             // The user asks whether an informational line is a problem.
             let is_asked = has(sign::ROUTINE) && has(sign::ASKS_IF_HARMLESS) && !has(sign::UNREAD) && !has_noise;
             // "It works with three nodes" alone is not enough: another sentence usually describes the problem.
-            let is_said = has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
+            let is_reported_working = has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
             // Next to a known harmless line, "it works" means the user is asking about that line.
-            let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty()) && !has(sign::UNREAD_PRINT);
-            let is_said = is_said || has(sign::SAYS_IT_WORKS) && is_excused;
-            let is_sound = is_said || HEALTHY_SIGNS.iter().any(|at| *at != sign::SAYS_IT_WORKS && has(*at));
+            let is_excused = signs.values().any(|state| !state.kind.why.is_empty()) && !has(sign::UNREAD_PRINT);
+            let is_reported_working = is_reported_working || has(sign::SAYS_IT_WORKS) && is_excused;
+            let is_sound = is_reported_working || HEALTHY_SIGNS.iter().any(|at| *at != sign::SAYS_IT_WORKS && has(*at));
             let is_shown = serves || is_asked || has_excused && !has_noise || is_sound;
             Opinion::Healthy { is_shown }
         } else {
@@ -195,7 +195,7 @@ impl Ranking<'_, '_> {
 
     /// Returns the strength of the evidence for a cause: proved, suggested or weak.
     fn proof(&self, cause: &Rule) -> Strength {
-        let degree = |at: &SignId| self.signs.get(at).filter(|_| self.bad.contains(at)).map(|standing| standing.sign.strength);
+        let degree = |at: &SignId| self.signs.get(at).filter(|_| self.bad.contains(at)).map(|state| state.sign.strength);
         let is_given = cause.signs.given.iter().any(|at| self.signs.contains_key(at)) && !self.explains(cause).is_empty();
         let proved = cause.signs.proved_by.iter().filter_map(degree).min();
         let suggested = cause.signs.suggested_by.iter().filter_map(degree).min().map(|degree| degree.max(Strength::Suggests));

@@ -43,59 +43,59 @@ pub(crate) type Signs<'k> = BTreeMap<SignId, SignState<'k>>;
 const UNRESPONSIVE_SIGNS: [SignId; 4] = [sign::REFUSED, sign::DIAL_TIMEOUT, sign::REQUESTS_TIME_OUT, sign::MEMBER_UNWELL];
 
 /// All signs of the evidence.
-pub(crate) fn signs<'k>(heard: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Signs<'k> {
-    let mut heard = heard.clone();
+pub(crate) fn signs<'k>(observed: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Signs<'k> {
+    let mut observed = observed.clone();
     for (kind, quote) in measured(facts) {
-        heard.note(kind, Sign { is_from_prose: false, strength: Strength::Proves, ..reported_sign(Strength::Proves, quote) });
+        observed.note(kind, Sign { is_from_prose: false, strength: Strength::Proves, ..reported_sign(Strength::Proves, quote) });
     }
-    let silent = UNRESPONSIVE_SIGNS.iter().filter_map(|at| heard.signs.get(at)).flat_map(|sign| &sign.hosts);
+    let silent = UNRESPONSIVE_SIGNS.iter().filter_map(|at| observed.signs.get(at)).flat_map(|sign| &sign.hosts);
     let runs = running_despite_silence(facts, silent.map(|address| &**address));
     if let Some(quote) = runs {
-        heard.note(sign::RUNS_ALL_THE_SAME, reported_sign(Strength::Proves, Some(quote)));
+        observed.note(sign::RUNS_ALL_THE_SAME, reported_sign(Strength::Proves, Some(quote)));
     }
-    let mut addresses = heard.signs.values().flat_map(|sign| &sign.hosts).peekable();
+    let mut addresses = observed.signs.values().flat_map(|sign| &sign.hosts).peekable();
     let is_loopback_only = addresses.peek().is_some() && addresses.all(|host| is_loopback(host));
     // IPv6 addresses and addresses with non-standard ports are not recorded.
-    let is_unnamed = |at: &SignId| heard.signs.get(at).is_some_and(|sign| sign.hosts.is_empty());
+    let is_unnamed = |at: &SignId| observed.signs.get(at).is_some_and(|sign| sign.hosts.is_empty());
     let is_at_home = is_loopback_only && ![sign::DIAL_TIMEOUT, sign::NO_ROUTE].iter().any(is_unnamed);
     if is_at_home {
-        heard.note(sign::OWN_HOST_ALONE, reported_sign(Strength::Harmless, None));
+        observed.note(sign::OWN_HOST_ALONE, reported_sign(Strength::Harmless, None));
     }
-    let (members, gone) = heard.members;
+    let (members, gone) = observed.members;
     if gone > 0 {
         let known = facts.voters().and_then(|voters| u8::try_from(voters).ok()).filter(|voters| *voters > 1);
         let expected = if members > 1 { members } else { known.unwrap_or(3) };
         let kind = if 2 * gone >= expected { sign::MAJORITY_GONE } else { sign::MEMBER_UNWELL };
-        heard.note(kind, reported_sign(Strength::Suggests, heard.members_down_quote.clone()));
+        observed.note(kind, reported_sign(Strength::Suggests, observed.members_down_quote.clone()));
         // Users miscount, so require a margin: one of three down is not safe, one of five is.
         let is_safe = members > 1 && 2 * gone + 1 < members;
         if is_safe {
-            heard.note(sign::MINORITY_GONE, reported_sign(Strength::Harmless, heard.members_down_quote.clone()));
+            observed.note(sign::MINORITY_GONE, reported_sign(Strength::Harmless, observed.members_down_quote.clone()));
         }
-        if heard.is_stopped {
-            heard.note(sign::SWITCHED_OFF, reported_sign(Strength::Harmless, heard.members_down_quote.clone()));
+        if observed.is_stopped {
+            observed.note(sign::SWITCHED_OFF, reported_sign(Strength::Harmless, observed.members_down_quote.clone()));
         }
     }
-    if let Some(quote) = minor_skipped(&heard) {
-        heard.note(sign::MINOR_SKIPPED, reported_sign(Strength::Suggests, Some(quote)));
+    if let Some(quote) = minor_skipped(&observed) {
+        observed.note(sign::MINOR_SKIPPED, reported_sign(Strength::Suggests, Some(quote)));
     }
     if are_all_brief_spikes(facts) && facts.has_logs() {
-        heard.signs.remove(&sign::APPLY_SLOW);
+        observed.signs.remove(&sign::APPLY_SLOW);
     }
-    if let Some((late, is_its)) = late_login(facts) {
-        heard.signs.retain(|at, sign| *at != sign::LOGIN_REFUSED || !sign.quotes.iter().all(&is_its));
-        heard.note(sign::APPLIES_BEHIND, Sign { is_from_prose: false, ..reported_sign(Strength::Proves, Some(late.clone())) });
+    if let Some((late, is_late_login_line)) = late_login(facts) {
+        observed.signs.retain(|at, sign| *at != sign::LOGIN_REFUSED || !sign.quotes.iter().all(&is_late_login_line));
+        observed.note(sign::APPLIES_BEHIND, Sign { is_from_prose: false, ..reported_sign(Strength::Proves, Some(late.clone())) });
     }
     // etcd looks up SRV records both with and without TLS, and a cluster only has one kind.
     if facts.sightings(msg::START_SRV_FOUND).next().is_some() {
-        heard.signs.retain(|at, sign| *at != sign::NAME_UNKNOWN || !is_only_srv_lookups(sign));
+        observed.signs.retain(|at, sign| *at != sign::NAME_UNKNOWN || !is_only_srv_lookups(sign));
     }
-    defects::add_sign_without_release(&mut heard, knowledge);
+    defects::add_sign_without_release(&mut observed, knowledge);
     let mut signs: Signs<'k> = BTreeMap::new();
-    for (at, sign) in &heard.signs {
+    for (at, sign) in &observed.signs {
         let Some(kind) = knowledge.kind(*at) else { continue };
         let is_bad = !kind.is_good && sign.count >= kind.min_lines;
-        let is_ended = kind.over_by.iter().any(|end| heard.signs.get(end).is_some_and(|end| ends(end, sign)));
+        let is_ended = kind.over_by.iter().any(|end| observed.signs.get(end).is_some_and(|end| ends(end, sign)));
         let is_over = is_ended || stopped_repeating(kind, sign);
         signs.insert(*at, SignState { kind, sign: sign.clone(), is_bad, is_over });
     }
@@ -103,7 +103,7 @@ pub(crate) fn signs<'k>(heard: &ObservedSigns, facts: &Facts, knowledge: &'k Kno
     add_composite(&mut signs, knowledge);
     drop_questions_if_unexplained(&mut signs);
     let taken: BTreeSet<SignId> =
-        signs.values().filter(|standing| !standing.is_over).flat_map(|standing| standing.kind.takes.iter().copied()).collect();
+        signs.values().filter(|state| !state.is_over).flat_map(|standing| standing.kind.takes.iter().copied()).collect();
     signs.retain(|at, _| !taken.contains(at));
     signs
 }
@@ -115,9 +115,9 @@ fn is_only_srv_lookups(sign: &Sign) -> bool {
 }
 
 /// Returns the line that names the newer release if exactly two releases appear and they skip a minor version. etcd upgrades one minor version at a time.
-fn minor_skipped(heard: &ObservedSigns) -> Option<Quote> {
-    let ([old, from], _) = heard.minors.first_key_value()?;
-    let ([new, to], quote) = heard.minors.last_key_value().filter(|_| heard.minors.len() == 2)?;
+fn minor_skipped(observed: &ObservedSigns) -> Option<Quote> {
+    let ([old, from], _) = observed.minors.first_key_value()?;
+    let ([new, to], quote) = observed.minors.last_key_value().filter(|_| observed.minors.len() == 2)?;
     let is_skipped = if old == new { to - from > 1 } else { *from < 3 || *to > 0 };
     is_skipped.then(|| quote.clone())
 }
@@ -140,23 +140,22 @@ pub(crate) const UNEXPLAINED_SIGNS: [SignId; 2] = [sign::UNREAD_PRINT, sign::HAR
 
 /// Removes the question signs if there is a problem that their answers do not explain.
 fn drop_questions_if_unexplained(signs: &mut Signs<'_>) {
-    let asked = signs.values().filter(|standing| standing.kind.is_question);
-    let understood: BTreeSet<SignId> = asked.flat_map(|standing| standing.kind.takes.iter().copied()).collect();
-    let is_more = |(at, standing): (&SignId, &SignState<'_>)| {
-        let is_wrong =
-            standing.is_bad && !standing.is_over && (standing.sign.is_from_prose || standing.sign.count >= standing.kind.mild);
+    let asked = signs.values().filter(|state| state.kind.is_question);
+    let understood: BTreeSet<SignId> = asked.flat_map(|state| state.kind.takes.iter().copied()).collect();
+    let is_more = |(at, state): (&SignId, &SignState<'_>)| {
+        let is_wrong = state.is_bad && !state.is_over && (state.sign.is_from_prose || state.sign.count >= state.kind.mild);
         is_wrong && !understood.contains(at) || UNEXPLAINED_SIGNS.contains(at) && !understood.contains(at)
     };
     if signs.iter().any(is_more) {
-        signs.retain(|_, standing| !standing.kind.is_question);
+        signs.retain(|_, state| !state.kind.is_question);
     }
 }
 
 /// Adds the sign for an address that does not respond while others are healthy.
 fn add_unresponsive<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
-    let healthy = signs.get(&sign::ALL_HEALTHY).map(|standing| standing.sign.hosts.clone()).unwrap_or_default();
-    let silent = UNRESPONSIVE_SIGNS.iter().filter_map(|at| signs.get(at)).filter(|standing| !standing.is_over);
-    let silent: Vec<&Sign> = silent.map(|standing| &standing.sign).filter(|sign| !sign.hosts.is_subset(&healthy)).collect();
+    let healthy = signs.get(&sign::ALL_HEALTHY).map(|state| state.sign.hosts.clone()).unwrap_or_default();
+    let silent = UNRESPONSIVE_SIGNS.iter().filter_map(|at| signs.get(at)).filter(|state| !state.is_over);
+    let silent: Vec<&Sign> = silent.map(|state| &state.sign).filter(|sign| !sign.hosts.is_subset(&healthy)).collect();
     let about: BTreeSet<Box<str>> =
         silent.iter().flat_map(|sign| &sign.hosts).filter(|host| !healthy.contains(*host)).cloned().collect();
     let quote = silent.first().and_then(|sign| sign.quotes.first().cloned());

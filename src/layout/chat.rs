@@ -45,7 +45,7 @@ pub(super) fn header(text: &str) -> Option<&str> {
     let text = text.trim();
     if let Some((time, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         let (name, message) = rest.split_once([':', '：'])?;
-        let is_header = time.len() <= MAX_HEADER_LEN && before_the_time(time)?.is_empty() && is_name(name);
+        let is_header = time.len() <= MAX_HEADER_LEN && strip_trailing_time(time)?.is_empty() && is_name(name);
         // Some tools print a bracketed time before their lower-case name; that is not a chat message.
         let is_person = !name.trim().starts_with(|c: char| c.is_ascii_lowercase());
         return (is_header && (message.trim().is_empty() || is_person)).then(|| message.trim());
@@ -57,7 +57,7 @@ pub(super) fn header(text: &str) -> Option<&str> {
         return None;
     }
     let text = text.strip_suffix(':').unwrap_or(text);
-    let name = before_the_time(text.trim_end_matches([')', ']']))?;
+    let name = strip_trailing_time(text.trim_end_matches([')', ']']))?;
     is_name(name.trim_end_matches(['(', '[', ',', ' '])).then_some("")
 }
 
@@ -67,7 +67,7 @@ pub(super) fn may_be_header(text: &str) -> bool {
 }
 
 /// Returns the text before a trailing time and its optional date.
-fn before_the_time(text: &str) -> Option<&str> {
+fn strip_trailing_time(text: &str) -> Option<&str> {
     let (mut rest, mut word) = last_word(text)?;
     if ["am", "pm"].contains(&word.to_ascii_lowercase().as_str()) {
         (rest, word) = last_word(rest)?;
@@ -75,7 +75,7 @@ fn before_the_time(text: &str) -> Option<&str> {
     if !is_clock(word) {
         return None;
     }
-    while let Some((before, _)) = last_word(rest).filter(|(before, word)| is_day(before, word)) {
+    while let Some((before, _)) = last_word(rest).filter(|(before, word)| is_date_part(before, word)) {
         rest = before;
     }
     Some(rest.trim())
@@ -96,10 +96,10 @@ fn is_clock(word: &str) -> bool {
 }
 
 /// Whether a word is part of a date. A bare number counts only after a month's name.
-fn is_day(before: &str, word: &str) -> bool {
+fn is_date_part(before: &str, word: &str) -> bool {
     let lower = word.trim_end_matches('.').to_lowercase();
     let is_month = |word: &str| MONTHS.iter().any(|month| word.to_lowercase().starts_with(month) && word.len() <= 9);
-    let is_date = |sign: char| (2..=3).contains(&word.split(sign).count()) && word.split(sign).all(is_number);
+    let is_date = |separator: char| (2..=3).contains(&word.split(separator).count()) && word.split(separator).all(is_number);
     let beside_month = || before.split([' ', ',']).rev().filter(|word| !word.is_empty()).take(2).any(is_month);
     lower == "at"
         || DAYS.iter().any(|day| lower == *day || (!day.is_ascii() && lower.starts_with(day) && lower.chars().count() <= 3))
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn chat_headers_are_recognized_with_their_message() {
-        for (text, said) in [
+        for (text, expected) in [
             ("张三 14:03", ""),
             ("李四 2026/11/22 14:03:05", ""),
             ("王五(运维) 2026-11-22 14:03", ""),
@@ -147,7 +147,7 @@ mod tests {
             ("Alice (14:03):", ""),
             ("On Wed, 23 Dec 2026 at 10:26, Ann Smith <ann.smith@example.org> wrote:", ""),
         ] {
-            assert_eq!(header(text), Some(said), "{text}");
+            assert_eq!(header(text), Some(expected), "{text}");
         }
     }
 

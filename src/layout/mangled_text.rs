@@ -144,9 +144,13 @@ fn decode_entities(text: &str) -> Option<String> {
     if has_raw_chars || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name)) {
         return None;
     }
-    let once = decode(text);
+    let decoded_once = decode(text);
     // Text that was escaped twice has `&amp;quot;`.
-    Some(if ENTITIES.iter().any(|(name, _)| *name != "&amp;" && once.contains(name)) { decode(&once) } else { once })
+    Some(if ENTITIES.iter().any(|(name, _)| *name != "&amp;" && decoded_once.contains(name)) {
+        decode(&decoded_once)
+    } else {
+        decoded_once
+    })
 }
 
 fn decode(text: &str) -> String {

@@ -134,9 +134,9 @@ pub(super) fn without_list_mark(text: &str) -> Option<&str> {
     let is_numbered = (1..=2).contains(&end);
     let behind_number =
         text.get(end..).filter(|_| is_numbered).and_then(|rest| rest.strip_prefix(". ").or_else(|| rest.strip_prefix(") ")));
-    let behind = ["- ", "* ", "• ", "+ "].iter().find_map(|mark| text.strip_prefix(mark)).or(behind_number).map(str::trim);
-    let point = behind.unwrap_or(text);
-    let inner = ["`", "**"].iter().find_map(|sign| between(point, sign)).or(behind)?;
+    let after_bullet = ["- ", "* ", "• ", "+ "].iter().find_map(|mark| text.strip_prefix(mark)).or(behind_number).map(str::trim);
+    let point = after_bullet.unwrap_or(text);
+    let inner = ["`", "**"].iter().find_map(|sign| between(point, sign)).or(after_bullet)?;
     (!inner.is_empty() && is_opening(inner)).then_some(inner)
 }
 
@@ -169,16 +169,16 @@ mod tests {
 
     #[test]
     fn numbers_come_off_only_where_they_count_up() {
-        let of = |text: &'static str| {
+        let without_numbers = |text: &'static str| {
             strip_line_numbers(&text.lines().collect::<Vec<_>>()).into_iter().map(|(_, rest)| rest).collect::<Vec<_>>()
         };
-        assert_eq!(of("9: a\n10: b\n11:\n12: c"), ["a", "b", "", "c"]);
-        assert_eq!(of("     1\ta\n     2\t  b\n     3\tc"), ["a", "  b", "c"]);
-        assert_eq!(of(" 7 | a\n 8 | b\n 9 | c\nend"), ["a", "b", "c"]);
+        assert_eq!(without_numbers("9: a\n10: b\n11:\n12: c"), ["a", "b", "", "c"]);
+        assert_eq!(without_numbers("     1\ta\n     2\t  b\n     3\tc"), ["a", "  b", "c"]);
+        assert_eq!(without_numbers(" 7 | a\n 8 | b\n 9 | c\nend"), ["a", "b", "c"]);
         for text in
             ["1: a\n3: b\n4: c", "01:00:00 a\n02:00:00 b\n03:00:00 c", "1: lo\n2: eth0", "0 etcd_a 1\n2 etcd_b 2\n3 etcd_c 3"]
         {
-            assert!(of(text).is_empty(), "{text}");
+            assert!(without_numbers(text).is_empty(), "{text}");
         }
     }
 

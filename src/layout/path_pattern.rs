@@ -78,8 +78,8 @@ mod tests {
     #[test]
     fn placeholders_match_within_a_component_and_the_ellipsis_matches_the_rest() {
         let pod = |shape, path| match_path(shape, path).map(|fit| (fit.space, fit.pod));
-        let of = "top/namespaces/db/pods/etcd-1/etcd/etcd/logs/current.log";
-        assert_eq!(pod("namespaces/{space}/pods/{pod}/etcd/…", of), Some((Some("db"), Some("etcd-1"))));
+        let log_path = "top/namespaces/db/pods/etcd-1/etcd/etcd/logs/current.log";
+        assert_eq!(pod("namespaces/{space}/pods/{pod}/etcd/…", log_path), Some((Some("db"), Some("etcd-1"))));
         assert_eq!(
             pod("pods/{space}_{pod}_*/etcd/…", "var/log/pods/db_etcd-1_0f-6b/etcd/0.log"),
             Some((Some("db"), Some("etcd-1")))

@@ -180,9 +180,9 @@ mod tests {
     #[test]
     fn a_chat_breaks_rows_at_blanks_and_leaves_the_frame() {
         let soft = TABLE.replace("|   25 MB |", "|\n25 MB |");
-        let mended = rejoined(&soft);
-        assert_eq!(mended.len(), 6);
-        assert!(mended[3].ends_with("|     false |      false |         2 |") && mended[3].contains("| 25 MB |"), "{mended:?}");
+        let joined = rejoined(&soft);
+        assert_eq!(joined.len(), 6);
+        assert!(joined[3].ends_with("|     false |      false |         2 |") && joined[3].contains("| 25 MB |"), "{joined:?}");
     }
 
     #[test]

@@ -9,9 +9,9 @@ const PACKAGE_LOGS: &[&str] =
 /// Whether a file is a package manager's log, possibly rotated: `dpkg.log.1`.
 pub fn is_package_log(path: &str) -> bool {
     PACKAGE_LOGS.iter().any(|name| {
-        let behind =
+        let around_name =
             path.rfind(name).map(|at| (path.get(..at).unwrap_or_default(), path.get(at + name.len()..).unwrap_or_default()));
-        behind.is_some_and(|(before, behind)| {
+        around_name.is_some_and(|(before, behind)| {
             (before.is_empty() || before.ends_with('/')) && (behind.is_empty() || behind.starts_with('.'))
         })
     })

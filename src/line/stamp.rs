@@ -30,7 +30,7 @@ struct Clock {
 }
 
 impl Clock {
-    fn of(civil: DateTime) -> Self {
+    fn from_civil(civil: DateTime) -> Self {
         let day = DateTime::from_parts(civil.date(), Time::midnight()).duration_since(EPOCH).as_secs();
         let (hour, minute, second) = (i64::from(civil.hour()), i64::from(civil.minute()), i64::from(civil.second()));
         Self { seconds: day + (hour * 60 + minute) * 60 + second, nanos: civil.subsec_nanosecond() }
@@ -175,7 +175,7 @@ impl When {
     /// Creates a date, or returns `None` if the day does not exist.
     pub(crate) fn new(year: Option<i16>, month: i8, day: i8, time: Time, offset: Option<Offset>) -> Option<Self> {
         let date = Date::new(year.unwrap_or(PLACEHOLDER_YEAR), month, day).ok()?;
-        Some(Self { clock: Clock::of(DateTime::from_parts(date, time)), has_year: year.is_some(), offset })
+        Some(Self { clock: Clock::from_civil(DateTime::from_parts(date, time)), has_year: year.is_some(), offset })
     }
 
     /// Rounds down to a multiple of `seconds`, such as the start of the minute or the hour.
@@ -191,7 +191,7 @@ impl When {
 
     /// Creates a date in UTC from an instant.
     pub(crate) fn from_instant(instant: Timestamp) -> Self {
-        Self { clock: Clock::of(Offset::UTC.to_datetime(instant)), has_year: true, offset: Some(Offset::UTC) }
+        Self { clock: Clock::from_civil(Offset::UTC.to_datetime(instant)), has_year: true, offset: Some(Offset::UTC) }
     }
 
     /// Sets the time zone, if the date has a year but no zone.

@@ -229,9 +229,9 @@ mod tests {
 
     fn read(text: &str) -> Vec<Body> {
         let source = Source::new("nodes/a/health.txt");
-        let said = bodies(source.line(1, text));
-        assert!(said.iter().all(|s| text.contains(s.quote.excerpt().raw())));
-        said.into_iter().map(|s| s.value).collect()
+        let parsed = bodies(source.line(1, text));
+        assert!(parsed.iter().all(|s| text.contains(s.quote.excerpt().raw())));
+        parsed.into_iter().map(|s| s.value).collect()
     }
 
     #[test]
@@ -251,11 +251,11 @@ mod tests {
 
     #[test]
     fn several_bodies_and_a_prompt_can_share_one_line() {
-        let said =
+        let parsed =
             read(r#"{"health":"true"}{"etcdserver":"3.6.5","etcdcluster":"not_decided","storage":"unknown"}[root@db01 ~]#"#);
         let version =
             Body::Version { server: Some("3.6.5".into()), cluster: Some("not_decided".into()), storage: Some("unknown".into()) };
-        assert_eq!(said, [Body::Health { healthy: true, reason: None }, version]);
+        assert_eq!(parsed, [Body::Health { healthy: true, reason: None }, version]);
     }
 
     #[test]
@@ -324,18 +324,18 @@ mod tests {
             "curl: try 'curl --help'",
             "",
         ] {
-            let said = read(text);
-            assert!(said.is_empty() || text.starts_with("[-]etcd"), "{text}: {said:?}");
+            let parsed = read(text);
+            assert!(parsed.is_empty() || text.starts_with("[-]etcd"), "{text}: {parsed:?}");
         }
     }
 
     #[test]
     fn unavailable_members_are_read_from_operator_conditions() {
-        let said = read(
+        let parsed = read(
             "EtcdMembersDegraded: 1 of 3 members are available, ip-10-0-7-1.local is unhealthy, ip-10-0-7-2.local has not started...",
         );
         let names: Vec<_> =
-            said.iter().map(|body| if let Body::UnavailableMember { name, .. } = body { name.raw() } else { "" }).collect();
+            parsed.iter().map(|body| if let Body::UnavailableMember { name, .. } = body { name.raw() } else { "" }).collect();
         assert_eq!(names, ["ip-10-0-7-1.local", "ip-10-0-7-2.local"]);
         assert_eq!(read(", EtcdMembersDegraded: 2 of 3 members are available, ip-10-0-7-1.local is unhealthy").len(), 1);
         assert!(read("3 members are available").is_empty());

@@ -9,7 +9,8 @@ use super::{
 /// Returns the kinds of evidence in a text, each once, in a fixed order.
 pub fn kinds(extract: &Extract) -> Vec<&'static str> {
     let has = |predicate: &dyn Fn(&Passage) -> bool| extract.passages.iter().any(predicate);
-    let screen = |predicate: fn(&ToolOutput) -> bool| has(&|passage| passage.screens.iter().any(|said| predicate(&said.value)));
+    let screen =
+        |predicate: fn(&ToolOutput) -> bool| has(&|passage| passage.screens.iter().any(|output| predicate(&output.value)));
     // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
     let all = [

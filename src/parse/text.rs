@@ -323,7 +323,7 @@ impl Reader {
         self.passage.host = pod.node.or_else(|| host.clone());
         self.passage.flags.extend(pod.flags);
         pod.lines.iter().for_each(|held| self.line(held.line()));
-        pod.container.into_iter().for_each(|said| self.screens.add(said));
+        pod.container.into_iter().for_each(|container| self.screens.add(container));
         self.end_passage();
         // These lines were already counted when they were first read.
         (self.extract.lines, self.extract.understood) = (lines, understood);

@@ -120,9 +120,9 @@ impl Platform {
         let is_boundary =
             |at: usize| text.get(..at).is_none_or(|before| !before.ends_with(|c: char| c.is_ascii_alphanumeric() || c == '-'));
         text.match_indices("etcd-").filter(|(at, _)| is_boundary(*at)).any(|(at, found)| {
-            let behind = text.get(at + found.len()..).unwrap_or_default();
-            let end = behind.find(|c: char| !(c.is_ascii_alphanumeric() || ".-".contains(c))).unwrap_or(behind.len());
-            let (node, rest) = behind.split_at(end);
+            let after_match = text.get(at + found.len()..).unwrap_or_default();
+            let end = after_match.find(|c: char| !(c.is_ascii_alphanumeric() || ".-".contains(c))).unwrap_or(after_match.len());
+            let (node, rest) = after_match.split_at(end);
             let has_name =
                 node.contains(|c: char| c.is_ascii_alphabetic()) && !OTHER_PODS.iter().any(|other| node.starts_with(other));
             has_name && (is_of_system || is_row(rest) && NODE_NAME_PARTS.iter().any(|part| node.contains(part)))

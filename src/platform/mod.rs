@@ -112,7 +112,7 @@ impl Platform {
     pub fn commands_by(&self, name: &str, situation: Situation) -> Vec<&'static str> {
         let offline = if situation.is_offline { self.offline } else { &[] };
         let api_2 = if situation.is_api_2 { API_2 } else { &[] };
-        let of = |list: &'static [Command]| -> Vec<&'static str> {
+        let select_commands = |list: &'static [Command]| -> Vec<&'static str> {
             let named = |prefix: &str| -> Vec<&'static str> {
                 list.iter().filter(|(known, _)| known.strip_prefix(prefix) == Some(name)).map(|(_, command)| *command).collect()
             };
@@ -121,7 +121,7 @@ impl Platform {
         };
         [api_2, offline, self.own, self.kind.commands(), ALL]
             .into_iter()
-            .map(of)
+            .map(select_commands)
             .find(|found| !found.is_empty())
             .unwrap_or_default()
     }
@@ -155,9 +155,9 @@ mod tests {
 
     #[test]
     fn a_platforms_own_command_goes_before_that_of_its_kind() {
-        let of = |id: &str, name: &str| platforms().find(|platform| platform.id == id).unwrap().commands(name, false);
-        assert_eq!(of("k3s", "restart"), ["systemctl restart {unit}"]);
-        assert_eq!(of("k3s", "backup"), ["k3s etcd-snapshot save --name before-repair"]);
+        let commands_of = |id: &str, name: &str| platforms().find(|platform| platform.id == id).unwrap().commands(name, false);
+        assert_eq!(commands_of("k3s", "restart"), ["systemctl restart {unit}"]);
+        assert_eq!(commands_of("k3s", "backup"), ["k3s etcd-snapshot save --name before-repair"]);
         assert_eq!(PLAIN.commands("backup", false).last(), Some(&"etcdctl snapshot save {backup-name}"));
     }
 }

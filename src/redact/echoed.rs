@@ -91,10 +91,10 @@ pub(super) fn wrong_value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     let line = cut.line;
     let (quote, from) = shape::quote_at(line, found.end)?;
     let (end, next) = shape::quoted(line, quote, from);
-    let behind = part(line, next..line.len().min(next + CONTEXT_BYTES));
-    let followed_by = |text: &str| memchr::memmem::find(behind, text.as_bytes()).is_some();
+    let context_after = part(line, next..line.len().min(next + CONTEXT_BYTES));
+    let followed_by = |text: &str| memchr::memmem::find(context_after, text.as_bytes()).is_some();
     let is_boolean = part(line, found.clone()).to_ascii_lowercase().ends_with(b"boolean value ");
-    let is_number = behind.starts_with(b" for flag -") && (followed_by(": parse error") || followed_by(": strconv."));
+    let is_number = context_after.starts_with(b" for flag -") && (followed_by(": parse error") || followed_by(": strconv."));
     let word = part(line, from..end);
     // `5GB`, `10 s`, `$QUOTA`.
     let is_quantity = word.len() <= 12 && matches!(word.first(), Some(b'0'..=b'9' | b'-' | b'+' | b'.' | b'$'));

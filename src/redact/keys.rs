@@ -174,8 +174,8 @@ fn is_trace_field(text: &[u8]) -> bool {
 /// Hides a key path in another program's message: `unable to transform key "/registry/secrets/a/b"`.
 pub(super) fn in_message(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
-    let behind = if byte(line, found.end - 1) == Some(b'/') { found.end - 1 } else { found.end };
-    let at = skip(line, behind, |b| matches!(b, b'"' | b'\'' | b'\\'));
+    let key_end = if byte(line, found.end - 1) == Some(b'/') { found.end - 1 } else { found.end };
+    let at = skip(line, key_end, |b| matches!(b, b'"' | b'\'' | b'\\'));
     let is_named = part(line, found.clone()).eq_ignore_ascii_case(b"cannot get key ");
     if (byte(line, at) != Some(b'/') && !is_named) || part(line, 0..found.start).ends_with(b"private ") {
         return None;
@@ -352,11 +352,11 @@ pub(super) fn in_v2_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
     if !is_proto && written != b"path" {
         return None;
     }
-    let behind = shape::quote_at(line, name.end).map_or(name.end, |(_, behind)| behind);
-    if byte(line, behind) != Some(b':') {
+    let after_name = shape::quote_at(line, name.end).map_or(name.end, |(_, behind)| behind);
+    if byte(line, after_name) != Some(b':') {
         return None;
     }
-    let (quote, from) = shape::opening(line, skip(line, behind + 1, shape::is_blank))?;
+    let (quote, from) = shape::opening(line, skip(line, after_name + 1, shape::is_blank))?;
     if let Some(end) = tokens::discovery_path(cut, &name, &(from..shape::quoted(line, quote, from).0)) {
         return Some(end);
     }

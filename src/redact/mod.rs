@@ -360,11 +360,11 @@ impl Redactor {
         &mut self,
         line: &'a [u8],
         seam: usize,
-        torn: Option<usize>,
+        piece_end: Option<usize>,
     ) -> (Cow<'a, [u8]>, usize, Option<Range<usize>>) {
         let mut counts = std::mem::take(&mut self.counts);
         let mut cut = Cut::with_context(line, seam, &mut counts);
-        cut.split_at = torn;
+        cut.split_at = piece_end;
         let mut at = 0;
         if let Some(open) = self.open_pem.take() {
             (at, self.open_pem) = pem::within(&mut cut, open);

@@ -324,9 +324,10 @@ fn is_source_or_type(line: &[u8], name: &Range<usize>) -> bool {
     let written = part(line, name.clone());
     let is_source = [".go", ".rs", ".py", ".c", ".cc", ".h"].iter().any(|end| written.ends_with(end.as_bytes()));
     let before = name.start.checked_sub(1).and_then(|at| byte(line, at));
-    let behind = skip(line, name.end, |b| matches!(b, b'"' | b'\\'));
+    let after_name = skip(line, name.end, |b| matches!(b, b'"' | b'\\'));
     // In `map[/app/password:x]` a value follows the colon, not prose.
-    let prose_follows = byte(line, behind) == Some(b':') && !byte(line, behind + 1).is_some_and(|b| b.is_ascii_alphanumeric());
+    let prose_follows =
+        byte(line, after_name) == Some(b':') && !byte(line, after_name + 1).is_some_and(|b| b.is_ascii_alphanumeric());
     is_source || (matches!(before, Some(b'*' | b'/')) && prose_follows)
 }
 

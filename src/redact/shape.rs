@@ -275,7 +275,7 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
         return after_quoted_name(line, quote, behind, is_option);
     }
     let sign = skip(line, name.end, is_blank);
-    let behind = match byte(line, sign) {
+    let after_sign = match byte(line, sign) {
         Some(b'=') if byte(line, sign + 1) == Some(b'>') => sign + 2,
         Some(b':') if byte(line, sign + 1) == Some(b'=') => sign + 2,
         Some(b':' | b'=') => sign + 1,
@@ -283,8 +283,8 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
         Some(0) if is_option => return argument(line, sign + 1, None),
         _ => return None,
     };
-    let at = skip(line, behind, is_blank);
-    let spaced = at > behind;
+    let at = skip(line, after_sign, is_blank);
+    let spaced = at > after_sign;
     if let Some((quote, from)) = opening(line, at)
         && lead != Some(quote)
     {
@@ -293,7 +293,7 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
     match byte(line, at) {
         None | Some(0) => None,
         // A protobuf text message or a map.
-        Some(b'<' | b'{') if !spaced && byte(line, behind - 1) == Some(b':') => None,
+        Some(b'<' | b'{') if !spaced && byte(line, after_sign - 1) == Some(b':') => None,
         Some(_) => Some(match lead {
             // `"NAME=all of it"`
             Some(quote) => text(line, quote, at),

@@ -118,11 +118,14 @@ impl<'a> Answer<'a> {
         let describe = |(at, row): (usize, &&Unreadable)| {
             let (path, why) =
                 (wrap::cut(&row.path.escaped().to_string(), MAX_PHRASE_COLUMNS), wrap::cut(&row.why, MAX_REASON_COLUMNS));
-            let mut what = if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
+            let mut description = if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
             if at + 1 == MAX_TRUNCATED_INPUTS && rows.len() > MAX_TRUNCATED_INPUTS {
-                what = format!("{what} {}", fill(more, &Values::from([("n", (rows.len() - MAX_TRUNCATED_INPUTS).to_string())])));
+                description = format!(
+                    "{description} {}",
+                    fill(more, &Values::from([("n", (rows.len() - MAX_TRUNCATED_INPUTS).to_string())]))
+                );
             }
-            fill(self.words.cut, &Values::from([("what", what)]))
+            fill(self.words.cut, &Values::from([("what", description)]))
         };
         rows.iter().take(MAX_TRUNCATED_INPUTS).enumerate().map(describe).collect()
     }
@@ -271,9 +274,9 @@ impl<'a> Answer<'a> {
         // Setting up etcdctl does not count as a step.
         let first = steps.iter().find(|step| !step.is_setup)?;
         let ends = |(at, c): (usize, char)| {
-            let behind = first.step.get(at + c.len_utf8()..).unwrap_or_default();
+            let after_char = first.step.get(at + c.len_utf8()..).unwrap_or_default();
             // `10.77.0.13:2379` is one word.
-            let is_end = "。：；".contains(c) || ".:;".contains(c) && behind.chars().next().is_none_or(char::is_whitespace);
+            let is_end = "。：；".contains(c) || ".:;".contains(c) && after_char.chars().next().is_none_or(char::is_whitespace);
             is_end.then_some(at)
         };
         let sentence = first.step.get(..first.step.char_indices().find_map(ends).unwrap_or(first.step.len()))?;

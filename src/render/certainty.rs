@@ -41,9 +41,9 @@ impl Answer<'_> {
                 (by_confidence, self.words.healthy_by_log.to_owned())
             }
             Some(Code::HEALTHY | Code::TRANSIENT) => {
-                let usual = self.words.healthy.get(by_confidence as usize).copied().unwrap_or_default();
+                let default_wording = self.words.healthy.get(by_confidence as usize).copied().unwrap_or_default();
                 let gap = first.filter(|_| matches!(by_confidence, Certainty::Open)).map(|gap| in_sentence(&gap.why));
-                (by_confidence, self.unread_files().or(gap).unwrap_or_else(|| usual.to_owned()))
+                (by_confidence, self.unread_files().or(gap).unwrap_or_else(|| default_wording.to_owned()))
             }
             Some(_) => self.cause_certainty(),
             None => (Certainty::Open, first.map_or_else(|| self.words.open.to_owned(), |gap| in_sentence(&gap.why))),

@@ -34,7 +34,7 @@ fn is_setup_line(line: &str) -> bool {
     }
     let is_plain = |c: char| c.is_ascii_alphanumeric() || " =/:.,_@+-".contains(c);
     let assignment = line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
-    assignment.is_some_and(|told| told.chars().all(is_plain))
+    assignment.is_some_and(|rest| rest.chars().all(is_plain))
 }
 
 /// Whether all shell quotes are closed at the end of the line.

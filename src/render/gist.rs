@@ -101,19 +101,22 @@ fn structured(line: &str) -> Option<String> {
     let Ok(fields) = serde_json::from_str::<Map<String, Value>>(record) else {
         // A truncated record is not valid JSON, but its beginning can still be used.
         let (_, behind) = record.split_once("\"msg\":\"")?;
-        let behind = behind.split("\",\"stacktrace\":").next().unwrap_or(behind);
+        let without_stacktrace = behind.split("\",\"stacktrace\":").next().unwrap_or(behind);
         // Remove the JSON quotation marks, but keep the escaped ones inside values.
         let plain = |part: &str| part.replace("\",\"", ", ").replace("\":\"", ": ").replace(['"', '}'], "");
         let unquote = |part: &str| part.split("\\\"").map(plain).collect::<Vec<_>>().join("\"");
         // Move the error forward: it comes last in the record and could be cut off in the report.
         return Some(
-            match behind.split_once("\",\"").and_then(|(message, rest)| Some((message, rest, rest.split_once("error\":\"")?))) {
+            match without_stacktrace
+                .split_once("\",\"")
+                .and_then(|(message, rest)| Some((message, rest, rest.split_once("error\":\"")?)))
+            {
                 Some((message, _, (before, reason))) => {
                     let before = before.trim_end_matches(['"', ',']);
                     let aside = if before.is_empty() { String::new() } else { format!(" ({})", unquote(before)) };
                     format!("{}: {}{aside}", unquote(message), unquote(reason))
                 }
-                None => unquote(behind),
+                None => unquote(without_stacktrace),
             },
         );
     };
@@ -137,18 +140,18 @@ fn structured(line: &str) -> Option<String> {
 /// Strips the header from a journal, syslog or capnslog line.
 fn strip_log_header(line: &str) -> &str {
     let is_writer = |head: &str| head.len() < 80 && head.ends_with(|c: char| c.is_ascii_digit());
-    let behind = match line.split_once("]: ").or_else(|| line.split_once("]：")) {
+    let after_writer = match line.split_once("]: ").or_else(|| line.split_once("]：")) {
         Some((head, message)) if is_writer(head) => message,
         _ => strip_syslog_header(line).unwrap_or(line),
     };
     // `2026-12-18 22:10:48.000000 W | wal: sync duration of …`
-    let message = match behind.split_once(" | ") {
+    let message = match after_writer.split_once(" | ") {
         Some((head, message))
             if head.len() < 40 && head.ends_with([' ', 'I', 'W', 'E', 'C', 'N', 'D']) && !head.starts_with('|') =>
         {
             message
         }
-        _ => behind,
+        _ => after_writer,
     };
     without_raft(message).unwrap_or(message)
 }

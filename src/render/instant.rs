@@ -58,8 +58,10 @@ fn instant_at(words: &str) -> Option<usize> {
     if !begins_like(words, FORM) {
         return None;
     }
-    let behind = words.get(FORM.len()..)?;
-    let zone = behind.strip_prefix('.').map_or(behind, |fraction| fraction.trim_start_matches(|c: char| c.is_ascii_digit()));
+    let after_seconds = words.get(FORM.len()..)?;
+    let zone = after_seconds
+        .strip_prefix('.')
+        .map_or(after_seconds, |fraction| fraction.trim_start_matches(|c: char| c.is_ascii_digit()));
     let utc = ["Z", "+0000", "+00:00"].into_iter().find(|utc| zone.starts_with(utc))?;
     Some(words.len() - zone.len() + utc.len())
 }

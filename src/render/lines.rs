@@ -134,8 +134,8 @@ fn counted(diagnosis: &Diagnosis, words: &TextWords, finding: &Finding) -> Optio
 
 impl Line {
     /// Creates a line that is never merged with others.
-    fn new(member: String, fact: String, place: String, said: String) -> Self {
-        Self { member, fact, place, message: said, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
+    fn new(member: String, fact: String, place: String, text: String) -> Self {
+        Self { member, fact, place, message: text, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
     }
 
     /// Merges a similar line into this one.
@@ -179,8 +179,8 @@ fn relevant_flags(own: Option<&Finding>, message: &str) -> Option<String> {
     let is_command = message.split(' ').filter(|word| word.starts_with("--")).count() >= MIN_FLAGS;
     let own = own.filter(|_| is_command && message.width() > LONG_LINE_COLUMNS)?;
     let is_named = |text: &str, name: &str| {
-        let behind = text.match_indices(name).map(|(at, _)| text.get(at + name.len()..).unwrap_or_default());
-        behind.into_iter().any(|rest| !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-'))
+        let after_matches = text.match_indices(name).map(|(at, _)| text.get(at + name.len()..).unwrap_or_default());
+        after_matches.into_iter().any(|rest| !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-'))
     };
     let is_meant = |name: &str| is_named(&own.says, name) || own.steps.iter().any(|step| is_named(&step.step, name));
     let flags = message.split(' ').filter(|word| word.starts_with("--") && word.split('=').next().is_some_and(is_meant));

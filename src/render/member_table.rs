@@ -67,7 +67,7 @@ impl MemberTable {
         // Use the heading for client addresses only if no row falls back to a peer address.
         let address = if known.iter().all(|row| !row.endpoints.is_empty()) { client } else { words.address };
         let head = [member, if has_roles { words.role } else { words.state }, compared, version, address, id, db, term, index];
-        let rows = known.iter().map(|row| Row::of(diagnosis, words, row)).collect();
+        let rows = known.iter().map(|row| Row::from_member(diagnosis, words, row)).collect();
         let notes = maybe.iter().map(|row| fill(words.maybe, &Values::from([("key", name(&row.key))]))).collect();
         let mut table = Self {
             title: title(diagnosis, words),
@@ -135,11 +135,11 @@ fn leave_out_ids(diagnosis: &Diagnosis, rows: &mut Vec<&MemberRow>) {
 }
 
 impl Row {
-    fn of(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Self {
+    fn from_member(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Self {
         let cells = cells(diagnosis, words, row);
         let repeats_name = |cell: &String| {
-            let behind = cell.strip_prefix(cells.first()?.as_str())?;
-            Some(behind.is_empty() || behind.starts_with(':'))
+            let after_name = cell.strip_prefix(cells.first()?.as_str())?;
+            Some(after_name.is_empty() || after_name.starts_with(':'))
         };
         let is_named_twice = cells.iter().skip(STATE + 1).any(|cell| repeats_name(cell) == Some(true));
         Self { cells, is_unhealthy: is_unhealthy(row), is_named_twice }
@@ -162,8 +162,8 @@ fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
         return words.members.to_owned();
     };
     let is_named = |row: &&MemberRow| {
-        let tells = |finding: &&Finding| finding.state == State::Active && DOWN_CODES.contains(&finding.code);
-        diagnosis.findings.iter().filter(tells).any(|finding| finding.members.contains(&row.key))
+        let reports_member_down = |finding: &&Finding| finding.state == State::Active && DOWN_CODES.contains(&finding.code);
+        diagnosis.findings.iter().filter(reports_member_down).any(|finding| finding.members.contains(&row.key))
     };
     let is_voter = |row: &&MemberRow| row.role.is_none_or(|role| role != "learner");
     let unhealthy = diagnosis.members.iter().filter(is_voter).filter(|row| is_unhealthy(row) || is_named(row)).count() as u64;

@@ -60,23 +60,23 @@ fn values_behind(mut words: &'static str, mut line: &str) -> Option<Values> {
 
 #[test]
 fn a_line_chooses_the_sentence_and_gives_its_values() {
-    let of = |code: &str, line: &str| {
-        let told = exact(super::find(code)?, &[line])?;
-        Some((told.variant, told.values.into_values().collect::<Vec<_>>().join(" ")))
+    let sentence_for = |code: &str, line: &str| {
+        let sentence = exact(super::find(code)?, &[line])?;
+        Some((sentence.variant, sentence.values.into_values().collect::<Vec<_>>().join(" ")))
     };
     let refused = "Get http://10.0.0.5:7001/version: dial tcp 10.0.0.5:7001: connection refused)";
-    assert_eq!(of("member.down", refused), Some(("refused", "10.0.0.5 7001".to_owned())));
-    assert_eq!(of("member.down", "dial tcp 127.0.0.1:2379: connect: connection refused"), None);
+    assert_eq!(sentence_for("member.down", refused), Some(("refused", "10.0.0.5 7001".to_owned())));
+    assert_eq!(sentence_for("member.down", "dial tcp 127.0.0.1:2379: connect: connection refused"), None);
     let early = "x509: … not yet valid: current time 2026-09-01T11:53:06+10:00 is before 2026-09-01T09:51:35Z\"";
-    assert_eq!(of("tls.not-yet-valid", early), Some(("early", "2026-09-01T01:53:06Z 2026-09-01T09:51:35Z".to_owned())));
-    assert_eq!(of("tls.not-yet-valid", "current time 2026-09-01T11:53:06+10:00 is before 2026-09-0"), None);
+    assert_eq!(sentence_for("tls.not-yet-valid", early), Some(("early", "2026-09-01T01:53:06Z 2026-09-01T09:51:35Z".to_owned())));
+    assert_eq!(sentence_for("tls.not-yet-valid", "current time 2026-09-01T11:53:06+10:00 is before 2026-09-0"), None);
     let lease = "lease 61b2479c8e05fd3a granted with TTL(120s), remaining(-1967s)";
-    assert_eq!(of("client.lease", lease), Some(("kept", "61b2479c8e05fd3a 1967 120".to_owned())));
-    assert_eq!(of("client.lease", "lease 61b2479c8e05fd3a granted with TTL(120s), remaining(19s)"), None);
+    assert_eq!(sentence_for("client.lease", lease), Some(("kept", "61b2479c8e05fd3a 1967 120".to_owned())));
+    assert_eq!(sentence_for("client.lease", "lease 61b2479c8e05fd3a granted with TTL(120s), remaining(19s)"), None);
     let open = "open error: open /var/lib/etcd/member: permission denied";
-    assert_eq!(of("config.permission", open), Some(("likely", "/var/lib/etcd/member".to_owned())));
-    assert_eq!(of("config.permission", "somebody was denied"), None);
+    assert_eq!(sentence_for("config.permission", open), Some(("likely", "/var/lib/etcd/member".to_owned())));
+    assert_eq!(sentence_for("config.permission", "somebody was denied"), None);
     let upgraded = "We upgraded from etcd2, and the snapshot does not exist";
-    assert_eq!(of("snap.missing", upgraded), Some(("etcd-2", String::new())));
-    assert_eq!(of("snap.missing", "We copied it from etcd2, and the snapshot does not exist"), None);
+    assert_eq!(sentence_for("snap.missing", upgraded), Some(("etcd-2", String::new())));
+    assert_eq!(sentence_for("snap.missing", "We copied it from etcd2, and the snapshot does not exist"), None);
 }

@@ -88,7 +88,7 @@ impl StepContext<'_> {
     /// The steps whose conditions hold, ready to paste.
     pub(super) fn steps_if(&self, planned: &[Planned], holds: &dyn Fn(&str) -> bool) -> Vec<Step> {
         let applies = |planned: &&Planned| planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted);
-        let mut filling = *self;
+        let mut context = *self;
         let mut steps: Vec<Step> = Vec::new();
         for planned in planned.iter().filter(applies) {
             match planned.step.command.as_deref().and_then(Procedure::referred_to_by) {
@@ -96,11 +96,11 @@ impl StepContext<'_> {
                     steps.extend(procedure.steps(self).into_iter().map(|planned| planned.step));
                 }
                 Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
-                    let step = filling.reference(procedure, &planned.step);
+                    let step = context.reference(procedure, &planned.step);
                     // Several references can turn into the same warning.
                     steps.extend((!steps.contains(&step)).then_some(step));
                 }
-                _ => steps.push(filling.next_step(&planned.step)),
+                _ => steps.push(context.next_step(&planned.step)),
             }
         }
         steps
@@ -293,8 +293,8 @@ impl StepContext<'_> {
                 enabled.at.map(|at| at.to_string()).or_else(as_read)
             }
             "device" | "program" => {
-                let told = self.evidence(name).map(|value| value.escaped().to_string());
-                told.or_else(|| self.values.get(name).map(|value| self.words.value(value)))
+                let from_evidence = self.evidence(name).map(|value| value.escaped().to_string());
+                from_evidence.or_else(|| self.values.get(name).map(|value| self.words.value(value)))
             }
             _ => self.values.get(name).map(|value| self.words.value(value)).or_else(|| self.repair_words(name)),
         }
@@ -302,13 +302,13 @@ impl StepContext<'_> {
 
     /// Returns a placeholder's value for use in a shell command.
     pub(super) fn in_shell(&self, name: &str, depth: u8) -> Option<String> {
-        let usual = match self.platform().id {
+        let default_dir = match self.platform().id {
             "rke2" => "/var/lib/rancher/rke2",
             "k3s" => "/var/lib/rancher/k3s",
             _ => return self.in_usual_shell(name, depth),
         };
         let found = self.in_usual_shell(name, depth)?;
-        Some(self.facts.data_root.as_ref().map_or_else(|| found.clone(), |root| found.replace(usual, root.raw())))
+        Some(self.facts.data_root.as_ref().map_or_else(|| found.clone(), |root| found.replace(default_dir, root.raw())))
     }
 
     /// Like `in_shell`, but assumes the platform's default data root.
@@ -427,10 +427,10 @@ fn ten_minutes(as_read: &str) -> Option<String> {
 /// Returns the platform's command for a question, with the host to run it on.
 pub(super) fn question(facts: &Facts, at: Option<MemberIndex>, command: &str, words: &Words) -> String {
     let (members, values) = (Vec::from_iter(at), Values::new());
-    let filling = StepContext { members: &members, ..StepContext::of_cluster(facts, &values, false, words) };
+    let context = StepContext { members: &members, ..StepContext::of_cluster(facts, &values, false, words) };
     let host = at.map(|at| format!(" # on {}", facts.key(at).escaped())).unwrap_or_default();
     // Fall back to the health check if the platform has no shell.
-    let command = filling.command(command).or_else(|| filling.command("{endpoint-health}")).unwrap_or_default();
+    let command = context.command(command).or_else(|| context.command("{endpoint-health}")).unwrap_or_default();
     format!("{command}{host}")
 }
 
@@ -516,8 +516,8 @@ mod tests {
         facts.members[0].host = Some("db-1".into());
         let commands = |facts: &Facts| {
             let values = Values::new();
-            let filling = StepContext { members: &[2], ..StepContext::of_cluster(facts, &values, false, &EN) };
-            ["{last-logs}", "{kernel-logs}"].map(|command| filling.command(command).unwrap())
+            let context = StepContext { members: &[2], ..StepContext::of_cluster(facts, &values, false, &EN) };
+            ["{last-logs}", "{kernel-logs}"].map(|command| context.command(command).unwrap())
         };
         let journal = ["journalctl -u etcd --no-pager -n 200", "journalctl _TRANSPORT=kernel --no-pager"];
         assert_eq!(commands(&facts), journal);
@@ -541,14 +541,14 @@ mod tests {
     #[test]
     fn the_others_are_asked_and_not_the_member_that_stopped() {
         let (facts, values) = (stopped(), Values::new());
-        let filling = StepContext { members: &[2], ..StepContext::of_cluster(&facts, &values, false, &EN) };
+        let context = StepContext { members: &[2], ..StepContext::of_cluster(&facts, &values, false, &EN) };
         let others = "etcdctl --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379";
-        assert_eq!(filling.command("{others-health}"), Some(format!("{others} endpoint health")));
+        assert_eq!(context.command("{others-health}"), Some(format!("{others} endpoint health")));
         let again = format!("{others} member remove 3 && {others} member add db-3 --peer-urls=https://10.0.0.3:2380");
-        assert_eq!(filling.command("{member-remove} && {member-add}"), Some(again));
+        assert_eq!(context.command("{member-remove} && {member-add}"), Some(again));
         // A snapshot is of one member.
         assert_eq!(
-            filling.command("{backup}").as_deref(),
+            context.command("{backup}").as_deref(),
             Some("etcdctl --endpoints=https://10.0.0.1:2379 snapshot save before-repair-$(date +%s).db")
         );
     }

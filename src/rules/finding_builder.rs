@@ -278,7 +278,7 @@ impl FindingBuilder {
     }
 
     /// Turns the members into observers, for errors that do not show which side is at fault.
-    pub(super) fn blame_nobody(&mut self, active: &'static str, over: &'static str) {
+    pub(super) fn demote_members_to_observers(&mut self, active: &'static str, over: &'static str) {
         self.seen_by.append(&mut self.members);
         self.other_hosts.clear();
         self.reword(if self.is_over { over } else { active }).harms(Harm::Untold);
@@ -340,8 +340,8 @@ impl FindingBuilder {
 
     /// Uses a more specific sentence if a client error matches one. The steps for clients still apply.
     fn use_exact_sentence(&mut self, rule: &Rule) {
-        let told = exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
-        if let Some(Exact { variant, mut values, .. }) = told {
+        let exact_match = exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
+        if let Some(Exact { variant, mut values, .. }) = exact_match {
             self.value("clients", "").reword(variant).values.append(&mut values);
         }
     }
@@ -377,7 +377,7 @@ impl FindingBuilder {
         }
         self.values.extend((!clients.is_empty()).then(|| ("who", list(&clients))));
         self.values.extend(clients::refused_address(&self.evidence).map(|address| ("address", address)));
-        let filling = StepContext {
+        let context = StepContext {
             facts,
             words,
             members: &self.members,
@@ -400,10 +400,10 @@ impl FindingBuilder {
             seen_by: self.seen_by.iter().map(|at| facts.key(*at)).collect(),
             links: self.links,
             clients,
-            says: filling.page_sentence(page, self.variant),
-            means: filling.sentence(&page.means),
-            confirm: page.confirm.iter().filter_map(|line| filling.confirm(line)).collect(),
-            steps: filling.steps(steps),
+            says: context.page_sentence(page, self.variant),
+            means: context.sentence(&page.means),
+            confirm: page.confirm.iter().filter_map(|line| context.confirm(line)).collect(),
+            steps: context.steps(steps),
             explains: Vec::new(),
             explained_by: None,
             first_seen: self.first_seen,
@@ -442,15 +442,15 @@ impl RuleResult {
             RuleResult::Pass => Outcome::Pass,
             RuleResult::NotApplicable => Outcome::NotApplicable,
             RuleResult::Unknown(open) => Outcome::Unknown(open.map(|open| {
-                let filling =
+                let context =
                     StepContext { members: &open.members, ..StepContext::of_cluster(facts, &open.values, false, words) };
                 let page = rule.page_in(words);
-                let own = open.values.get("ask").and_then(|ask| filling.command(ask));
+                let own = open.values.get("ask").and_then(|ask| context.command(ask));
                 Gap {
                     code: rule.code,
-                    why: filling.page_sentence(page, open.variant),
+                    why: context.page_sentence(page, open.variant),
                     missing: open.missing,
-                    ask: own.unwrap_or_else(|| filling.ask(&page.ask)),
+                    ask: own.unwrap_or_else(|| context.ask(&page.ask)),
                     of: open.members.iter().map(|at| facts.key(*at)).collect(),
                     shown: open.shown,
                     is_possible_cause: false,

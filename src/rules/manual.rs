@@ -35,21 +35,21 @@ impl super::Rule {
     /// Returns the steps of the rule's page, for evidence that has no finding of this rule.
     pub fn steps_for(&self, read: PageEvidence<'_>, words: &Words) -> Vec<Step> {
         let (page, values) = (self.page_in(words), Values::new());
-        let filling = read.filling(&values, words);
-        let holds = |name: &str| if WITH_VALUE.contains(&name) { filling.holds(name) } else { is_usual(&filling, name) };
-        filling.steps_if(&page.steps, &holds)
+        let context = read.step_context(&values, words);
+        let holds = |name: &str| if WITH_VALUE.contains(&name) { context.holds(name) } else { is_usual(&context, name) };
+        context.steps_if(&page.steps, &holds)
     }
 
     /// Renders the rule's page with values from the evidence and the given steps.
     pub fn manual_of(&self, read: PageEvidence<'_>, steps: &[Step], words: &Words) -> String {
         let values = Values::new();
         let page = steps_first(self.words_in(words));
-        render_page(&page, &read.filling(&values, words), Some(steps))
+        render_page(&page, &read.step_context(&values, words), Some(steps))
     }
 }
 
 impl PageEvidence<'_> {
-    fn filling<'f>(&'f self, values: &'f Values, words: &'f Words) -> StepContext<'f> {
+    fn step_context<'f>(&'f self, values: &'f Values, words: &'f Words) -> StepContext<'f> {
         StepContext { members: self.members, ..StepContext::of_cluster(self.facts, values, self.is_outage, words) }
     }
 }
@@ -69,8 +69,8 @@ fn steps_first(page: &str) -> String {
 }
 
 /// Whether a page for reading has the steps with this condition.
-fn is_usual(filling: &StepContext<'_>, name: &str) -> bool {
-    USUAL.contains(&name) || filling.has_command(name) || OF_EVIDENCE.contains(&name) && filling.holds(name)
+fn is_usual(context: &StepContext<'_>, name: &str) -> bool {
+    USUAL.contains(&name) || context.has_command(name) || OF_EVIDENCE.contains(&name) && context.holds(name)
 }
 
 /// The mark in front of a step with a risk.
@@ -90,8 +90,8 @@ fn title<'t>(english: &'t str, words: &Words) -> &'t str {
 }
 
 /// Renders a page. Given steps replace the page's own.
-fn render_page(page: &str, filling: &StepContext<'_>, given: Option<&[Step]>) -> String {
-    let words = filling.words;
+fn render_page(page: &str, context: &StepContext<'_>, given: Option<&[Step]>) -> String {
+    let words = context.words;
     let (mut out, mut number, mut is_left_out, mut is_skipped) = (String::new(), 0, false, false);
     // The line that names the page's procedure is followed by an empty line.
     let procedure = page.lines().find(|line| line.starts_with("Procedure: "));
@@ -112,7 +112,7 @@ fn render_page(page: &str, filling: &StepContext<'_>, given: Option<&[Step]>) ->
         let mut line = line.to_owned();
         if let Some((_, item)) = item {
             let (conditions, _, step) = prefixes(item);
-            is_left_out = conditions.iter().any(|(wanted, name)| is_usual(filling, name) != *wanted);
+            is_left_out = conditions.iter().any(|(wanted, name)| is_usual(context, name) != *wanted);
             number += u32::from(!is_left_out);
             let step = match step.rsplit_once(" `").filter(|(_, command)| command.contains("{hashkv}")) {
                 Some((sentence, command)) => format!("[careful] {sentence} {} `{command}", words.hash_blocks_writes),
@@ -123,7 +123,7 @@ fn render_page(page: &str, filling: &StepContext<'_>, given: Option<&[Step]>) ->
         } else if !line.starts_with(' ') {
             is_left_out = false;
         }
-        if !is_left_out && let Some(line) = with_commands(&line, filling) {
+        if !is_left_out && let Some(line) = with_commands(&line, context) {
             let alerts = || Some(format!("{}{}{}", title("Alerts", words), words.marks.colon, line.strip_prefix("Alerts: ")?));
             out.push_str(&alerts().unwrap_or(line));
             out.push('\n');
@@ -148,15 +148,15 @@ pub fn numbered(steps: &[Step], words: &Words) -> String {
 }
 
 /// A line with its sentences and commands filled. None where it is about a command that the platform does not have.
-fn with_commands(line: &str, filling: &StepContext<'_>) -> Option<String> {
-    let value = |name: &str| filling.in_shell(name, 0).or_else(|| filling.in_words(name));
+fn with_commands(line: &str, context: &StepContext<'_>) -> Option<String> {
+    let value = |name: &str| context.in_shell(name, 0).or_else(|| context.in_words(name));
     let mut out = String::new();
     for (n, part) in line.split('`').enumerate() {
         if n % 2 == 0 {
             out.push_str(&fill_sentence_with(&in_plural(part), &value, &placeholder));
         } else if !part.contains('{') {
             out.push_str(&format!("`{part}`"));
-        } else if let Some(command) = filling.command(part) {
+        } else if let Some(command) = context.command(part) {
             out.push_str(&format!("`{}`", with_endpoints_variable(&command)));
         } else if out.trim_matches(['-', ' ']).is_empty() {
             return None;

@@ -72,7 +72,7 @@ fn is_read(message: MessageId) -> bool {
 }
 
 /// Returns the sightings of the messages that a code's row lists.
-fn named_lines<'f>(facts: &'f Facts, code: Code) -> impl Iterator<Item = (&'f MemberLog, &'f Sighting)> {
+fn named_lines(facts: &Facts, code: Code) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
     Rule::of(code).into_iter().flat_map(|rule| rule.messages).flat_map(move |id| facts.sightings(*id))
 }
 
@@ -115,8 +115,8 @@ pub fn is_gateway_only_rejected_client(facts: &Facts) -> bool {
 
 /// Returns the line that shows a member rejecting valid tokens because it applies logins late, and a test for other lines about such tokens.
 pub fn late_login(facts: &Facts) -> Option<(&Quote, impl Fn(&Quote) -> bool)> {
-    let is_its = |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
-    Some((queries::client_refusals::late_login(facts)?, is_its))
+    let is_late_login_line = |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
+    Some((queries::client_refusals::late_login(facts)?, is_late_login_line))
 }
 
 /// Gives the ranking access to the relations between rules.

@@ -124,8 +124,8 @@ pub(super) fn sections(text: &str) -> Vec<(&str, &str)> {
         };
         let (body, behind) = rest.split_at(at);
         out.push((heading, body));
-        let behind = behind.trim_start_matches("\n## ");
-        (heading, rest) = behind.split_once('\n').unwrap_or((behind, ""));
+        let from_heading = behind.trim_start_matches("\n## ");
+        (heading, rest) = from_heading.split_once('\n').unwrap_or((from_heading, ""));
         heading = heading.trim();
     }
 }

@@ -161,8 +161,8 @@ pub(super) enum ShownBy {
 
 /// The pages by language and code, each taken apart when it is first asked for: a report needs a few of them.
 static PAGES: LazyLock<BTreeMap<(&str, Code), OnceLock<Page>>> = LazyLock::new(|| {
-    let of = |language: &'static str| RULES.iter().map(move |rule| ((language, rule.code), OnceLock::new()));
-    LANGUAGES.iter().flat_map(|(language, _)| of(language)).collect()
+    let cells_for_language = |language: &'static str| RULES.iter().map(move |rule| ((language, rule.code), OnceLock::new()));
+    LANGUAGES.iter().flat_map(|(language, _)| cells_for_language(language)).collect()
 });
 
 impl Rule {

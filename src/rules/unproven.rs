@@ -72,8 +72,8 @@ impl Rule {
         let host = only_host(&evidence, facts).filter(|_| self.has_trait(Trait::OfAMachine));
         let mut draft = FindingBuilder::from_lines(LIKELY, evidence)?;
         draft.confirmed_if(confidence == Confidence::High).uncertain_if(confidence == Confidence::Low);
-        let told = exact(self, &draft.lines().collect::<Vec<_>>());
-        if let Some(Exact { variant, at, mut values }) = told {
+        let exact_match = exact(self, &draft.lines().collect::<Vec<_>>());
+        if let Some(Exact { variant, at, mut values }) = exact_match {
             if let Some(host) = values.remove("members").map(|host| Untrusted::from(host.as_str())) {
                 draft.for_host(facts.member_on(&host), Some(&host));
             }

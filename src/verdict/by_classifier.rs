@@ -60,14 +60,14 @@ impl<'e> Case<'e> {
         if !self.is_chosen || self.texts > MAX_REPORT_TEXTS {
             return None;
         }
-        let similar = ReportFeatures::extract(self.heard, self.facts, self.knowledge)?;
-        let is_familiar_prose = || self.heard.has_prose && similar.features().len() >= MIN_KNOWN_FEATURES;
-        (self.heard.is_about_etcd || is_familiar_prose()).then_some(similar)
+        let similar = ReportFeatures::extract(self.observed, self.facts, self.knowledge)?;
+        let is_familiar_prose = || self.observed.has_prose && similar.features().len() >= MIN_KNOWN_FEATURES;
+        (self.observed.is_about_etcd || is_familiar_prose()).then_some(similar)
     }
 
     /// Returns the probability of each diagnosis, or nothing if the classifier does not apply. `is_open` is whether the rules left a question open.
     pub fn probabilities(self, is_open: bool) -> Vec<(Code, f64)> {
-        (!is_open || self.heard.has_prose)
+        (!is_open || self.observed.has_prose)
             .then(|| self.features_if_unanswered())
             .flatten()
             .map(|similar| similar.probabilities())
@@ -105,7 +105,7 @@ impl<'e> VerdictBuilder<'e> {
 
     /// Withdraws a weak healthy verdict if complaints like the user's were rarely harmless, and returns their causes as leads. A harmless line or a clean table does not explain the complaint next to it.
     pub(super) fn by_complaint(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
-        let is_thin = self.is_healthy() && self.ranked.confidence == Confidence::Low && self.case.heard.has_prose;
+        let is_thin = self.is_healthy() && self.ranked.confidence == Confidence::Low && self.case.observed.has_prose;
         let similar =
             is_thin.then(|| self.case.report_features()).flatten().filter(|similar| !similar.is_answered && !similar.is_curious);
         let Some(similar) = similar.filter(ReportFeatures::has_complaint) else { return leads };
@@ -142,7 +142,7 @@ impl<'e> VerdictBuilder<'e> {
 
     /// Returns the report's features if the classifier may change the verdict.
     fn applicable_features(&self, leads: &[Gap]) -> Option<ReportFeatures<'e>> {
-        let (current, has_speech) = (self.ranked.primary, self.case.heard.has_prose);
+        let (current, has_speech) = (self.ranked.primary, self.case.observed.has_prose);
         // On other releases the same words had other causes, so the classifier cannot judge a known bug.
         let is_defect =
             self.ranked.findings.first().is_some_and(|first| self.is_primary(first.code) && !first.defects.is_empty());
@@ -171,11 +171,11 @@ impl<'e> VerdictBuilder<'e> {
             alike.retain(|(code, _)| *code != Code::BAD_CERT);
         }
         // The classifier cannot assess a cause that it was not trained on.
-        if current.is_some_and(|said| !said.is_healthy() && alike.iter().all(|(code, _)| *code != said)) {
+        if current.is_some_and(|current_code| !current_code.is_healthy() && alike.iter().all(|(code, _)| *code != current_code)) {
             return None;
         }
         if self.is_healthy()
-            && self.case.heard.has_prose
+            && self.case.observed.has_prose
             && !similar.is_explained
             && health_probability(&alike) < MIN_PLAUSIBLE_HEALTH_PROBABILITY
         {
@@ -187,12 +187,15 @@ impl<'e> VerdictBuilder<'e> {
     }
 
     fn opinion(&self, similar: &ReportFeatures<'_>, chances: &[(Code, f64)]) -> Opinion {
-        let Some(&(code, chance)) = chances.first().filter(|_| self.case.heard.has_prose) else { return Opinion::Agrees };
+        let Some(&(code, chance)) = chances.first().filter(|_| self.case.observed.has_prose) else { return Opinion::Agrees };
         // "Some known bug" is not a useful verdict; a known bug is identified by its output.
         let can_be_named = is_trouble(code) && code != DEFECT;
         // A cause shown by the whole text is kept unless another nameable cause is more likely.
-        let stands = self.ranked.primary.is_some_and(|said| similar.is_firm(said) && (said == code || !can_be_named));
-        if stands || code.is_healthy() && self.is_healthy() && chance > MIN_CAUSE_PROBABILITY {
+        let keeps_primary = self
+            .ranked
+            .primary
+            .is_some_and(|primary_code| similar.is_firm(primary_code) && (primary_code == code || !can_be_named));
+        if keeps_primary || code.is_healthy() && self.is_healthy() && chance > MIN_CAUSE_PROBABILITY {
             Opinion::Agrees
         } else if code.is_healthy()
             && chance > MIN_HEALTHY_PROBABILITY

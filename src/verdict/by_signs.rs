@@ -19,7 +19,7 @@ impl VerdictBuilder<'_> {
         if self.is_healthy() && self.add_finding(self.missed_by_health_checks()) {
             return Vec::new();
         }
-        if self.case.heard.is_stopped {
+        if self.case.observed.is_stopped {
             self.allow_for_stopped();
         }
         match self.ranked.primary {
@@ -38,7 +38,7 @@ impl VerdictBuilder<'_> {
             return None;
         }
         // A report of an intermittent problem outweighs the last health check.
-        let is_restless = self.is_primary(Code::TRANSIENT) && self.case.heard.is_intermittent();
+        let is_restless = self.is_primary(Code::TRANSIENT) && self.case.observed.is_intermittent();
         self.judgement().finding.clone().filter(|finding| match finding.code {
             Code::DATA_INCONSISTENT => true,
             // Logs show what happened next: mismatched members may have rejoined correctly since.
@@ -60,7 +60,7 @@ impl VerdictBuilder<'_> {
 
     /// Looks for the reason when the rules found that members are down but not why. Members' answers outweigh signs.
     fn explain_absence(&mut self, absence: Code) {
-        let (facts, heard) = (self.case.facts, self.case.heard);
+        let (facts, observed) = (self.case.facts, self.case.observed);
         let is_unsure = self.ranked.confidence < Confidence::High;
         let is_impact_unknown = is_unsure && self.ranked.impact == Impact::Unknown;
         // A known answer to the user's question replaces a guess based on quoted lines.
@@ -70,7 +70,7 @@ impl VerdictBuilder<'_> {
             return self.declare_healthy(Code::HEALTHY, self.judgement().harmless.clone());
         }
         // A line about one member does not show how many are down.
-        let are_more = absence == Code::MEMBER_DOWN && is_unsure && heard.lacks_majority_of_known_size() && !facts.is_served();
+        let are_more = absence == Code::MEMBER_DOWN && is_unsure && observed.lacks_majority_of_known_size() && !facts.is_served();
         if are_more && self.add_finding(self.judgement().finding.clone().filter(|finding| finding.code == Code::QUORUM_LOST)) {
             return;
         }
@@ -98,7 +98,7 @@ impl VerdictBuilder<'_> {
         }
         // Signs can explain lines that no rule covers, but cannot override members' answers or metrics. A request sent to the wrong address shows nothing about the members.
         let is_contradicted = self.wellbeing.is_contradicted && !health.is_some_and(|health| health.is_client_problem);
-        let is_asked = self.case.heard.is_about_etcd || self.case.heard.has_prose;
+        let is_asked = self.case.observed.is_about_etcd || self.case.observed.has_prose;
         let is_allowed = is_asked && !is_contradicted && self.open.is_empty() && self.ranked.impact != Impact::Degraded;
         // Purely informational lines do not show health: users send them because something is wrong.
         match health.filter(|health| is_allowed && health.is_shown) {
@@ -119,13 +119,13 @@ impl VerdictBuilder<'_> {
         let is_weighty = finding.as_ref().is_some_and(|finding| is_proved(finding) && !self.is_measured(finding.code));
         leads.splice(0..0, doubt.filter(|doubt| !self.is_found(doubt.code) && (is_weighty || !self.case.facts.has_answers())));
         // Do not report "no problem" for an unexplained symptom. Hand-picked lines were chosen for a reason.
-        let is_late = self.case.is_chosen && self.case.heard.has_slow_reads(self.case.knowledge);
+        let is_late = self.case.is_chosen && self.case.observed.has_slow_reads(self.case.knowledge);
         if self.is_primary(Code::HEALTHY) && (is_late || leads.iter().any(|lead| !is_slowness(lead.code))) {
             (self.ranked.primary, self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, None, true);
             let finding = finding.filter(|f| self.is_settled(f.code) && self.is_named_by_a_line(f) && self.is_shown(f));
             leads.retain(|lead| finding.as_ref().is_none_or(|finding| lead.code != finding.code));
             self.add_finding(finding);
-        } else if leads.is_empty() && (self.case.heard.has_prose || health.is_some_and(|health| health.is_answer)) {
+        } else if leads.is_empty() && (self.case.observed.has_prose || health.is_some_and(|health| health.is_answer)) {
             // The user asked about a line, so explain why it is harmless.
             self.wellbeing.grounds.extend(harmless);
         }
@@ -138,9 +138,9 @@ impl VerdictBuilder<'_> {
         // In a full collection where all members are healthy, one line among thousands is not a cause.
         let is_healthy_collection = facts.all_healthy().is_some() && !self.case.is_chosen;
         // A symptom such as a panic or a refused connection can come from any program. If a rule has an open question, causes and leads from single lines only distract, unless they answer it.
-        let may_ask = !is_healthy_collection && self.case.heard.is_about_etcd && self.open.is_empty();
+        let may_ask = !is_healthy_collection && self.case.observed.is_about_etcd && self.open.is_empty();
         let may_name =
-            |f: &Finding| !is_healthy_collection && (self.case.heard.is_about_etcd || is_proved(f)) && self.is_answer(f);
+            |f: &Finding| !is_healthy_collection && (self.case.observed.is_about_etcd || is_proved(f)) && self.is_answer(f);
         judgement.finding =
             judgement.finding.filter(|f| may_name(f) && !self.is_client_problem(f.code) && !has_majority(f, facts));
         judgement.doubt = judgement.doubt.filter(|doubt| may_ask && !self.is_client_problem(doubt.code));
@@ -184,7 +184,7 @@ impl VerdictBuilder<'_> {
 
     /// Whether the finding was recognized from a whole text. That outweighs a single line, and no rule checks it.
     fn is_recognised(&self, finding: &Finding) -> bool {
-        self.case.heard.recognises(finding.code)
+        self.case.observed.recognises(finding.code)
     }
 
     fn is_shown(&self, finding: &Finding) -> bool {
@@ -196,7 +196,7 @@ impl VerdictBuilder<'_> {
         let is_alone = self.case.facts.logs.iter().filter(|log| log.log.sightings().next().is_some()).count() < 2;
         let is_enough = match finding.code {
             // Passwords are mistyped now and then; it only matters if the user writes about it.
-            Code::CLIENT_AUTH => self.case.heard.has_prose,
+            Code::CLIENT_AUTH => self.case.observed.has_prose,
             // The remote side rejecting a certificate is a symptom, not the cause.
             Code::TLS_BAD_CERT => is_proved(finding),
             _ => rules::has_trait(finding.code, Trait::NamedByALine),

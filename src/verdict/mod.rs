@@ -25,7 +25,7 @@ pub struct Case<'e> {
     /// The facts gathered from the evidence.
     pub facts: &'e Facts,
     /// The signs found in the evidence.
-    pub heard: &'e ObservedSigns,
+    pub observed: &'e ObservedSigns,
     /// The tables that define the signs.
     pub knowledge: &'e Knowledge,
     /// Whether the lines were hand-picked rather than gathered by a collector.
@@ -82,13 +82,13 @@ impl Case<'_> {
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
         // While requests fail, lower non-urgent findings to info.
-        if self.heard.affects_clients(self.knowledge) {
+        if self.observed.affects_clients(self.knowledge) {
             findings.iter_mut().filter(|f| can_wait(f.code, self.facts)).for_each(|f| f.severity = Severity::Info);
         }
         let wellbeing = health::assess(self.facts, &open, words);
         let ranked = rank(findings, &wellbeing, &RuleRelations);
-        let heard = self.signs_without_recovered_faults(&ranked.findings);
-        let case = Case { heard: heard.as_ref().unwrap_or(self.heard), ..self };
+        let remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
+        let case = Case { observed: remaining_signs.as_ref().unwrap_or(self.observed), ..self };
         let mut builder = VerdictBuilder { case, words, ranked, wellbeing, open, denied, judgement: OnceCell::new() };
 
         let leads = builder.by_signs();
@@ -123,17 +123,17 @@ impl Case<'_> {
         };
         let is_stop = |finding: &&Finding| Rule::of(finding.code).is_some_and(|rule| rule.explains.contains(&Code::MEMBER_DOWN));
         let past = findings.iter().filter(|finding| self.texts == 1 && finding.state == State::Recovered).filter(is_stop);
-        let mut heard = None;
+        let mut remaining_signs = None;
         for span in past.filter_map(span) {
-            heard.get_or_insert_with(|| self.heard.clone()).leave_out(&[span]);
+            remaining_signs.get_or_insert_with(|| self.observed.clone()).leave_out(&[span]);
         }
-        heard
+        remaining_signs
     }
 }
 
 impl VerdictBuilder<'_> {
     fn judgement(&self) -> &Judgement {
-        self.judgement.get_or_init(|| judge(self.case.heard, self.case.facts, self.case.knowledge, self.words))
+        self.judgement.get_or_init(|| judge(self.case.observed, self.case.facts, self.case.knowledge, self.words))
     }
 
     fn is_primary(&self, code: Code) -> bool {
@@ -165,7 +165,7 @@ impl VerdictBuilder<'_> {
         let current = self.ranked.primary?;
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, true);
         self.revise(|findings| findings.retain(|finding| finding.code != current || finding.confidence > Confidence::Low));
-        Some(current).filter(|said| !said.is_healthy())
+        Some(current).filter(|code| !code.is_healthy())
     }
 
     /// Sets a low-confidence healthy verdict, one that no member's answer confirms.

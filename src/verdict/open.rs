@@ -49,7 +49,7 @@ impl VerdictBuilder<'_> {
         if facts.has_answers()
             || !facts.measured.is_empty()
             || facts.asked_without_certs.is_some()
-            || !self.case.heard.is_about_etcd
+            || !self.case.observed.is_about_etcd
         {
             return Vec::new();
         }
@@ -78,7 +78,8 @@ impl VerdictBuilder<'_> {
             all.extend(complaints(facts));
         } else {
             all.extend(lines_of(gap.code, facts));
-            let weighed = weigh(self.case.heard, facts, self.case.knowledge).into_iter().find(|weighed| weighed.code == gap.code);
+            let weighed =
+                weigh(self.case.observed, facts, self.case.knowledge).into_iter().find(|weighed| weighed.code == gap.code);
             all.extend(weighed.into_iter().flat_map(|weighed| weighed.evidence));
         }
         let mut distinct: Vec<Evidence> = Vec::new();

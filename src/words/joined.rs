@@ -16,12 +16,14 @@ impl Marks {
 /// Appends words to a sentence. Puts a space between a Chinese character and a Latin word, but none between Chinese characters or next to Chinese punctuation.
 pub fn append(sentence: &mut String, words: &str) {
     let (Some(first), Some(last)) = (words.chars().next(), sentence.chars().next_back()) else { return sentence.push_str(words) };
-    let behind = words.trim_start_matches(' ');
+    let trimmed_words = words.trim_start_matches(' ');
     let before = sentence.trim_end_matches(' ');
     let is_latin = |c: char| c.is_ascii_alphanumeric();
-    if first == ' ' && (is_wide(last) && behind.starts_with(is_wide) || is_cjk_punctuation(last) && behind.starts_with(is_latin))
+    if first == ' '
+        && (is_wide(last) && trimmed_words.starts_with(is_wide)
+            || is_cjk_punctuation(last) && trimmed_words.starts_with(is_latin))
     {
-        return sentence.push_str(behind);
+        return sentence.push_str(trimmed_words);
     }
     if last == ' ' && is_wide(first) && before.ends_with(is_wide) {
         sentence.truncate(before.len());

@@ -40,8 +40,8 @@ fn fill_template(
 ) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
-    while let Some((before, behind)) = rest.split_once('{') {
-        let Some((inside, after)) = behind.split_once('}') else { break };
+    while let Some((before, after_open_brace)) = rest.split_once('{') {
+        let Some((inside, after)) = after_open_brace.split_once('}') else { break };
         add(&mut out, before);
         match placeholder(inside, value, fallback).filter(|_| !before.ends_with(['%', '$'])) {
             Some(words) => {
@@ -51,7 +51,7 @@ fn fill_template(
             // Not a placeholder, but the next brace may begin one.
             None => {
                 out.push('{');
-                rest = behind;
+                rest = after_open_brace;
             }
         }
     }
@@ -61,8 +61,8 @@ fn fill_template(
 
 /// Expands the text between two braces. Returns `None` if it is not a placeholder.
 fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> Option<String> {
-    let is_of_name = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '_' | '-');
-    let (name, rest) = inside.split_at(inside.find(|c| !is_of_name(c)).unwrap_or(inside.len()));
+    let is_name_char = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '_' | '-');
+    let (name, rest) = inside.split_at(inside.find(|c| !is_name_char(c)).unwrap_or(inside.len()));
     if name.is_empty() {
         return None;
     }
@@ -115,14 +115,14 @@ mod tests {
 
     #[test]
     fn plurals_agree_and_unknown_values_are_omitted() {
-        let says = "{members} {members#is|are} down: {count} {count#line|lines}{when?, last at %}.";
+        let template = "{members} {members#is|are} down: {count} {count#line|lines}{when?, last at %}.";
         let one = Values::from([("members", "db-1".to_owned()), ("count", "1".to_owned()), ("when", "noon".to_owned())]);
-        assert_eq!(fill(says, &one), "db-1 is down: 1 line, last at noon.");
+        assert_eq!(fill(template, &one), "db-1 is down: 1 line, last at noon.");
         let many = Values::from([("members", "db-1 and 2".to_owned()), ("count", "62".to_owned())]);
-        assert_eq!(fill(says, &many), "db-1 and 2 are down: 62 lines.");
+        assert_eq!(fill(template, &many), "db-1 and 2 are down: 62 lines.");
         let restart = |members: &str| fill("重启{members#|，每次一个}", &Values::from([("members", members.to_owned())]));
         assert_eq!([restart("db-1"), restart("db-1 和 db-2")], ["重启", "重启，每次一个"]);
-        let hole = fill_command_with("{a} {b|c}", &|_| None, &|name| format!("<{name}>"));
-        assert_eq!(hole, "<a> c");
+        let with_fallback = fill_command_with("{a} {b|c}", &|_| None, &|name| format!("<{name}>"));
+        assert_eq!(with_fallback, "<a> c");
     }
 }

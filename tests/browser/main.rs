@@ -52,8 +52,8 @@ fn find_on_path(names: &[&str]) -> Option<PathBuf> {
 /// Runs a command and returns whether it succeeded, and its output.
 fn run(command: &mut Command) -> (bool, String) {
     let output = command.output().expect("a program of this test can be started: node and npm must be installed");
-    let said = [String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr)].join("\n");
-    (output.status.success(), said)
+    let printed = [String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr)].join("\n");
+    (output.status.success(), printed)
 }
 
 /// The script with its packages, and the browser that it opens.
@@ -70,8 +70,8 @@ impl PageChecker {
             std::fs::copy(root().join("tests/browser").join(name), at.path().join(name)).expect("the script can be copied");
         }
         let mut npm = Command::new("npm");
-        let (succeeded, said) = run(npm.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(at.path()));
-        assert!(succeeded, "npm ci: {said}");
+        let (succeeded, printed) = run(npm.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(at.path()));
+        assert!(succeeded, "npm ci: {printed}");
         Self { at, browser }
     }
 
@@ -81,8 +81,8 @@ impl PageChecker {
         let mut analyze = Command::new(program());
         // Exit code 3 is a valid result too: a verdict with low confidence.
         analyze.args(["analyze", "--fail-on", "never", "--format", "html", "-o"]).arg(&report).arg(evidence);
-        let (_, said) = run(&mut analyze);
-        assert!(report.is_file(), "{name}: {said}");
+        let (_, printed) = run(&mut analyze);
+        assert!(report.is_file(), "{name}: {printed}");
         report
     }
 
@@ -103,8 +103,8 @@ fn reports_are_right_in_a_browser_at_every_size_and_in_both_schemes() {
     let looker = PageChecker::new();
     let mut reports: Vec<PathBuf> = REPORTS.iter().map(|name| looker.report(name, &root().join("fixtures").join(name))).collect();
     reports.push(looker.report("made-up", &synthetic_evidence(looker.at.path())));
-    let (is_right, said) = looker.check(&reports, &[]);
-    assert!(is_right, "what is wrong in the browser:\n{said}");
+    let (is_right, printed) = looker.check(&reports, &[]);
+    assert!(is_right, "what is wrong in the browser:\n{printed}");
 }
 
 #[test]
@@ -130,8 +130,8 @@ fn the_check_detects_broken_pages() {
     );
     std::fs::write(&open, asks).expect("a page can be written");
     let style = spoil("style", "color-scheme: light dark;", "color-scheme: light dark ;");
-    let (is_right, said) = looker.check(&[wide, script, picture, open, style], &["--only", "phone"]);
-    assert!(!is_right, "{said}");
+    let (is_right, printed) = looker.check(&[wide, script, picture, open, style], &["--only", "phone"]);
+    assert!(!is_right, "{printed}");
     for (page, wrong) in [
         ("wide", "runs over its right edge"),
         ("script", "console: "),
@@ -140,7 +140,7 @@ fn the_check_detects_broken_pages() {
         ("open", "asked for http://127.0.0.1:9/x.png"),
         ("style", "console: "),
     ] {
-        let is_told = said.lines().any(|line| line.starts_with(&format!("{page}, ")) && line.contains(wrong));
-        assert!(is_told, "{page}: {wrong:?} is not seen:\n{said}");
+        let is_reported = printed.lines().any(|line| line.starts_with(&format!("{page}, ")) && line.contains(wrong));
+        assert!(is_reported, "{page}: {wrong:?} is not seen:\n{printed}");
     }
 }

@@ -41,9 +41,9 @@ fn checksums_reveal_an_altered_file() {
     let health = site::find(&folder, "endpoint-health.txt");
     let text = fs::read_to_string(&health).unwrap().replace("2.1ms", "9.9ms");
     fs::write(&health, text).unwrap();
-    let told = inspect().stdout;
-    let altered: Vec<&str> = told.lines().filter(|line| line.contains("altered")).collect();
-    assert_eq!(altered.len(), 1, "{told}");
+    let stdout = inspect().stdout;
+    let altered: Vec<&str> = stdout.lines().filter(|line| line.contains("altered")).collect();
+    assert_eq!(altered.len(), 1, "{stdout}");
     assert!(altered[0].contains("etcdctl/endpoint-health.txt: its SHA-256 is not the manifest's"), "{altered:?}");
 }
 

@@ -98,9 +98,9 @@ fn a_journal_that_may_not_be_read_is_denied_though_journalctl_ends_with_0() {
 #[test]
 fn user_and_password_reach_etcdctl_by_its_environment_and_nobody_else() {
     let site = Site::healthy();
-    let told = "tr '\\0' ' ' </proc/$$/cmdline >>\"$RAN.argv\"; echo >>\"$RAN.argv\"; tr '\\0' '\\n' </proc/$$/environ >>\"$RAN.$(basename \"$0\").env\"";
-    site.tool("etcdctl", &format!("{told}; exec cat \"$ANSWERS/etcdctl\""));
-    site.tool("curl", &format!("{told}; exec cat \"$ANSWERS/curl\""));
+    let record_invocation = "tr '\\0' ' ' </proc/$$/cmdline >>\"$RAN.argv\"; echo >>\"$RAN.argv\"; tr '\\0' '\\n' </proc/$$/environ >>\"$RAN.$(basename \"$0\").env\"";
+    site.tool("etcdctl", &format!("{record_invocation}; exec cat \"$ANSWERS/etcdctl\""));
+    site.tool("curl", &format!("{record_invocation}; exec cat \"$ANSWERS/curl\""));
     let secret = site.out().join("../password");
     fs::write(&secret, "hunter2-from-file\n").unwrap();
     let run = site.collect(&["--interval", "0s", "--user", "root", "--password-file", &secret.to_string_lossy()]);

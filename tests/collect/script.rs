@@ -92,12 +92,12 @@ fn with_nothing_but_busybox_the_script_still_gives_a_bundle_with_hashes() {
     let mut command = site.shell(&[busybox, "sh"], &script, &[]);
     let path = format!("{}:{}", site.home().join("bin").display(), applets.display());
     let output = command.env("PATH", path).output().unwrap();
-    let told = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(site.leftovers(), Vec::<String>::new(), "{told}");
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(site.leftovers(), Vec::<String>::new(), "{stderr}");
     let (manifest, diagnosis) = site.take();
-    assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{told}");
-    assert_eq!(state_of(&manifest, "metrics/1.prom")["sha256"].as_str().map(str::len), Some(64), "{told}");
-    assert_eq!(state_of(&manifest, "host/df.txt")["state"], "collected", "{told}");
+    assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{stderr}");
+    assert_eq!(state_of(&manifest, "metrics/1.prom")["sha256"].as_str().map(str::len), Some(64), "{stderr}");
+    assert_eq!(state_of(&manifest, "host/df.txt")["state"], "collected", "{stderr}");
 }
 
 #[test]
@@ -164,15 +164,15 @@ fn a_signal_finishes_the_bundle_with_the_rows_so_far() {
         await_condition("etcdctl to be run", || fs::read_to_string(site.ran()).is_ok_and(|ran| ran.contains("begun")));
         assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
         let output = child.wait_with_output().unwrap();
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert_eq!(output.status.code(), Some(3), "{told}");
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert_eq!(output.status.code(), Some(3), "{stderr}");
         let (manifest, _) = site.take();
-        assert_eq!(manifest["ended_by"], "signal", "{told}");
+        assert_eq!(manifest["ended_by"], "signal", "{stderr}");
         assert_eq!(state_of(&manifest, "metrics/1.prom")["state"], "collected");
         assert_eq!(state_of(&manifest, "host/mounts.txt")["state"], "skipped");
         assert_eq!(site::processes_with(&["7616"]), Vec::<String>::new(), "nothing is left running");
         assert_eq!(site.entries_in_out(), 0, "nothing is left behind");
-        assert!(told.contains("Ctrl-C again stops at once"), "{told}");
+        assert!(stderr.contains("Ctrl-C again stops at once"), "{stderr}");
     }
 }
 
@@ -190,9 +190,9 @@ fn a_second_signal_ends_the_script_at_once_without_a_trace() {
             assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
         }
         let output = child.wait_with_output().unwrap();
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert_eq!((output.status.code(), site.entries_in_out()), (Some(130), 0), "{shell:?}: {told}");
-        assert!(told.lines().last().unwrap().contains("nothing is left"), "{shell:?}: {told}");
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert_eq!((output.status.code(), site.entries_in_out()), (Some(130), 0), "{shell:?}: {stderr}");
+        assert!(stderr.lines().last().unwrap().contains("nothing is left"), "{shell:?}: {stderr}");
         assert_eq!(site::processes_with(&["7618"]), Vec::<String>::new(), "{shell:?}: nothing is left running");
     }
 }

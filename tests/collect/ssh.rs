@@ -268,10 +268,10 @@ fn a_bundle_of_the_script_is_packed_again_with_the_same_diagnosis() {
     };
     let (first, second) = (manifest(&bundle), manifest(&again));
     assert_eq!(second["tool"]["name"], "etcd-triage");
-    let told = |manifest: &Value| {
+    let row_summaries = |manifest: &Value| {
         rows(manifest).iter().map(|row| (row["path"].clone(), row["state"].clone(), row["argv"].clone())).collect::<Vec<_>>()
     };
-    assert_eq!(told(&first), told(&second));
+    assert_eq!(row_summaries(&first), row_summaries(&second));
     let run = site.collect(&["--from", &site.home().join("answers/log").to_string_lossy()]);
     assert_eq!(run.code, 2, "{}", run.describe());
     assert_eq!(site.leftovers(), Vec::<String>::new());

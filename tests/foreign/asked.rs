@@ -27,7 +27,7 @@ impl From<&Value> for Answer {
         let words = |list: &Value| list.as_array().into_iter().flatten().filter_map(word).collect::<Vec<_>>();
         let findings = diagnosis["findings"].as_array().expect("findings");
         let is_accounted = |finding: &&Value| !finding["explained_by"].is_null();
-        let told = |finding: &Value| {
+        let summarize_finding = |finding: &Value| {
             let count = finding["count"].as_u64().filter(|_| !is_accounted(&finding));
             (word(&finding["code"]).expect("a code"), words(&finding["members"]), count)
         };
@@ -35,7 +35,7 @@ impl From<&Value> for Answer {
             primary: word(&diagnosis["verdict"]["primary"]),
             also: words(&diagnosis["verdict"]["also"]),
             layout: word(&diagnosis["input"]["layout"]).expect("a layout"),
-            findings: findings.iter().filter(|finding| finding["severity"] != "info").map(told).collect(),
+            findings: findings.iter().filter(|finding| finding["severity"] != "info").map(summarize_finding).collect(),
             accounted: findings.iter().filter(is_accounted).filter_map(|finding| word(&finding["code"])).collect(),
         }
     }

@@ -172,13 +172,13 @@ fn each_duration_that_go_prints_is_the_number_that_was_printed() {
         files.push((format!("{at:04}.log"), line(at as u64, &MESSAGES[0], &text).into_bytes()));
     }
     let evidence = read(files);
-    let of = |at: usize| -> Option<Duration> {
-        let is_its = |mark: &str| mark == format!("{at:04}.log");
+    let longest_duration = |at: usize| -> Option<Duration> {
+        let is_this_log = |mark: &str| mark == format!("{at:04}.log");
         let sightings = evidence.facts.logs.iter().flat_map(|log| log.log.sightings());
-        sightings.filter(|s| is_its(s.first.quote.citation().path())).find_map(|s| s.longest.as_ref().map(|(took, _)| *took))
+        sightings.filter(|s| is_this_log(s.first.quote.citation().path())).find_map(|s| s.longest.as_ref().map(|(took, _)| *took))
     };
     for (at, number) in nanos.iter().enumerate() {
-        assert_eq!(of(at), Some(Duration::from_nanos(*number)), "{} printed for {number} ns", go_string(*number));
+        assert_eq!(longest_duration(at), Some(Duration::from_nanos(*number)), "{} printed for {number} ns", go_string(*number));
     }
     assert_eq!(go_string(62_500_000_000), "1m2.5s");
     assert_eq!(go_string(3_603_000_000_000), "1h0m3s");

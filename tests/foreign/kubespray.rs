@@ -67,7 +67,7 @@ fn empty_command_output_is_reported_with_its_host() {
         })
         .collect();
     let gaps = |files: Files| diagnose(vec![files]).coverage.gaps.join("\n");
-    let told = gaps(emptied);
-    assert!(told.contains(&format!("All answers of {silent} are empty. The playbook writes them with `&>`")), "{told}");
+    let gap_text = gaps(emptied);
+    assert!(gap_text.contains(&format!("All answers of {silent} are empty. The playbook writes them with `&>`")), "{gap_text}");
     assert!(!gaps(files).contains("is empty"));
 }

@@ -91,11 +91,11 @@ fn with_artifacts(recording: &Recording, flat: &Files, names: &[&str]) -> Files 
     let mut files: Files = flat.iter().filter(|(_, bytes)| !(replaces_logs && is_log(bytes))).cloned().collect();
     let paths = ARTIFACTS.iter().filter(|(name, _)| names.contains(name)).flat_map(|(_, paths)| *paths);
     for path in paths {
-        let is_its = |below: &str| below.starts_with(path);
+        let is_under_path = |below: &str| below.starts_with(path);
         let added = recording.native.iter().filter_map(|(path, bytes)| {
             let (_, below) = path.split_once("/nodes/")?;
             let (_, rest) = below.split_once('/')?;
-            is_its(rest).then(|| (format!("own/nodes/{below}"), bytes.clone()))
+            is_under_path(rest).then(|| (format!("own/nodes/{below}"), bytes.clone()))
         });
         files.extend(added);
     }

@@ -17,13 +17,14 @@ fn summary(diagnosis: &Value, named: impl Fn(&str) -> String) -> Vec<String> {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     let members =
         |finding: &Value| list(&finding["members"]).iter().map(|member| named(&member.to_string())).collect::<BTreeSet<_>>();
-    let of = |f: &Value| format!("{} of {:?}, {} times, {}, {}", f["code"], members(f), f["count"], f["state"], f["severity"]);
+    let summarize_finding =
+        |f: &Value| format!("{} of {:?}, {} times, {}, {}", f["code"], members(f), f["count"], f["state"], f["severity"]);
     let verdict = &diagnosis["verdict"];
     let verdict = format!("{} and {}, {}", verdict["primary"], verdict["also"], verdict["impact"]);
-    let (who, findings) = (list(&diagnosis["members"]), list(&diagnosis["findings"]));
-    assert!(!who.is_empty(), "{diagnosis}");
-    let who = who.iter().map(|member| named(&member.to_string()));
-    std::iter::once(verdict).chain(who).chain(findings.iter().map(of)).collect()
+    let (member_list, findings) = (list(&diagnosis["members"]), list(&diagnosis["findings"]));
+    assert!(!member_list.is_empty(), "{diagnosis}");
+    let member_lines = member_list.iter().map(|member| named(&member.to_string()));
+    std::iter::once(verdict).chain(member_lines).chain(findings.iter().map(summarize_finding)).collect()
 }
 
 /// Prefixes each path with a folder that reverses the sort order. Files of the same `group` move together.
@@ -78,14 +79,14 @@ fn of_recording(name: &String) -> Vec<String> {
     }
     let recording = Recording::read(name);
     let nodes: Vec<String> = recording.nodes.iter().map(|node| node.name.clone()).collect();
-    let as_told = |inputs: Vec<Files>| summary(&diagnosis(&inputs), str::to_owned);
+    let summary_of = |inputs: Vec<Files>| summary(&diagnosis(&inputs), str::to_owned);
     let under_other_names = |inputs: &[Files]| {
         let inputs: Vec<Files> = inputs.iter().map(|files| renamed(files, &nodes)).collect();
         summary(&diagnosis(&inputs), |line| named_back(line, &nodes))
     };
     let native = vec![recording.native.clone()];
-    let expected = as_told(native.clone());
-    let mut wrong = differences(&format!("{name}, turned"), &expected, &as_told(vec![reversed(&recording.native, top)]));
+    let expected = summary_of(native.clone());
+    let mut wrong = differences(&format!("{name}, turned"), &expected, &summary_of(vec![reversed(&recording.native, top)]));
     wrong.extend(differences(&format!("{name}, renamed"), &expected, &under_other_names(&native)));
     for form in FORMS {
         let inputs = (form.make)(&recording);
@@ -93,10 +94,10 @@ fn of_recording(name: &String) -> Vec<String> {
             continue;
         }
         let flat = neutral_layout(&recording, &inputs);
-        let back = as_told(vec![reversed(&flat, |path| path)]);
-        wrong.extend(differences(&format!("{name} as {}, turned", form.name), &as_told(vec![flat]), &back));
+        let back = summary_of(vec![reversed(&flat, |path| path)]);
+        wrong.extend(differences(&format!("{name} as {}, turned", form.name), &summary_of(vec![flat]), &back));
         let other = under_other_names(&inputs);
-        wrong.extend(differences(&format!("{name} as {}, renamed", form.name), &as_told(inputs), &other));
+        wrong.extend(differences(&format!("{name} as {}, renamed", form.name), &summary_of(inputs), &other));
     }
     wrong
 }

@@ -94,15 +94,15 @@ fn each_form_of_a_duration_is_reported_as_the_longest_with_count_and_times_of_it
         }
         inputs.push(top);
     }
-    let told = analyzed(&inputs);
-    assert_eq!(told.len(), FORMS.len());
-    for ((input, (nanos, form)), told) in inputs.iter().zip(FORMS).zip(&told) {
-        let diagnosis = &told["diagnosis"];
-        assert_eq!(diagnosis["input"]["layout"], "must-gather", "{told}");
+    let results = analyzed(&inputs);
+    assert_eq!(results.len(), FORMS.len());
+    for ((input, (nanos, form)), result) in inputs.iter().zip(FORMS).zip(&results) {
+        let diagnosis = &result["diagnosis"];
+        assert_eq!(diagnosis["input"]["layout"], "must-gather", "{result}");
         for member in MEMBERS {
             let findings = diagnosis["findings"].as_array().unwrap().iter();
-            let mut its = findings.filter(|f| f["code"] == "disk.slow-fsync" && f["members"] == json!([member]));
-            let finding = its.next();
+            let mut member_findings = findings.filter(|f| f["code"] == "disk.slow-fsync" && f["members"] == json!([member]));
+            let finding = member_findings.next();
             assert!(finding.is_some(), "{form}: nothing of {member} in {diagnosis}");
             let finding = finding.unwrap();
             let second = |key: &str| finding[key].as_str().unwrap()[..19].to_owned();

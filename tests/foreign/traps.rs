@@ -67,8 +67,8 @@ fn must_gathers_of_one_cluster_are_one_evidence_and_a_bundle_takes_an_extra_log(
     // Three must-gathers, each with one node's logs. The first also has the etcdctl output.
     let part = |n: usize| -> Files {
         let name = &recording.nodes[n].name;
-        let is_its = |path: &str| path.contains(&format!("pods/etcd-{name}/")) || n == 0 && path.contains("etcd_info/");
-        whole.iter().filter(|(path, _)| is_its(path)).cloned().collect()
+        let belongs_to_node = |path: &str| path.contains(&format!("pods/etcd-{name}/")) || n == 0 && path.contains("etcd_info/");
+        whole.iter().filter(|(path, _)| belongs_to_node(path)).cloned().collect()
     };
     let merged = diagnose(vec![part(2), part(0), part(1)]);
     assert_eq!(merged.verdict.primary, expected.verdict.primary);

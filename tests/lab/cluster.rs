@@ -178,38 +178,38 @@ impl Cluster {
     }
 
     /// Gives a member a new certificate, from the cluster's CA or from an unrelated one.
-    pub(crate) fn recertify(&self, who: usize, foreign: bool, validity: Validity) {
+    pub(crate) fn recertify(&self, member_index: usize, foreign: bool, validity: Validity) {
         let other = foreign.then(|| Authority::new("etcd-ca"));
         let authority = other.as_ref().or(self.authority.as_ref()).expect("a cluster with TLS");
-        let node = &self.members[who].node;
+        let node = &self.members[member_index].node;
         store(node, &authority.issue(node.name(), node.address(), validity));
     }
 
     /// Gives a member a peer certificate from the cluster's CA that names another host.
-    pub(crate) fn certify_as_other_host(&self, who: usize, name: &str, address: Ipv4Addr) {
+    pub(crate) fn certify_as_other_host(&self, member_index: usize, name: &str, address: Ipv4Addr) {
         let authority = self.authority.as_ref().expect("a cluster with TLS");
         let pair = authority.issue_without_loopback(name, address);
-        self.members[who].node.write(&format!("{PKI}/peer.crt"), &pair.certificate);
-        self.members[who].node.write(&format!("{PKI}/peer.key"), &pair.key);
+        self.members[member_index].node.write(&format!("{PKI}/peer.crt"), &pair.certificate);
+        self.members[member_index].node.write(&format!("{PKI}/peer.key"), &pair.key);
     }
 
     /// Replaces a member's binaries with those of another version.
-    pub(crate) fn replace_binaries(&self, who: usize, version: &str) {
+    pub(crate) fn replace_binaries(&self, member_index: usize, version: &str) {
         for program in ["etcd", "etcdctl"] {
             let binary = fs::read(programs(version).join(program)).expect("a program of etcd can be read");
-            self.members[who].node.write(&format!("/usr/local/bin/{program}"), &binary);
+            self.members[member_index].node.write(&format!("/usr/local/bin/{program}"), &binary);
         }
     }
 
     /// Returns the member's client URL, as other hosts reach it.
-    pub(crate) fn url(&self, who: usize) -> String {
-        let member = &self.members[who];
+    pub(crate) fn url(&self, member_index: usize) -> String {
+        let member = &self.members[member_index];
         format!("{}://{}:2379", member.scheme, member.node.address())
     }
 
     /// Whether the member's `/health` reports healthy over the network.
-    pub(crate) fn healthy(&self, who: usize) -> bool {
-        let url = format!("{}/health", self.url(who));
+    pub(crate) fn healthy(&self, member_index: usize) -> bool {
+        let url = format!("{}/health", self.url(member_index));
         let argv = [&["curl", "-s", "--max-time", "3"], self.curl_tls(), &[&url]].concat();
         let output = self.client().run(&argv, &[]);
         String::from_utf8_lossy(&output.stdout).replace(' ', "").contains("\"health\":\"true\"")
@@ -225,8 +225,8 @@ impl Cluster {
     }
 
     /// Waits until these members are healthy.
-    pub(crate) fn await_health(&self, who: &[usize]) {
-        self.await_that("healthy members", || who.iter().all(|who| self.healthy(*who)));
+    pub(crate) fn await_health(&self, member_indexes: &[usize]) {
+        self.await_that("healthy members", || member_indexes.iter().all(|who| self.healthy(*who)));
     }
 
     /// Waits until all members are healthy.
@@ -235,13 +235,13 @@ impl Cluster {
     }
 
     /// Waits until a line of the member's journal holds `words`.
-    pub(crate) fn await_line(&self, who: usize, words: &str) {
-        self.await_lines(who, words, 1);
+    pub(crate) fn await_line(&self, member_index: usize, words: &str) {
+        self.await_lines(member_index, words, 1);
     }
 
     /// Waits until at least `least` lines of the member's journal contain `words`.
-    pub(crate) fn await_lines(&self, who: usize, words: &str, least: usize) {
-        self.await_that(words, || self.members[who].node.journal().count(words) >= least);
+    pub(crate) fn await_lines(&self, member_index: usize, words: &str, least: usize) {
+        self.await_that(words, || self.members[member_index].node.journal().count(words) >= least);
     }
 
     /// Waits for a condition. On timeout, fails with the last lines of every journal.
@@ -262,8 +262,8 @@ impl Cluster {
     }
 
     /// Runs etcdctl on a member, against its own loopback.
-    pub(crate) fn etcdctl(&self, who: usize, arguments: &[&str]) -> Output {
-        let endpoint = format!("{}://127.0.0.1:2379", self.members[who].scheme);
+    pub(crate) fn etcdctl(&self, member_index: usize, arguments: &[&str]) -> Output {
+        let endpoint = format!("{}://127.0.0.1:2379", self.members[member_index].scheme);
         let mut environment = vec![("ETCDCTL_API", "3"), ("ETCDCTL_ENDPOINTS", &*endpoint)];
         if self.plan.tls {
             environment.extend([
@@ -272,23 +272,23 @@ impl Cluster {
                 ("ETCDCTL_KEY", "/etc/etcd/pki/etcd.key"),
             ]);
         }
-        self.members[who].node.run(&[&["etcdctl"], arguments].concat(), &environment)
+        self.members[member_index].node.run(&[&["etcdctl"], arguments].concat(), &environment)
     }
 
     /// Returns the index of the leader.
     pub(crate) fn leader(&self) -> usize {
-        let leads = |who: usize| {
+        let leads = |member_index: usize| {
             // The etcdctl of 2.3 has no such command.
             if self.plan.gateway().is_none() {
-                let url = format!("{}/v2/stats/self", self.url(who));
+                let url = format!("{}/v2/stats/self", self.url(member_index));
                 let output = self.client().run(&[&["curl", "-s", "--max-time", "3"], self.curl_tls(), &[&url]].concat(), &[]);
                 return String::from_utf8_lossy(&output.stdout).contains("\"StateLeader\"");
             }
-            let output = self.etcdctl(who, &["endpoint", "status"]);
+            let output = self.etcdctl(member_index, &["endpoint", "status"]);
             assert!(output.status.success(), "{}", describe_output(&["etcdctl", "endpoint", "status"], &output));
             String::from_utf8_lossy(&output.stdout).split(", ").nth(4) == Some("true")
         };
-        (0..self.members.len()).find(|who| leads(*who)).expect("a healthy cluster has a leader")
+        (0..self.members.len()).find(|member_index| leads(*member_index)).expect("a healthy cluster has a leader")
     }
 }
 

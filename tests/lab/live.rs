@@ -53,12 +53,12 @@ fn check_healthy_cluster(plan: Plan) {
     let node = &cluster.members[1].node;
     node.store_journal();
     let (output, bundle) = run_collect(node, &["--interval", "1s"]);
-    let told = describe_output(&["etcd-triage", "collect"], &output);
-    assert_eq!(output.status.code(), Some(0), "every row was obtained: {told}");
+    let transcript = describe_output(&["etcd-triage", "collect"], &output);
+    assert_eq!(output.status.code(), Some(0), "every row was obtained: {transcript}");
     let (diagnosis, bytes) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{diagnosis:#}");
     let id = diagnosis["id"].as_str().expect("an id");
-    assert!(stdout(&output).contains(id), "{id} is not in: {told}");
+    assert!(stdout(&output).contains(id), "{id} is not in: {transcript}");
     // Analyzing on the node itself gives byte-identical JSON.
     let name = node.shell("ls /tmp/evidence").trim().to_owned();
     let here = node.run(&["/tmp/etcd-triage", "analyze", "--format", "json", &format!("/tmp/evidence/{name}")], &[]);
@@ -247,10 +247,10 @@ fn missing_tools_or_a_frozen_etcd_do_not_affect_the_other_rows() {
 fn collect_by_shell(node: &Node, before: &str) -> (String, Vec<u8>) {
     bring_program(node);
     let folder = node.shell("d=$(mktemp -d); chmod 0777 $d; echo $d").trim().to_owned();
-    let told = node.shell(&format!("{before} {PROGRAM} collect --interval 0s -o {folder} || [ $? = 3 ]"));
+    let transcript = node.shell(&format!("{before} {PROGRAM} collect --interval 0s -o {folder} || [ $? = 3 ]"));
     let bundle = node.shell(&format!("ls {folder}/*.tar.gz")).trim().to_owned();
     let bytes = fs::read(node.path(&bundle)).expect("the bundle can be read");
-    (told, bytes)
+    (transcript, bytes)
 }
 
 #[test]
@@ -260,12 +260,12 @@ fn without_root_etcd_is_still_queried_and_sudo_commands_are_suggested() {
     cluster.await_all();
     let node = &cluster.members[0].node;
     node.store_journal();
-    let (told, bundle) = collect_by_shell(node, "setpriv --reuid 65534 --regid 65534 --clear-groups");
+    let (transcript, bundle) = collect_by_shell(node, "setpriv --reuid 65534 --regid 65534 --clear-groups");
     let manifest = manifest(&bundle);
-    assert_eq!(state(&manifest, "etcdctl/endpoint-health-cluster.txt"), "collected", "{told}");
-    assert_eq!(state(&manifest, "host/data-dir.txt"), "denied", "{told}");
-    assert!(told.contains("\n  sudo ls -lAR --full-time "), "{told}");
-    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{told}");
+    assert_eq!(state(&manifest, "etcdctl/endpoint-health-cluster.txt"), "collected", "{transcript}");
+    assert_eq!(state(&manifest, "host/data-dir.txt"), "denied", "{transcript}");
+    assert!(transcript.contains("\n  sudo ls -lAR --full-time "), "{transcript}");
+    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{transcript}");
 }
 
 #[test]
@@ -279,15 +279,15 @@ fn with_authentication_on_only_a_login_collects_everything() {
         "export ETCDCTL_API=3; etcdctl --endpoints={url} user add root:secret-of-the-lab && etcdctl --endpoints={url} user grant-role root root && etcdctl --endpoints={url} auth enable"
     ));
     node.store_journal();
-    let (told, bundle) = collect_by_shell(node, "env");
+    let (transcript, bundle) = collect_by_shell(node, "env");
     let (rows, diagnosis) = (manifest(&bundle), analyze_isolated(&bundle).0);
-    assert_eq!(state(&rows, "metrics/1.prom"), "collected", "{told}");
-    assert_eq!(state(&rows, "etcdctl/endpoint-health.txt"), "failed", "{told}");
+    assert_eq!(state(&rows, "metrics/1.prom"), "collected", "{transcript}");
+    assert_eq!(state(&rows, "etcdctl/endpoint-health.txt"), "failed", "{transcript}");
     assert_ne!(diagnosis["verdict"]["impact"], "outage", "who may not ask does not make an outage: {diagnosis:#}");
-    let (told, bundle) = collect_by_shell(node, "env ETCDCTL_USER=root ETCDCTL_PASSWORD=secret-of-the-lab");
-    assert_eq!(state(&manifest(&bundle), "etcdctl/alarm-list.json"), "collected", "{told}");
-    assert!(!told.contains("secret-of-the-lab"), "{told}");
-    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{told}");
+    let (transcript, bundle) = collect_by_shell(node, "env ETCDCTL_USER=root ETCDCTL_PASSWORD=secret-of-the-lab");
+    assert_eq!(state(&manifest(&bundle), "etcdctl/alarm-list.json"), "collected", "{transcript}");
+    assert!(!transcript.contains("secret-of-the-lab"), "{transcript}");
+    assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{transcript}");
 }
 
 /// Returns what two recordings of one fault must share: each finding's code, state and number of members. CPU starvation is left out, because the program correctly reports it when this machine is too busy.
@@ -298,11 +298,12 @@ fn gist(folder: &Path) -> Vec<String> {
     let output = program::run(&argv, &[], Vec::new(), std::time::Duration::from_secs(30));
     let diagnosis: Value = serde_json::from_slice(&output.stdout).expect("a diagnosis");
     let text = |of: &Value, key: &str| of[key].as_str().unwrap_or_default().to_owned();
-    let told = |f: &Value| format!("{} {} of {}", text(f, "code"), text(f, "state"), f["members"].as_array().map_or(0, Vec::len));
+    let summarize_finding =
+        |f: &Value| format!("{} {} of {}", text(f, "code"), text(f, "state"), f["members"].as_array().map_or(0, Vec::len));
     let findings = diagnosis["findings"].as_array().expect("findings");
     let (busy, shared): (Vec<&Value>, Vec<&Value>) = findings.iter().partition(|f| f["code"] == "cpu.starvation");
     assert!(!busy.is_empty() || diagnosis["verdict"]["primary"] == "healthy.transient", "{diagnosis:#}");
-    shared.into_iter().map(told).collect()
+    shared.into_iter().map(summarize_finding).collect()
 }
 
 #[test]

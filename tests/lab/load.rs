@@ -57,8 +57,8 @@ pub(crate) struct Put {
 }
 
 /// Writes up to `most` values of `kib` KiB by way of a member.
-pub(crate) fn put_values(cluster: &Cluster, who: usize, kib: u64, most: u32) -> Put {
-    let node = &cluster.members[who].node;
+pub(crate) fn put_values(cluster: &Cluster, member_index: usize, kib: u64, most: u32) -> Put {
+    let node = &cluster.members[member_index].node;
     node.write("/tmp/value", &vec![b'v'; usize::try_from(kib << 10).expect("a small value")]);
     let (api, put) = if cluster.plan().gateway().is_some() { ("3", "put") } else { ("2", "set") };
     let environment = [("ETCDCTL_API", api), ("ETCDCTL_ENDPOINTS", "http://127.0.0.1:2379")];

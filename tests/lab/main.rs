@@ -92,8 +92,8 @@ fn processes(node: &Node) -> String {
 fn a_killed_member_is_detected_by_peers_and_journaled_as_by_systemd() {
     let mut cluster = healthy(Plan::of("3.5.1"), 1);
     has_all(&processes(&cluster.members[0].node), &["etcd\n"]);
-    let told = kill(&mut cluster, 1);
-    assert_eq!(told, "etcd-b was killed with SIGKILL");
+    let description = kill(&mut cluster, 1);
+    assert_eq!(description, "etcd-b was killed with SIGKILL");
     let node = &cluster.members[1].node;
     let all = journal(node, "-u etcd");
     has_all(
@@ -173,7 +173,8 @@ fn a_unit_that_cannot_start_says_so_and_a_full_disk_is_full_in_its_node_alone() 
 fn an_expired_certificate_is_refused_by_the_others() {
     let mut cluster = healthy(Plan { tls: true, ..Plan::of("3.4.23") }, 5);
     expired_certificate(&mut cluster, 0);
-    let says = |who: usize| cluster.members[who].node.journal().holds("certificate has expired or is not yet valid");
+    let says =
+        |member_index: usize| cluster.members[member_index].node.journal().holds("certificate has expired or is not yet valid");
     cluster.await_that("a complaint about the certificate", || says(1) || says(2));
 }
 

@@ -139,12 +139,12 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
     let (output, bundle) =
         run_collect(client, &["--interval", "1s", "--command-timeout", "2s", "--deadline", "35s", "--ssh", hosts]);
     let took = begun.elapsed();
-    let told = describe_output(&["collect"], &output);
-    assert_eq!(output.status.code(), Some(3), "{told}");
+    let transcript = describe_output(&["collect"], &output);
+    assert_eq!(output.status.code(), Some(3), "{transcript}");
     assert!(took < Duration::from_secs(35), "{took:?}");
     let manifest = manifest(&bundle);
     for host in ["etcd-a", "etcd-b"] {
-        assert_eq!(row(&manifest, &format!("nodes/{host}/ssh"))["state"], "collected", "{told}");
+        assert_eq!(row(&manifest, &format!("nodes/{host}/ssh"))["state"], "collected", "{transcript}");
         for path in ["etcdctl/member-list.json", "metrics/1.prom", "journal/etcd.log", "host/data-dir.txt"] {
             assert_eq!(row(&manifest, &format!("nodes/{host}/{path}"))["state"], "collected", "{host} {path}");
         }
@@ -159,14 +159,18 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
         let row = row(&manifest, &format!("nodes/{host}/ssh"));
         let why = row["why"].as_str().unwrap_or_default();
         assert!(row["state"] == state && why.contains(words), "{host}: {row}");
-        let its = format!("nodes/{host}/");
+        let host_prefix = format!("nodes/{host}/");
         let rows = manifest["rows"].as_array().expect("rows").iter();
-        assert_eq!(rows.filter(|row| row["path"].as_str().is_some_and(|path| path.starts_with(&its))).count(), 1, "{host}");
-        assert!(told.contains(host), "the closing screen names {host}: {told}");
+        assert_eq!(
+            rows.filter(|row| row["path"].as_str().is_some_and(|path| path.starts_with(&host_prefix))).count(),
+            1,
+            "{host}"
+        );
+        assert!(transcript.contains(host), "the closing screen names {host}: {transcript}");
     }
     let (diagnosis, _) = analyze_isolated(&bundle);
     assert_eq!(diagnosis["verdict"]["primary"], "member.down", "{diagnosis:#}");
-    assert!(told.contains(diagnosis["id"].as_str().expect("an id")), "{told}");
+    assert!(transcript.contains(diagnosis["id"].as_str().expect("an id")), "{transcript}");
     await_nothing_left(client, &before_here);
     for (member, before) in cluster.members.iter().zip(&before) {
         await_nothing_left(&member.node, before);
@@ -181,8 +185,8 @@ fn interrupted_while_hosts_are_asked(cluster: &Cluster, before: &[Vec<String>]) 
     let client = cluster.client();
     client.shell("mkdir /tmp/second");
     let argv = [PROGRAM, "collect", "-o", "/tmp/second", "--interval", "20s", "--ssh", "etcd-a,etcd-b"];
-    let (tell, ended) = channel();
-    let on_end = move |status| tell.send(status).unwrap_or_default();
+    let (end_sender, ended) = channel();
+    let on_end = move |status| end_sender.send(status).unwrap_or_default();
     let mut task = Task::start(client, &argv, &[], Box::new(|_, _, _| {}), Box::new(on_end));
     for member in &cluster.members[..2] {
         cluster.await_that("a script that runs", || programs(&member.node).iter().any(|line| line.ends_with("sh -s -- -o -")));

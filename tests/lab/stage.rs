@@ -38,7 +38,7 @@ impl Stage {
 
     /// All members but one.
     pub(crate) fn others(&self, than: usize) -> Vec<usize> {
-        (0..self.cluster.members.len()).filter(|who| *who != than).collect()
+        (0..self.cluster.members.len()).filter(|member_index| *member_index != than).collect()
     }
 
     /// Sleeps for a random time, so that the last step leaves traces in the logs.
@@ -53,29 +53,29 @@ impl Stage {
             pause_ms: self.dice.between(100, 200),
             value_bytes: 3 * self.dice.between(20, 400),
         };
-        let (told, task) = load::start(&self.cluster, from, targets, load, &mut self.dice);
-        self.story.note(told);
+        let (description, task) = load::start(&self.cluster, from, targets, load, &mut self.dice);
+        self.story.note(description);
         self.lasting.push(Box::new(task));
     }
 
     /// Ends a member with SIGKILL, and leaves it down.
-    pub(crate) fn kill(&mut self, who: usize) {
-        self.story.note(process::kill(&mut self.cluster, who));
+    pub(crate) fn kill(&mut self, member_index: usize) {
+        self.story.note(process::kill(&mut self.cluster, member_index));
     }
 
     /// Ends a member as `systemctl stop` does, and leaves it down.
-    pub(crate) fn stop(&mut self, who: usize) {
-        self.story.note(process::stop(&mut self.cluster, who));
+    pub(crate) fn stop(&mut self, member_index: usize) {
+        self.story.note(process::stop(&mut self.cluster, member_index));
     }
 
     /// Starts a member that is down, as `systemctl start` does.
-    pub(crate) fn start(&mut self, who: usize) {
-        self.story.note(process::start(&mut self.cluster, who));
+    pub(crate) fn start(&mut self, member_index: usize) {
+        self.story.note(process::start(&mut self.cluster, member_index));
     }
 
     /// Starts a member that ended, as systemd does by `Restart=`.
-    pub(crate) fn revive(&mut self, who: usize) {
-        self.story.note(process::revive(&mut self.cluster, who));
+    pub(crate) fn revive(&mut self, member_index: usize) {
+        self.story.note(process::revive(&mut self.cluster, member_index));
     }
 
     /// Returns a random number from `low` to `high`.
@@ -95,15 +95,15 @@ impl Stage {
     }
 
     /// Writes `count` values of `kib` KiB through a member. All must succeed.
-    pub(crate) fn write_values(&mut self, who: usize, kib: u64, count: u32, why: &str) {
-        let put = put_values(&self.cluster, who, kib, count);
+    pub(crate) fn write_values(&mut self, member_index: usize, kib: u64, count: u32, why: &str) {
+        let put = put_values(&self.cluster, member_index, kib, count);
         assert_eq!(put.refusal, None, "a healthy cluster takes values");
         self.story.note(format!("{} values of {kib} KiB were written{why}", put.taken));
     }
 
     /// Waits up to 25 s for a member to exit, and notes whether it did.
-    pub(crate) fn await_end(&mut self, who: usize) {
-        let ended = self.cluster.members[who].unit.await_end(Duration::from_secs(25));
+    pub(crate) fn await_end(&mut self, member_index: usize) {
+        let ended = self.cluster.members[member_index].unit.await_end(Duration::from_secs(25));
         self.story.note(if ended { "it ended" } else { "it did not end within 25 s" });
     }
 

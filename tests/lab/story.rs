@@ -38,7 +38,7 @@ impl Story {
     /// The text of a fixture's `provenance.md`.
     pub(crate) fn provenance(&self, name: &str, about: &str, seed: u64, cluster: &Cluster) -> String {
         let plan = cluster.plan();
-        let told = match plan.settings {
+        let settings_source = match plan.settings {
             Settings::Flags => "by flags",
             Settings::Environment => "by environment variables",
         };
@@ -47,7 +47,7 @@ impl Story {
         let mut out = format!("# {name}\n\n- What: {about}\n");
         let mut line = |text: String| writeln!(out, "- {text}").expect("a string takes all");
         line("Evidence: what `etcd-triage collect` gathered on each node, a top folder a node.".to_owned());
-        line(format!("Versions: etcd {}, settings {told}.", plan.version));
+        line(format!("Versions: etcd {}, settings {settings_source}.", plan.version));
         line(format!("Nodes: {}; made for this recording.", nodes.join(", ")));
         line(format!("Emulated: {EMULATED}."));
         line(format!("Seed: {seed}. It decides who is the victim, how large the load is, and how long pauses are."));

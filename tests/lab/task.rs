@@ -50,16 +50,16 @@ impl Task {
         let (reader, writer) = pipe().expect("a pipe can be made");
         let both = writer.try_clone().expect("a pipe can be shared");
         // The shell prints its process id inside the node, and then execs the program.
-        let told = [&["sh", "-c", "echo $$; exec \"$@\"", "sh"], argv].concat();
-        let mut starting = command(&node.inside(&told));
+        let wrapped_argv = [&["sh", "-c", "echo $$; exec \"$@\"", "sh"], argv].concat();
+        let mut starting = command(&node.inside(&wrapped_argv));
         starting.envs(environment.iter().map(|(key, value)| (key, value)));
         // Use a separate process group: if this process is killed, the kernel resumes the group's stopped processes so that they can exit.
         starting.stdin(Stdio::null()).stdout(writer).stderr(both).process_group(0);
         let mut child = starting.spawn().expect("nsenter, of util-linux, can be started");
         drop(starting);
         let keeper = child.id();
-        let (tell_pid, pid) = channel();
-        let (tell_end, ended) = channel();
+        let (pid_sender, pid) = channel();
+        let (end_sender, ended) = channel();
         thread::spawn(move || {
             let mut reader = BufReader::new(reader);
             let mut line = Vec::new();
@@ -68,7 +68,7 @@ impl Task {
                 let text = String::from_utf8_lossy(line.trim_ascii_end());
                 match pid {
                     Some(pid) => on_line(now_us(), pid, &text),
-                    None => pid = text.parse().ok().inspect(|pid| tell_pid.send(*pid).unwrap_or_default()),
+                    None => pid = text.parse().ok().inspect(|pid| pid_sender.send(*pid).unwrap_or_default()),
                 }
                 line.clear();
             }
@@ -76,7 +76,7 @@ impl Task {
             drop(on_line);
             on_end(child.wait().expect("a child can be awaited"));
             // The receiver may be gone.
-            let _ = tell_end.send(());
+            let _ = end_sender.send(());
         });
         let pid = pid.recv_timeout(START_STOP_TIMEOUT).expect("a program in a node tells its process id");
         Self { node: Arc::clone(node), keeper, pid, ended, over: false }

@@ -101,13 +101,13 @@ fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String>
     }
     let bundles: Vec<Vec<u8>> = answers.into_iter().map(|(_, bundle)| bundle).collect();
     let bundles = merge_bundles(&bundles);
-    let told = analyze_isolated(&bundles).0;
-    let verdict = &told["verdict"];
+    let diagnosis = analyze_isolated(&bundles).0;
+    let verdict = &diagnosis["verdict"];
     let primary = verdict["primary"].as_str().unwrap_or("undecided");
     if !right.contains(&primary) {
         return Some(format!("{primary} was said, and {} is right: {}", right.join(" or "), keep(recording, &bundles)));
     }
-    let findings = told["findings"].as_array().expect("findings").iter().filter(|finding| finding["code"] == primary);
+    let findings = diagnosis["findings"].as_array().expect("findings").iter().filter(|finding| finding["code"] == primary);
     let members = findings.filter_map(|finding| finding["members"].as_array()).flatten().filter_map(Value::as_str);
     let innocent: Vec<&str> = members
         .filter(|member| !CLUSTER_WIDE_FAULTS.contains(&recording.scenario.fault) && !stage.story.involves(member))
@@ -129,8 +129,8 @@ fn expected_codes(recording: &Recording) -> Option<&'static [&'static str]> {
 
 fn assert_diagnosed(recording: &str) {
     for recording in named(recording) {
-        let told = complaint(&recording, expected_codes(&recording).expect("it is known what is right"), 41);
-        assert_eq!(told, None, "{}", recording.name());
+        let failure = complaint(&recording, expected_codes(&recording).expect("it is known what is right"), 41);
+        assert_eq!(failure, None, "{}", recording.name());
     }
 }
 
@@ -153,12 +153,12 @@ fn faults_are_told_where_the_environment_asks_for_a_trial() {
     let known: Vec<_> =
         named(&names).into_iter().filter_map(|recording| Some((recording, expected_codes(&recording)?))).collect();
     // A scenario that the lab cannot reproduce fails without stopping the others.
-    let told = |(recording, right): &(Recording, &'static [&'static str])| {
+    let failure_of = |(recording, right): &(Recording, &'static [&'static str])| {
         let played = thread::scope(|scope| scope.spawn(|| complaint(recording, right, 41)).join());
         let complaint = played.unwrap_or_else(|_| Some("the lab could not play it".to_owned()))?;
         Some(format!("{}: {complaint}", recording.name()))
     };
-    let complaints: Vec<String> = known.iter().filter_map(told).collect();
+    let complaints: Vec<String> = known.iter().filter_map(failure_of).collect();
     assert!(
         complaints.len() * 10 <= known.len(),
         "{} of {} are wrong:\n{}",

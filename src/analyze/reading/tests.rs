@@ -18,7 +18,7 @@ fn read(input: &Input, use_fast_path: bool) -> Vec<(String, String)> {
 
 fn of_text(text: &[u8], use_fast_path: bool) -> String {
     let input = Input::Memory(vec![("nodes/a/etcd.log".into(), text.to_vec())]);
-    read(&input, use_fast_path).pop().map(|(_, said)| said).unwrap_or_default()
+    read(&input, use_fast_path).pop().map(|(_, content)| content).unwrap_or_default()
 }
 
 /// Shows the first difference between two results.
@@ -260,8 +260,8 @@ fn compare_random_texts(rounds: u64) {
     let seed: u64 = std::env::var("ETCD_TRIAGE_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(20_261_126);
     for round in 0..rounds {
         let text = Rng(seed.wrapping_add(round.wrapping_mul(0x9e37_79b9))).text();
-        let what = difference(&of_text(&text, false), &of_text(&text, true));
-        assert_eq!(what, None, "ETCD_TRIAGE_SEED={seed}, round {round}:\n{}", String::from_utf8_lossy(&text));
+        let mismatch = difference(&of_text(&text, false), &of_text(&text, true));
+        assert_eq!(mismatch, None, "ETCD_TRIAGE_SEED={seed}, round {round}:\n{}", String::from_utf8_lossy(&text));
     }
 }
 
@@ -269,8 +269,8 @@ fn compare_random_texts(rounds: u64) {
 fn a_truncated_date_does_not_affect_later_lines() {
     let slow = r#"{"level":"warn","ts":"2026-11-22T15:46:32.123456Z","caller":"etcdserver/util.go:170","msg":"apply request took too long","took":"152.3ms","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/a\" ","response":"range_response_count:1 size:9"}"#;
     let next = slow.replace("15:46", "15:47");
-    let torn = r#"{"level":"warn","ts":"2026-11-22T15:47:33.1234"#;
-    let text = [slow, torn, &next, &next].join("\n") + "\n";
+    let truncated = r#"{"level":"warn","ts":"2026-11-22T15:47:33.1234"#;
+    let text = [slow, truncated, &next, &next].join("\n") + "\n";
     assert_eq!(difference(&of_text(text.as_bytes(), false), &of_text(text.as_bytes(), true)), None);
 }
 

@@ -124,7 +124,7 @@ impl Directory {
     }
 
     /// Returns the next entry of a directory with an unknown end, or `None` if other data follows.
-    pub(in crate::bundle) fn next_until_its_end(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
+    pub(in crate::bundle) fn next_if_present(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
         match record_at(file, self.next)? {
             NextRecord::Directory => self.next(file),
             NextRecord::Other | NextRecord::End => Ok(None),

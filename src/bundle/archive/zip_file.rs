@@ -129,7 +129,7 @@ pub(in crate::bundle) fn normalize_separators(mut path: Vec<u8>) -> Vec<u8> {
 /// Describes a mismatch between an entry's local header and the central directory. Streaming tools follow the local header and would see different content.
 fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String> {
     let sums_follow = (listed.flags | local.flags) & HAS_DESCRIPTOR != 0;
-    let what = if listed.name != local.name {
+    let mismatch = if listed.name != local.name {
         let name = String::from_utf8_lossy(&local.name);
         format!("it is called {} there", display_path(&name))
     } else if listed.method != local.method {
@@ -143,7 +143,7 @@ fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String
     } else {
         return None;
     };
-    Some(format!("the header before it contradicts the archive's directory ({what}): programs read different things from it"))
+    Some(format!("the header before it contradicts the archive's directory ({mismatch}): programs read different things from it"))
 }
 
 /// Returns the reason why a valid entry cannot be read: encryption or an unsupported compression method.
@@ -177,8 +177,8 @@ impl UsedRanges {
     /// Reserves a range. Returns false if it overlaps an earlier one.
     fn reserve(&mut self, from: u64, to: u64) -> bool {
         let before = self.ranges.range(..=from).next_back().is_some_and(|(_, end)| *end > from);
-        let behind = self.ranges.range(from..).next().is_some_and(|(start, _)| *start < to);
-        if before || behind {
+        let overlaps_next = self.ranges.range(from..).next().is_some_and(|(start, _)| *start < to);
+        if before || overlaps_next {
             return false;
         }
         self.ranges.insert(from, to);

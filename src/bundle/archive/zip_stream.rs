@@ -40,7 +40,7 @@ fn directory_matches(stream: &mut (impl Read + Seek), read: ScannedEntries) -> i
     let ScannedEntries { mut entries, end, .. } = read;
     let mut directory = Directory::starting_at(end);
     let mut claimed = 0_u64;
-    while let Some(listed) = directory.next_until_its_end(stream)? {
+    while let Some(listed) = directory.next_if_present(stream)? {
         claimed += 1;
         if !entries.remove(&listed.at).is_some_and(|local| is_as_listed(&listed, &local)) {
             return Ok(false);
@@ -145,9 +145,9 @@ mod tests {
         for archive in ARCHIVES {
             let at = listed(archive);
             for cut in 60..archive.len() {
-                let said = notes(&archive[..cut]);
+                let cut_notes = notes(&archive[..cut]);
                 let words = if cut < at + 4 { "cut off" } else { "give it as an input of its own" };
-                assert!(said.contains(words), "{cut} of {}: {said:?}", archive.len());
+                assert!(cut_notes.contains(words), "{cut} of {}: {cut_notes:?}", archive.len());
             }
         }
     }

@@ -182,8 +182,8 @@ impl<'r> Lines<'r> {
             let returns = rest.iter().take_while(|byte| **byte == b'\r').count();
             let is_kept = rest.get(returns) != Some(&b'\n');
             let begin = if is_kept { from } else { from + returns };
-            let behind = rest.get(returns..).unwrap_or_default();
-            let Some(next) = memchr(b'\r', behind) else {
+            let after_returns = rest.get(returns..).unwrap_or_default();
+            let Some(next) = memchr(b'\r', after_returns) else {
                 self.block.copy_within(begin..self.filled, to);
                 to += self.filled - begin;
                 break;

@@ -154,9 +154,9 @@ mod tests {
         assert_eq!(texts(&format!("{HEAD}Content-Type: text/plain\r\n\r\nas it is\r\n")), None);
         let from = "From a@example.org Mon Dec  1 08:00:00 2025\n";
         let mailbox = texts(&format!("{from}{lone}\n{from}{HEAD}\r\nthe second\r\n")).unwrap();
-        let (names, said): (Vec<String>, Vec<String>) = mailbox.into_iter().unzip();
+        let (names, bodies): (Vec<String>, Vec<String>) = mailbox.into_iter().unzip();
         assert_eq!(names, ["1/message.txt", "2/message.txt"]);
-        assert!(said[1].contains("the second"), "{said:?}");
+        assert!(bodies[1].contains("the second"), "{bodies:?}");
     }
 
     #[test]

@@ -56,8 +56,8 @@ fn title_len(head: &[u8]) -> usize {
     let line = head.get(..end).unwrap_or_default();
     let line = line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line);
     let is_separator = |line: &[u8]| line.len() == 5 && line.get(..4).is_some_and(|word| word.eq_ignore_ascii_case(b"sep="));
-    let behind = DELIMITERS.iter().filter_map(|delimiter| memchr(*delimiter, line)).min().and_then(|at| line.get(at..));
-    let is_title = behind.is_some_and(|rest| rest.len() > 1 && rest.iter().all(|byte| Some(byte) == rest.first()));
+    let from_delimiter = DELIMITERS.iter().filter_map(|delimiter| memchr(*delimiter, line)).min().and_then(|at| line.get(at..));
+    let is_title = from_delimiter.is_some_and(|rest| rest.len() > 1 && rest.iter().all(|byte| Some(byte) == rest.first()));
     if !is_separator(line.trim_ascii()) && !is_title {
         return 0;
     }

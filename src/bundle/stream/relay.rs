@@ -125,10 +125,10 @@ mod tests {
         for things in [2, 8] {
             for count in [0, 1, things, 5000] {
                 let (filler, emptier) = relay::<usize, ()>(things);
-                let filling =
+                let producer =
                     thread::spawn(move || (0..count).all(|number| filler.take_empty().map(|()| filler.send(number)).is_some()));
                 let seen: Vec<usize> = std::iter::from_fn(|| emptier.receive().inspect(|_| emptier.recycle(()))).collect();
-                assert!(filling.join().unwrap());
+                assert!(producer.join().unwrap());
                 assert_eq!(seen, (0..count).collect::<Vec<_>>());
             }
         }
@@ -137,13 +137,13 @@ mod tests {
     #[test]
     fn dropping_the_consumer_unblocks_the_producer() {
         let (filler, emptier) = relay::<usize, ()>(2);
-        let filling = thread::spawn(move || {
+        let producer = thread::spawn(move || {
             while filler.take_empty().is_some() {
                 filler.send(1);
             }
         });
         assert_eq!(emptier.receive(), Some(1));
         drop(emptier);
-        filling.join().unwrap();
+        producer.join().unwrap();
     }
 }

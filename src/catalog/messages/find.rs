@@ -24,7 +24,7 @@ pub fn find_fit(text: &str) -> Option<Fit<'_>> {
 pub fn find_fallback(text: &str) -> Option<Hit<'_>> {
     let text = text.trim();
     // The Go runtime prints the message of a zap panic a second time.
-    if let Some(wordings) = text.strip_prefix("panic: ").and_then(|said| CATALOGUE.exact.get(said)) {
+    if let Some(wordings) = text.strip_prefix("panic: ").and_then(|panic_text| CATALOGUE.exact.get(panic_text)) {
         let (message, wording) = wordings.iter().find(|(_, wording)| wording.needs.is_empty())?;
         return Some(Hit { message, wording, captures: Vec::new() });
     }
@@ -39,7 +39,7 @@ fn find_cut(text: &str) -> Option<Hit<'_>> {
     // gRPC messages end with `>`, which is also a pager's truncation mark. In gRPC messages each `>` has a matching `<`.
     let (visible, is_marked) = match CUT_MARKS.iter().find_map(|mark| text.strip_suffix(mark)) {
         Some(_) if text.ends_with('>') && count(text, b'<') == count(text, b'>') => (text, false),
-        Some(said) => (said, true),
+        Some(before_mark) => (before_mark, true),
         None => (text, false),
     };
     let is_open = is_marked || is_left_open(visible);

@@ -79,8 +79,8 @@ zap   3.4+     disk "{name}\" gone | error has " a \"b\"" | error={why}
 text  2.1-3.4  the disk {} is gone | really
 text  kernel   [disk] is gone
 "#;
-    let (code, mistakes) = rows::constants(&[("disk.txt".to_owned(), text.to_owned())]);
-    assert_eq!(mistakes, [""; 0]);
+    let (code, errors) = rows::constants(&[("disk.txt".to_owned(), text.to_owned())]);
+    assert_eq!(errors, [""; 0]);
     let wanted = r#"&[
 Message { id: crate::catalog::msg::DISK_GONE, class: Class::Fault, fatal: true, means: "The disk is gone.", wordings: &[
 Wording { form: Form::Zap, text: "disk \"{name}\\\" gone", needs: &[("error", " a \\\"b\\\"")], fields: &[("why", "error")], since: "3.4", until: "HEAD", sample: "{\"msg\":\"disk \\\"a\\\" gone\"}" },
@@ -121,17 +121,17 @@ text  2.0      disk trouble
 #[test]
 fn an_invalid_row_is_reported_with_its_line_number() {
     const HEAD: &str = "[disk-gone] fault\nThe disk is gone.\n";
-    for (text, told) in [
+    for (text, expected) in [
         ("text 3.4+ the disk is gone", "0.txt:1: a message begins with"),
         ("[Disk] fault\nGone.\ntext 3.4+ the disk is gone", "0.txt:1: `Disk` is no name"),
         ("\n[disk] bad\nGone.\ntext 3.4+ the disk is gone", "0.txt:2: `bad` is no class: take one of fault, "),
         ("[disk] fault\ntext 3.4+ the disk is gone", "0.txt:1: the line below `[disk]` says what it means"),
         (HEAD, "0.txt:1: `disk-gone` has no wording"),
     ] {
-        let said = build_errors(&[text]);
-        assert!(said.len() == 1 && said.iter().all(|said| said.starts_with(told)), "{text}: {said:?}");
+        let error = build_errors(&[text]);
+        assert!(error.len() == 1 && error.iter().all(|said| said.starts_with(expected)), "{text}: {error:?}");
     }
-    for (row, told) in [
+    for (row, expected) in [
         ("text 3.4+", "a wording is `text` or `zap`, its versions, and its words"),
         ("txt 3.4+ the disk is gone", "a wording begins with `text` or `zap`, not with `txt`"),
         ("text 3.4-2.1 the disk is gone", "`3.4-2.1` is neither versions"),
@@ -151,9 +151,9 @@ fn an_invalid_row_is_reported_with_its_line_number() {
         ("text 3.4+ the disk is gone\ntext 2.1 the disk is gone", "0.txt:3 has the same words"),
     ] {
         let line = 2 + row.lines().count();
-        let said = build_errors(&[&format!("{HEAD}{row}")]);
-        let told = format!("0.txt:{line}: {told}");
-        assert!(said.len() == 1 && said.iter().all(|said| said.starts_with(&told)), "{row}: {said:?}");
+        let error = build_errors(&[&format!("{HEAD}{row}")]);
+        let expected = format!("0.txt:{line}: {expected}");
+        assert!(error.len() == 1 && error.iter().all(|said| said.starts_with(&expected)), "{row}: {error:?}");
     }
     let twice = build_errors(&[&format!("{HEAD}text 3.4+ the disk is gone"), &format!("\n{HEAD}text 3.4+ no disk is there")]);
     assert_eq!(twice, ["1.txt:2: `disk-gone` is the name of 0.txt:1 too"]);

@@ -221,17 +221,17 @@ pub(crate) fn leading_number(text: &str) -> Option<f64> {
     for _ in 0..2 {
         let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
         let Ok(number) = rest.get(..end)?.trim_end_matches('.').parse::<f64>() else { break };
-        let behind = rest.get(end..)?;
+        let after_number = rest.get(end..)?;
         let is_unit = |words: &&str| {
             let rest = UNITS.iter().find_map(|(unit, _)| words.strip_prefix(unit));
             rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '/'))
         };
         // `5865472 ns`
-        let behind = behind.strip_prefix(' ').filter(is_unit).unwrap_or(behind);
-        let unit = UNITS.iter().find(|(unit, _)| behind.starts_with(unit));
+        let unit_text = after_number.strip_prefix(' ').filter(is_unit).unwrap_or(after_number);
+        let unit = UNITS.iter().find(|(unit, _)| unit_text.starts_with(unit));
         total = Some(total.unwrap_or(0.0) + number * unit.map_or(1.0, |(_, seconds)| *seconds));
         match unit {
-            Some(("m", _)) => rest = behind.get(1..)?,
+            Some(("m", _)) => rest = unit_text.get(1..)?,
             _ => break,
         }
     }

@@ -51,9 +51,9 @@ pub(super) fn system_logs(root: &Path) -> Vec<String> {
 /// Returns etcd's log files: the targets of its redirected output, the files in its settings, and the usual ones.
 pub(super) fn etcd_logs(root: &Path, output_files: &[String], outputs: Option<&str>) -> Vec<String> {
     let named = outputs.unwrap_or_default().split(',').map(str::trim).filter(|name| name.starts_with('/')).map(str::to_owned);
-    let usual = USUAL_ETCD_LOGS.iter().map(|path| (*path).to_owned());
+    let default_logs = USUAL_ETCD_LOGS.iter().map(|path| (*path).to_owned());
     let mut seen = std::collections::BTreeSet::new();
-    let all = output_files.iter().cloned().chain(named).chain(usual);
+    let all = output_files.iter().cloned().chain(named).chain(default_logs);
     let is_file = |path: &String| !path.starts_with("/dev/") && files::exists(&files::under_root(root, path));
     all.filter(|path| is_file(path) && seen.insert(path.clone())).collect()
 }

@@ -151,14 +151,15 @@ impl Site {
         if let Some(found) = self.setting("data-dir") {
             return Some(self.host_path(found));
         }
-        let usual = |below: &str| DATA_DIRS.iter().find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir());
+        let default_dir_with =
+            |below: &str| DATA_DIRS.iter().find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir());
         let found = |value: &str, from: &str| Found { value: value.to_owned(), from: from.to_owned() };
-        if let Some(dir) = usual("/member") {
+        if let Some(dir) = default_dir_with("/member") {
             return Some(found(dir, "the usual place"));
         }
         let left = (is_alone && self.processes.is_empty()).then(|| by_hand::data_dir(&self.root)).flatten();
         let left = left.map(|dir| found(&dir, "by what is in it: no process, unit or file names it"));
-        left.or_else(|| usual("").map(|dir| found(dir, "the usual place")))
+        left.or_else(|| default_dir_with("").map(|dir| found(dir, "the usual place")))
     }
 
     /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a container.

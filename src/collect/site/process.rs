@@ -202,7 +202,9 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
 /// Whether a process is in a different network namespace from this one. False if permissions hide that.
 fn is_in_other_network(root: &Path, folder: &Path) -> bool {
     let network = |of: &Path| fs::read_link(of.join("ns/net")).ok();
-    network(folder).zip(network(&root.join("proc/self"))).is_some_and(|(its, own)| its != own)
+    network(folder)
+        .zip(network(&root.join("proc/self")))
+        .is_some_and(|(process_namespace, own_namespace)| process_namespace != own_namespace)
 }
 
 /// Whether a process is a zombie, by its state in `stat`: `1234 (etcd) Z 1 …`.

@@ -63,9 +63,9 @@ impl FactsBuilder {
         self.registry.claim(claim)
     }
 
-    pub(super) fn enter_body(&mut self, said: Quoted<Body>, setting: &PassageContext) {
-        let quote = said.quote;
-        match said.value {
+    pub(super) fn enter_body(&mut self, quoted: Quoted<Body>, setting: &PassageContext) {
+        let quote = quoted.quote;
+        match quoted.value {
             Body::Health { healthy, reason } => {
                 let Some(member) = self.queried_member(setting, None) else { return };
                 self.about.push((member, MemberFact::Runs(quote.clone())));
@@ -143,9 +143,9 @@ impl FactsBuilder {
         self.health.push((member, answer, setting.host.clone()));
     }
 
-    pub(super) fn enter_answer(&mut self, said: Quoted<Answer>, setting: &PassageContext) {
-        let quote = said.quote;
-        match said.value {
+    pub(super) fn enter_answer(&mut self, quoted: Quoted<Answer>, setting: &PassageContext) {
+        let quote = quoted.quote;
+        match quoted.value {
             Answer::MemberHealth { id, health, endpoint, why } => {
                 let claim = Claim { id: Some(id), endpoints: endpoint.into_iter().collect(), listed: true, ..Claim::default() };
                 let Some(member) = self.registry.claim(claim) else { return };
@@ -257,11 +257,11 @@ impl FactsBuilder {
     /// Records endpoints that a command queried but its output lacks, since a table may be pasted only in part. `shown` are the endpoints in the output.
     pub(super) fn enter_unshown(&mut self, shown: &[(Untrusted, Quote)], setting: &PassageContext) {
         let Some(command) = setting.command.as_ref().filter(|_| !shown.is_empty() && !setting.is_of_cluster()) else { return };
-        let is_told = |asked: &Untrusted| shown.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
+        let find_shown = |asked: &Untrusted| shown.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
         let asked = asked_endpoints(command);
         // Require one match, since the user may have masked addresses in the output only.
-        let Some((_, line)) = asked.iter().find_map(is_told) else { return };
-        for endpoint in asked.iter().filter(|asked| is_told(asked).is_none()) {
+        let Some((_, line)) = asked.iter().find_map(find_shown) else { return };
+        for endpoint in asked.iter().filter(|asked| find_shown(asked).is_none()) {
             let is_wrong =
                 host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting));
             if is_wrong || !self.registry.identifies_member(endpoint.raw()) {
@@ -318,14 +318,14 @@ impl FactsBuilder {
 
 /// Returns the endpoints with a status or health answer, each with its line.
 pub(super) fn shown_endpoints(answers: &[Quoted<Answer>]) -> Vec<(Untrusted, Quote)> {
-    let told = answers.iter().filter_map(|said| match &said.value {
-        Answer::EndpointStatus(status) => Some((status.endpoint.clone(), said.quote.clone())),
+    let endpoints = answers.iter().filter_map(|quoted| match &quoted.value {
+        Answer::EndpointStatus(status) => Some((status.endpoint.clone(), quoted.quote.clone())),
         Answer::EndpointHealth { endpoint, .. } | Answer::StatusFailed { endpoint, .. } => {
-            Some((endpoint.clone(), said.quote.clone()))
+            Some((endpoint.clone(), quoted.quote.clone()))
         }
         _ => None,
     });
-    told.collect()
+    endpoints.collect()
 }
 
 /// Whether a URL names a host and no port.

@@ -19,11 +19,12 @@ use crate::{
 impl FactsBuilder {
     /// Merges such hosts with members known only by address and id. Otherwise one failure would be reported as two.
     pub(super) fn join_hosts(&mut self) {
-        let whose = |(host, log): (MemberRef, &Log)| {
-            let other = self.at_its_address(log).or_else(|| self.removed_itself(log)).or_else(|| self.only_non_peer(log))?;
+        let with_owner = |(host, log): (MemberRef, &Log)| {
+            let other =
+                self.member_at_serving_address(log).or_else(|| self.removed_itself(log)).or_else(|| self.only_non_peer(log))?;
             Some((host, other))
         };
-        let mut same: Vec<(MemberRef, MemberRef)> = self.bare_hosts().filter_map(whose).collect();
+        let mut same: Vec<(MemberRef, MemberRef)> = self.bare_hosts().filter_map(with_owner).collect();
         if same.is_empty() {
             same.extend(self.match_exited_host());
         }
@@ -54,7 +55,7 @@ impl FactsBuilder {
         of_etcd.filter_map(|(member, _, log)| Some(((*member)?, log))).filter(|(member, _)| self.registry.is_bare_host(*member))
     }
 
-    fn at_its_address(&self, log: &Log) -> Option<MemberRef> {
+    fn member_at_serving_address(&self, log: &Log) -> Option<MemberRef> {
         let serving = log.sightings().filter(|seen| seen.message.id == msg::SERVING_INSECURE);
         let lines = serving.flat_map(|seen| [&seen.first, &seen.last]).map(|mark| mark.quote.excerpt().raw());
         lines.flat_map(|line| line.split([' ', ',', '"'])).find_map(|word| self.registry.serving_at(word))
@@ -83,12 +84,12 @@ impl FactsBuilder {
     fn match_exited_host(&self) -> Option<(MemberRef, MemberRef)> {
         let ended: Vec<(MemberRef, ())> =
             self.bare_hosts().filter(|(_, log)| has_ended(log)).map(|(host, _)| (host, ())).collect();
-        let is_well = |member: MemberRef| {
+        let has_answered = |member: MemberRef| {
             let own = self.health.iter().filter(|(of, ..)| self.registry.is_same(*of, member));
             own.into_iter().any(|(_, answer, _)| answer.health == Health::Healthy || answer.is_answer())
         };
         let asked = |wanted: bool| -> Vec<(MemberRef, ())> {
-            let members = self.health.iter().map(|(of, ..)| *of).filter(|of| is_well(*of) == wanted);
+            let members = self.health.iter().map(|(of, ..)| *of).filter(|of| has_answered(*of) == wanted);
             members.map(|member| (member, ())).collect()
         };
         let (well, silent) = (asked(true), asked(false));

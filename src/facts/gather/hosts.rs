@@ -36,8 +36,8 @@ pub(super) struct KnownNames {
 impl KnownNames {
     /// Records the names in one text. `node` is the node that its path indicates.
     pub(super) fn take_in(&mut self, extract: &Extract, node: Option<&str>) {
-        for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-            if let Answer::Member { name, .. } = &said.value {
+        for answer in extract.passages.iter().flat_map(|passage| &passage.answers) {
+            if let Answer::Member { name, .. } = &answer.value {
                 self.names.extend(name.clone());
             }
         }
@@ -62,12 +62,12 @@ const MAX_COMMAND_LINES: usize = 64;
 
 impl FactsBuilder {
     pub(super) fn enter_processes(&mut self, etcd: &[Quoted<EtcdFlags>], none: Option<Quote>, setting: &PassageContext) {
-        for said in etcd {
-            if let Some(member) = self.enter_flags(said, setting) {
-                if said.value.stopped_by_signal {
-                    self.about.push((member, MemberFact::Halted(said.quote.clone())));
+        for process in etcd {
+            if let Some(member) = self.enter_flags(process, setting) {
+                if process.value.stopped_by_signal {
+                    self.about.push((member, MemberFact::Halted(process.quote.clone())));
                 }
-                self.about.push((member, MemberFact::Runs(said.quote.clone())));
+                self.about.push((member, MemberFact::Runs(process.quote.clone())));
             }
         }
         self.without_etcd.extend(setting.host.clone().zip(none).map(|(host, quote)| (host, quote, setting.started)));
@@ -75,12 +75,13 @@ impl FactsBuilder {
 
     /// Records the hosts without a running etcd, once everything else is known. A host with no other link to etcd is not a stopped member, unless no member is known at all: then the user expected etcd there.
     pub(super) fn enter_hosts_without_etcd(&mut self) {
-        let nobody_is_known = self.registry.is_empty();
+        let has_no_members = self.registry.is_empty();
         self.note_times(None);
         for (host, quote, asked) in std::mem::take(&mut self.without_etcd) {
             let has_data = || {
-                let is_its = |of: &Option<Untrusted>| of.as_ref() == Some(&host);
-                self.facts.listings.iter().any(|(of, _)| is_its(of)) || self.facts.file_systems.iter().any(|(of, _)| is_its(of))
+                let is_this_host = |of: &Option<Untrusted>| of.as_ref() == Some(&host);
+                self.facts.listings.iter().any(|(of, _)| is_this_host(of))
+                    || self.facts.file_systems.iter().any(|(of, _)| is_this_host(of))
             };
             // The collection found no data directory either, so etcd apparently never ran there.
             let is_bare = |of: &Collection| {
@@ -90,7 +91,7 @@ impl FactsBuilder {
             if self.facts.lists.is_empty() && self.facts.collections.iter().any(is_bare) {
                 continue;
             }
-            if !nobody_is_known && self.registry.find_host(&host).is_none() && !has_data() {
+            if !has_no_members && self.registry.find_host(&host).is_none() && !has_data() {
                 continue;
             }
             if let Some(member) = self.registry.claim(Claim { host: Some(host), ..Claim::default() }) {
@@ -173,10 +174,10 @@ impl FactsBuilder {
         }
     }
 
-    pub(super) fn enter_flags(&mut self, said: &Quoted<EtcdFlags>, setting: &PassageContext) -> Option<MemberRef> {
-        let flags = &said.value;
+    pub(super) fn enter_flags(&mut self, quoted: &Quoted<EtcdFlags>, setting: &PassageContext) -> Option<MemberRef> {
+        let flags = &quoted.value;
         self.facts.connection.take_flags(flags);
-        self.enter_initial_cluster(&flags.initial_cluster, &said.quote);
+        self.enter_initial_cluster(&flags.initial_cluster, &quoted.quote);
         // 0 is no limit.
         let max_wals = flags.value("max-wals").and_then(|value| value.raw().parse().ok()).filter(|wals| *wals > 0);
         self.facts.max_wals = self.facts.max_wals.into_iter().chain(max_wals).min();
@@ -189,30 +190,30 @@ impl FactsBuilder {
             ..Claim::default()
         };
         for (_, value) in &flags.all {
-            value.iter().for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &said.quote));
+            value.iter().for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &quoted.quote));
         }
         let member = self.registry.claim(claim);
         // Only `ps` is used here: a log has more details of the same start, and a standalone line is parsed like a file.
         if flags.origin == Origin::Ps {
-            self.enter_setup(member, setting.host.clone(), false, Setup::from_flags(flags, &said.quote));
+            self.enter_setup(member, setting.host.clone(), false, Setup::from_flags(flags, &quoted.quote));
         }
         // A member in a restart loop logs the same flags repeatedly.
         let is_new = self.flags.iter().all(|(of, known)| *of != member || known.value.all != flags.all);
         if is_new && self.flags.len() < MAX_COMMAND_LINES {
-            self.flags.push((member, Known { value: flags.clone(), quote: said.quote.clone() }));
+            self.flags.push((member, Known { value: flags.clone(), quote: quoted.quote.clone() }));
         }
         if flags.origin == Origin::Log {
-            self.timings.enter_start(member, flags.heartbeat, flags.election, &said.quote);
+            self.timings.enter_start(member, flags.heartbeat, flags.election, &quoted.quote);
         } else {
-            self.timings.enter(member, flags.heartbeat, flags.election, &said.quote);
+            self.timings.enter(member, flags.heartbeat, flags.election, &quoted.quote);
         }
         member
     }
 
     /// Records a member's cluster configuration.
-    pub(super) fn enter_setup(&mut self, member: Option<MemberRef>, host: Option<Untrusted>, is_logged: bool, told: Setup) {
-        if !told.0.is_empty() && self.setups.len() < MAX_COMMAND_LINES {
-            self.setups.push((member, MemberSetup { member: None, host, is_logged, config: told }));
+    pub(super) fn enter_setup(&mut self, member: Option<MemberRef>, host: Option<Untrusted>, is_logged: bool, config: Setup) {
+        if !config.0.is_empty() && self.setups.len() < MAX_COMMAND_LINES {
+            self.setups.push((member, MemberSetup { member: None, host, is_logged, config }));
         }
     }
 
@@ -221,8 +222,8 @@ impl FactsBuilder {
         let by_host = |host| self.registry.claim(Claim { host: Some(host), ..Claim::default() });
         let member = setting.host.clone().filter(|_| !settings.is_empty()).and_then(by_host);
         // As in etcd's environment the last line wins, so enter it first.
-        for said in settings.iter().rev() {
-            self.timings.enter(member, said.value.heartbeat, said.value.election, &said.quote);
+        for quoted in settings.iter().rev() {
+            self.timings.enter(member, quoted.value.heartbeat, quoted.value.election, &quoted.quote);
         }
     }
 

@@ -23,8 +23,8 @@ const REMOVED: &[MessageId] = &[msg::PEER_SAYS_REMOVED, msg::DATA_DIR_MUST_GO];
 
 /// Returns the loopback addresses that identify members. Several of them in one initial cluster or log mean that all members share a machine. A single one could be any host's.
 pub(super) fn identifying_loopback_urls(extract: &Extract) -> Vec<Untrusted> {
-    let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|said| &said.value);
-    let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|said| &said.value));
+    let flags = extract.passages.iter().flat_map(|passage| &passage.flags).map(|quoted| &quoted.value);
+    let flags = flags.chain(extract.passages.iter().flat_map(|passage| &passage.ps.etcd).map(|quoted| &quoted.value));
     let mut places = Vec::new();
     for flags in flags {
         let cluster = among_several(flags.initial_cluster.iter().map(|(_, url)| url));
@@ -52,12 +52,12 @@ fn among_several<'a>(urls: impl Iterator<Item = &'a Untrusted>) -> Vec<Untrusted
 
 /// Returns the loopback address and id of the local member, if the status answers show exactly one.
 pub(super) fn local_member(answers: &[Quoted<Answer>]) -> Option<(Untrusted, u64)> {
-    let told = answers.iter().filter_map(|said| match &said.value {
+    let statuses = answers.iter().filter_map(|answer| match &answer.value {
         Answer::EndpointStatus(status) => Some((address_of(status.endpoint.raw()), status.member_id?)),
         _ => None,
     });
-    let told: BTreeSet<(&str, u64)> = told.filter(|(address, _)| is_local(address)).collect();
-    told.first().filter(|_| told.len() == 1).map(|(address, id)| ((*address).into(), *id))
+    let local_statuses: BTreeSet<(&str, u64)> = statuses.filter(|(address, _)| is_local(address)).collect();
+    local_statuses.first().filter(|_| local_statuses.len() == 1).map(|(address, id)| ((*address).into(), *id))
 }
 
 impl FactsBuilder {
@@ -72,16 +72,17 @@ impl FactsBuilder {
             let (vague, date) = log.last.as_ref()?.when?.sort_key();
             Some((Reverse(vague), date))
         };
-        let tells = self.logs.iter().filter_map(|(member, _, log)| Some(((*member)?, log)));
+        let member_logs = self.logs.iter().filter_map(|(member, _, log)| Some(((*member)?, log)));
         // A removed member has an outdated view of the membership.
         let is_removed = |log: &Log| log.sightings().any(|sighting| REMOVED.contains(&sighting.message.id));
-        let tells = tells.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
-        let Some((own, log)) = tells.max_by_key(|(_, log)| end(log)) else { return };
-        let (own_ids, told, never) = (log.ids.clone(), members_of(log), never_connected(log));
-        let is_last_word = has_ended(log) && told.iter().all(|counted| own_ids.contains(&counted.id)) && !has_peers(log);
+        let membership_logs = member_logs.filter(|(_, log)| !members_of(log).is_empty() && !is_removed(log));
+        let Some((own, log)) = membership_logs.max_by_key(|(_, log)| end(log)) else { return };
+        let (own_ids, logged_members, never) = (log.ids.clone(), members_of(log), never_connected(log));
+        let is_last_word =
+            has_ended(log) && logged_members.iter().all(|counted| own_ids.contains(&counted.id)) && !has_peers(log);
         let mut list: Vec<(MemberRef, Quote)> = Vec::new();
         let mut awaited: Vec<(MemberRef, Quote)> = Vec::new();
-        for LoggedMember { id, urls, quote } in told {
+        for LoggedMember { id, urls, quote } in logged_members {
             let peers = urls.into_iter().filter(|url| self.registry.identifies_member(url.raw())).collect();
             let member = self.registry.claim(Claim { id: hex_id(id.raw()), peers, ..Claim::default() });
             if own_ids.contains(&id) {

@@ -42,8 +42,8 @@ pub(super) fn put_in_order(texts: &mut [Text]) {
 
 /// Returns the part of a path below the node's folder, or the file name if there is no node.
 fn below<'p>(path: &'p str, node: Option<&str>) -> &'p str {
-    let behind = |node: &str| path.rfind(node).and_then(|at| path.get(at + node.len()..));
-    node.and_then(behind).unwrap_or_else(|| path.rsplit('/').next().unwrap_or_default())
+    let after_node = |node: &str| path.rfind(node).and_then(|at| path.get(at + node.len()..));
+    node.and_then(after_node).unwrap_or_else(|| path.rsplit('/').next().unwrap_or_default())
 }
 
 /// Returns the sort key of a text, excluding its path.

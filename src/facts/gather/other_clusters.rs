@@ -23,8 +23,8 @@ pub(super) struct ListedMembers {
 
 impl ListedMembers {
     pub(super) fn take_in(&mut self, node: Option<&str>, extract: &Extract) {
-        for said in extract.passages.iter().flat_map(|passage| &passage.answers) {
-            match &said.value {
+        for answer in extract.passages.iter().flat_map(|passage| &passage.answers) {
+            match &answer.value {
                 Answer::Member { id, peer_urls, .. } => {
                     self.ids.insert(*id);
                     self.hosts.extend(peer_urls.iter().map(host));
@@ -47,8 +47,8 @@ impl ListedMembers {
         let urls = listed.filter_map(|pair| pair.split_once('=')).map(|(_, url)| Untrusted::from(url));
         let members = log.membership.members().flat_map(|(_, urls, _)| urls).cloned();
         let mut hosts = urls.chain(members).chain(log.peer_urls.iter().cloned()).map(|url| host(&url)).peekable();
-        let is_told = !self.hosts.is_empty() && ids.peek().is_some() && hosts.peek().is_some();
-        is_told && !ids.any(|id| self.ids.contains(&id)) && !hosts.any(|host| self.hosts.contains(&host))
+        let is_comparable = !self.hosts.is_empty() && ids.peek().is_some() && hosts.peek().is_some();
+        is_comparable && !ids.any(|id| self.ids.contains(&id)) && !hosts.any(|host| self.hosts.contains(&host))
     }
 }
 

@@ -37,8 +37,9 @@ pub(super) fn drop_generic_errors(logs: &mut [(Writer, Log)], lines: u64) {
         let is_stranger = !is_etcd(writer) && log.sightings().filter(|seen| is_worded_as_etcd(seen)).all(is_generic_error);
         // A container runtime forwards etcd's lines, and marks its own with `level=`.
         let is_runtime = ["containerd", "dockerd"].contains(&program.raw());
-        let is_its_own = |seen: &Sighting| is_stranger || is_runtime && first_and_last(seen).all(|line| line.contains(" level="));
-        log.retain(|seen| !(is_worded_as_etcd(seen) && is_generic_error(seen) && is_its_own(seen)));
+        let is_from_other_program =
+            |seen: &Sighting| is_stranger || is_runtime && first_and_last(seen).all(|line| line.contains(" level="));
+        log.retain(|seen| !(is_worded_as_etcd(seen) && is_generic_error(seen) && is_from_other_program(seen)));
     }
 }
 

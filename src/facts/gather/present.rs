@@ -60,10 +60,10 @@ impl FactsBuilder {
         let is_listed = |when: &Option<When>| times.alarms_read.as_ref().is_none_or(|read| is_of_one_time(*when, read));
         self.alarms = alarms.filter(|(_, when)| is_listed(when)).map(|(alarm, _)| alarm).collect();
         let about: Vec<_> = std::mem::take(&mut self.about).into_iter().zip(times.about).collect();
-        let tells =
+        let process_time =
             |(member, fact): &(MemberRef, MemberFact), when: &Option<When>| fact.is_of_process().then(|| (place(*member), *when));
-        let newest_process = self::newest(about.iter().filter_map(|(row, when)| tells(row, when)));
-        let is_now = |row: &(MemberRef, MemberFact), when: &Option<When>| match tells(row, when) {
+        let newest_process = self::newest(about.iter().filter_map(|(row, when)| process_time(row, when)));
+        let is_now = |row: &(MemberRef, MemberFact), when: &Option<When>| match process_time(row, when) {
             Some((member, when)) => newest_process.get(&member).is_none_or(|newest| is_of_one_time(when, newest)),
             None => true,
         };

@@ -22,7 +22,7 @@ const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_mins(2);
 
 /// The zone of each host whose clock was read.
 pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offset, When)> {
-    let of = |shown: &HostToolOutput| {
+    let zone_of = |shown: &HostToolOutput| {
         let ToolOutput::Date(showed) = &shown.screen else { return None };
         let asked = shown.asked?;
         let utc: DateTime = Offset::UTC.to_datetime(asked.instant()?);
@@ -32,7 +32,7 @@ pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offse
         let offset = Offset::from_seconds(i32::try_from(zone).ok()?).ok().filter(|_| is_close)?;
         Some((shown.host.clone()?, (offset, asked)))
     };
-    screens.iter().filter_map(of).collect()
+    screens.iter().filter_map(zone_of).collect()
 }
 
 /// Assigns the host's zone to a log without one. etcd may use another zone, as in a container, so UTC is used if it fits better or the host's zone would put the last line in the future.

@@ -64,6 +64,7 @@ fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
     let is_after = |mark: &Mark, when: &When| mark.when.and_then(|of| of.difference(when)).is_some_and(|gap| gap.is_positive());
     let has_served = |s: &Sighting| s.message.class == Class::Serving && !is_after(&s.first, &last) && is_after(&s.last, &last);
     let ends = |s: &Sighting| s.message.class == Class::Stop || s.message.fatal;
-    let is_told = sightings().filter(|s| ends(s)).map(|s| &s.last).chain(&log.log.unknown).any(|mark| is_after(mark, &before));
-    (sightings().any(has_served) && !is_told).then_some(&started.last)
+    let has_logged_exit =
+        sightings().filter(|s| ends(s)).map(|s| &s.last).chain(&log.log.unknown).any(|mark| is_after(mark, &before));
+    (sightings().any(has_served) && !has_logged_exit).then_some(&started.last)
 }

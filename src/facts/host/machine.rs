@@ -88,14 +88,14 @@ impl Machine {
     pub fn throttling(&self) -> Option<Throttling> {
         let groups: Vec<&Throttle> = self.readings.iter().flat_map(Kernel::groups_of_etcd).collect();
         let newest = groups.last()?;
-        let of = |group: &Throttle| Some((group.periods?, group.throttled?));
-        let (periods, throttled) = of(newest)?;
+        let counters_of = |group: &Throttle| Some((group.periods?, group.throttled?));
+        let (periods, throttled) = counters_of(newest)?;
         let quotes = |group: &Throttle| group.periods_quote.iter().chain(&group.quote).cloned().collect::<Vec<_>>();
         let whole =
             Throttling { periods, throttled, throttled_us: newest.throttled_us, is_recent: false, quotes: quotes(newest) };
-        let first = groups.iter().find(|group| group.path == newest.path && of(group).is_some());
+        let first = groups.iter().find(|group| group.path == newest.path && counters_of(group).is_some());
         let between = first.filter(|first| !std::ptr::eq(**first, *newest)).and_then(|first| {
-            let (before, stood) = (of(first)?, newest.throttled_us.zip(first.throttled_us));
+            let (before, stood) = (counters_of(first)?, newest.throttled_us.zip(first.throttled_us));
             let (periods, throttled) = (periods.checked_sub(before.0)?, throttled.checked_sub(before.1)?);
             let quotes = first.quote.iter().cloned().chain(quotes(newest)).collect();
             let stood_us = stood.and_then(|(now, then)| now.checked_sub(then));
@@ -218,8 +218,8 @@ impl Readings {
 impl Facts {
     /// The host of a member.
     pub fn machine_of(&self, at: MemberIndex) -> Option<&Machine> {
-        let is_its = |machine: &&Machine| machine.host.as_ref().and_then(|host| self.member_on(host)) == Some(at);
-        self.machines.iter().find(is_its).or_else(|| self.lone_machine().filter(|_| self.members.len() == 1))
+        let is_member_machine = |machine: &&Machine| machine.host.as_ref().and_then(|host| self.member_on(host)) == Some(at);
+        self.machines.iter().find(is_member_machine).or_else(|| self.lone_machine().filter(|_| self.members.len() == 1))
     }
 
     /// The host on which a log was written.

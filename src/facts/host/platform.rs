@@ -154,8 +154,8 @@ impl Facts {
     pub fn earlier_data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
         let own = self.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
         own.filter(|s| matches!(s.message.id, msg::START_SERVER | msg::IDENTITY_DATA_DIR)).find_map(|start| {
-            let told = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
-            told(&start.first).filter(|before| told(&start.last).is_some_and(|now| now != *before))
+            let data_dir_at = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
+            data_dir_at(&start.first).filter(|before| data_dir_at(&start.last).is_some_and(|now| now != *before))
         })
     }
 }
@@ -169,12 +169,13 @@ fn start_dir_in(line: &str) -> Option<&str> {
 /// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
 fn data_dir_in(line: &str) -> Option<Untrusted> {
     let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
-    let told = || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());
+    let after_label =
+        || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());
     let of_file = || {
         let (before, _) = line.split_once("/member/wal").or_else(|| line.split_once("/member/snap"))?;
         before.rsplit(is_end).next()
     };
-    told().or_else(of_file).filter(|path| path.starts_with('/')).map(Untrusted::from)
+    after_label().or_else(of_file).filter(|path| path.starts_with('/')).map(Untrusted::from)
 }
 
 #[test]

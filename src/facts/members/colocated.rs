@@ -8,13 +8,14 @@ use crate::{
 impl Facts {
     /// Excludes the members of smaller colocated clusters from the diagnosed cluster.
     pub(in crate::facts) fn exclude_colocated(&mut self) {
-        let beside: Vec<MemberIndex> = (0..self.members.len()).filter(|at| self.colocated_main_member(*at).is_some()).collect();
-        for at in &beside {
+        let colocated_members: Vec<MemberIndex> =
+            (0..self.members.len()).filter(|at| self.colocated_main_member(*at).is_some()).collect();
+        for at in &colocated_members {
             if let Some(member) = self.members.get_mut(*at) {
                 member.expected = false;
             }
         }
-        if !beside.is_empty() && self.expected().next().is_none() {
+        if !colocated_members.is_empty() && self.expected().next().is_none() {
             (self.membership, self.listed) = (None, false);
         }
     }
@@ -24,10 +25,10 @@ impl Facts {
         let host = self.member(at)?.host.as_ref()?;
         let own = self.setup_of(at)?;
         self.setups.iter().find_map(|other| {
-            let of = other.member.filter(|of| *of != at)?;
-            let is_here = self.member(of).is_some_and(|member| member.host.as_ref() == Some(host));
-            let have_own_data = self.data_dir_of(at).zip(self.data_dir_of(of)).is_some_and(|(one, other)| one != other);
-            (is_here && have_own_data && is_smaller_and_apart(own, other)).then_some(of)
+            let other_member = other.member.filter(|of| *of != at)?;
+            let is_here = self.member(other_member).is_some_and(|member| member.host.as_ref() == Some(host));
+            let have_own_data = self.data_dir_of(at).zip(self.data_dir_of(other_member)).is_some_and(|(one, other)| one != other);
+            (is_here && have_own_data && is_smaller_and_apart(own, other)).then_some(other_member)
         })
     }
 
@@ -35,8 +36,8 @@ impl Facts {
     pub fn runs_instead_of(&self, at: MemberIndex) -> Option<&Quote> {
         // A process configured by a file cannot be identified from its command line.
         let is_named = self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
-        let beside = (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
-        beside.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
+        let colocated_members = (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
+        colocated_members.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
     }
 
     fn setup_of(&self, at: MemberIndex) -> Option<&MemberSetup> {

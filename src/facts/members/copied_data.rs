@@ -34,20 +34,21 @@ pub(in crate::facts) fn separate_clones(facts: &mut Facts) {
     let is_seen_at_home =
         |log: &MemberLog| facts.logs.iter().any(|home| home.member == log.member && is_at_home(home) && begins_alike(home, log));
     let clone = |log: &MemberLog| {
-        let of = log.member.filter(|at| homes.contains(at) && is_etcd(&log.writer) && !is_at_home(log))?;
+        let original_member = log.member.filter(|at| homes.contains(at) && is_etcd(&log.writer) && !is_at_home(log))?;
         if is_seen_at_home(log) {
             return None;
         }
-        Some((log.writer.host.clone()?, of))
+        Some((log.writer.host.clone()?, original_member))
     };
     let clones: Vec<(usize, (Untrusted, MemberIndex))> =
         facts.logs.iter().enumerate().filter_map(|(at, log)| Some((at, clone(log)?))).collect();
     for (log, (host, of)) in clones {
         let has_data =
             facts.logs.get(log).is_some_and(|log| log.log.sightings().all(|sighting| sighting.message.id != WITHOUT_DATA));
-        let is_its = |member: &Member| member.host.as_ref() == Some(&host) && member.name.is_none() && !member.expected;
+        let is_host_placeholder =
+            |member: &Member| member.host.as_ref() == Some(&host) && member.name.is_none() && !member.expected;
         let listed = facts.member_on(&host).filter(|at| !has_data && *at != of);
-        let at = listed.or_else(|| facts.members.iter().position(is_its)).unwrap_or_else(|| {
+        let at = listed.or_else(|| facts.members.iter().position(is_host_placeholder)).unwrap_or_else(|| {
             facts.members.push(Member { key: host.clone(), host: Some(host.clone()), ..Member::default() });
             facts.members.len() - 1
         });
@@ -85,11 +86,11 @@ impl Facts {
         });
         clones.chain(self.sightings(ID_MISMATCH).filter_map(|(log, sighting)| {
             let member = log.member?;
-            let of = sighting.mismatched_ids.iter().find_map(|(own, meant)| {
+            let original_member = sighting.mismatched_ids.iter().find_map(|(own, meant)| {
                 let (own, meant) = (self.member_of_id(own.raw())?, self.member_of_id(meant.raw())?);
                 (own != member && meant == member).then_some(own)
             })?;
-            Some(CopiedData { member, original: of, log, sighting })
+            Some(CopiedData { member, original: original_member, log, sighting })
         }))
     }
 }

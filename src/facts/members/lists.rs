@@ -45,20 +45,20 @@ impl MemberList {
     pub(in crate::facts) fn of(answers: &[Quoted<Answer>], when: Option<When>) -> Option<Self> {
         let rows: Vec<Row> = answers
             .iter()
-            .filter_map(|said| match &said.value {
+            .filter_map(|answer| match &answer.value {
                 Answer::Member { id, name, peer_urls, client_urls, is_learner, .. } => Some(Row {
                     id: *id,
                     name: name.clone(),
                     peers: peer_urls.clone(),
                     clients: client_urls.clone(),
                     is_learner: *is_learner,
-                    quote: said.quote.clone(),
+                    quote: answer.quote.clone(),
                 }),
                 _ => None,
             })
             .collect();
         let quote = rows.first()?.quote.clone();
-        let urls = answers.iter().filter_map(|said| match &said.value {
+        let urls = answers.iter().filter_map(|answer| match &answer.value {
             Answer::Member { client_urls, .. } => Some(client_urls),
             _ => None,
         });
@@ -87,11 +87,11 @@ impl MemberList {
 
     /// Whether this list was requested before `other`.
     fn is_before(&self, other: &Self) -> bool {
-        let (own, its) = (self.quote.citation(), other.quote.citation());
-        if own.path() == its.path() {
-            return own.line() < its.line();
+        let (own, theirs) = (self.quote.citation(), other.quote.citation());
+        if own.path() == theirs.path() {
+            return own.line() < theirs.line();
         }
-        self.when.zip(other.when).and_then(|(own, its)| its.difference(&own)).is_some_and(|gap| gap.is_positive())
+        self.when.zip(other.when).and_then(|(own, theirs)| theirs.difference(&own)).is_some_and(|gap| gap.is_positive())
     }
 
     fn ids(&self) -> BTreeSet<u64> {

@@ -65,7 +65,7 @@ impl MemberSetup {
 
     /// The line with a flag.
     pub fn quote(&self, flag: &str) -> Option<&Quote> {
-        self.config.0.get(flag).map(|said| &said.quote)
+        self.config.0.get(flag).map(|setting| &setting.quote)
     }
 
     /// Returns a display name: the host, otherwise the member name. If `is_twin` (two members share the name), the address is used instead of the name.
@@ -123,8 +123,8 @@ const NAMED: [MessageId; 2] = [msg::IDENTITY_PEER_TLS, msg::IDENTITY_CLIENT_TLS]
 impl Facts {
     /// Returns the key pair that a member (any member if `at` is `None`) last logged, or all its configured pairs if it logged none.
     pub fn key_pairs_of(&self, at: Option<MemberIndex>) -> Vec<KeyPair> {
-        let is_its = |of: Option<MemberIndex>| at.is_none() || of == at;
-        let own = self.logs.iter().filter(|log| is_its(log.member)).flat_map(|log| log.log.sightings());
+        let is_wanted_member = |of: Option<MemberIndex>| at.is_none() || of == at;
+        let own = self.logs.iter().filter(|log| is_wanted_member(log.member)).flat_map(|log| log.log.sightings());
         let named = own.filter_map(|seen| {
             let (_, flags) = NAMED.iter().zip(PAIRS).find(|(id, _)| **id == seen.message.id)?;
             Some((&seen.last, flags))
@@ -133,10 +133,15 @@ impl Facts {
         if let Some(pair) = last.and_then(|(mark, flags)| KeyPair::read(&mark.quote, flags)) {
             return vec![pair];
         }
-        let of_flags =
-            self.flags.iter().rev().filter(|(of, _)| is_its(*of)).map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
-        let told = of_flags.chain(self.setups.iter().filter(|setup| is_its(setup.member)).map(|setup| setup.config.clone()));
-        let pairs = told.flat_map(|told| PAIRS.map(|flags| KeyPair::from_setup(&told, flags)));
+        let of_flags = self
+            .flags
+            .iter()
+            .rev()
+            .filter(|(of, _)| is_wanted_member(*of))
+            .map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
+        let configs =
+            of_flags.chain(self.setups.iter().filter(|setup| is_wanted_member(setup.member)).map(|setup| setup.config.clone()));
+        let pairs = configs.flat_map(|told| PAIRS.map(|flags| KeyPair::from_setup(&told, flags)));
         let mut found: Vec<KeyPair> = Vec::new();
         for pair in pairs.flatten() {
             if !found.iter().any(|known| (&known.cert, &known.key) == (&pair.cert, &pair.key)) {
@@ -157,8 +162,8 @@ impl KeyPair {
         Some(Self { cert: file("cert = ")?, key: file(", key = ")?, flags, quote: quote.clone() })
     }
 
-    fn from_setup(told: &Setup, flags: [&'static str; 2]) -> Option<Self> {
-        let [cert, key] = flags.map(|flag| told.0.get(flag));
+    fn from_setup(config: &Setup, flags: [&'static str; 2]) -> Option<Self> {
+        let [cert, key] = flags.map(|flag| config.0.get(flag));
         let (cert, key) = cert.zip(key)?;
         Some(Self { cert: cert.value.clone(), key: key.value.clone(), flags, quote: key.quote.clone() })
     }

@@ -40,8 +40,8 @@ const MAX_NOTICE_DELAY: SignedDuration = SignedDuration::from_secs(5);
 impl Facts {
     /// Returns the past periods without a leader, in time order. Of overlapping periods from several logs, only the most informative is kept.
     pub fn times_without_leader(&self) -> Vec<WithoutLeader<'_>> {
-        let told = |log| self.outages_in(log);
-        let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(told).collect();
+        let outages_of = |log| self.outages_in(log);
+        let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(outages_of).collect();
         // Put the most informative account of each outage first.
         times.sort_by_key(|time| {
             (std::cmp::Reverse(time.is_cluster_wide), std::cmp::Reverse(time.elections), time.from.quote.clone())

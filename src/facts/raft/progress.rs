@@ -175,17 +175,18 @@ impl Facts {
     /// Returns the progress shown by the newest file name in the member's data directory.
     fn progress_from_file_names(&self, at: MemberIndex) -> Option<Progress> {
         let member = self.member(at)?;
-        let is_its = |host: &Option<crate::text::Untrusted>| host.is_some() && (*host == member.host || *host == member.name);
-        let files = self.listings.iter().filter(|(host, _)| is_its(host)).flat_map(|(_, listing)| listing.files());
+        let is_member_host =
+            |host: &Option<crate::text::Untrusted>| host.is_some() && (*host == member.host || *host == member.name);
+        let files = self.listings.iter().filter(|(host, _)| is_member_host(host)).flat_map(|(_, listing)| listing.files());
         let reach = |(file, quote): &(File, Quote)| {
-            let (index, last_term, told_by) = match file {
+            let (index, last_term, source) = match file {
                 File::Snap { term, index } => (*index, Some(*term), ProgressSource::SnapName),
                 File::SnapDb { index } => (*index, None, ProgressSource::SnapName),
                 File::Wal { index, .. } => (*index, None, ProgressSource::WalName),
                 // Files set aside as broken hold no usable entries.
                 File::Broken { .. } | File::Db => return None,
             };
-            Some(Progress { member: at, index, last_term, revision: None, source: told_by, is_end: false, quote: quote.clone() })
+            Some(Progress { member: at, index, last_term, revision: None, source, is_end: false, quote: quote.clone() })
         };
         files.filter_map(reach).max_by_key(|progress| (progress.index, progress.source))
     }

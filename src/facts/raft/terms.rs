@@ -50,11 +50,11 @@ impl MemberLog {
             |later: &Mark, earlier: &Mark| later.when.zip(earlier.when).and_then(|(later, earlier)| later.difference(&earlier));
         self.log.sightings().any(|probe| {
             // Refused connections produce no delayed answers, and a new process's first answer is measured afresh.
-            let told_for = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { PROBE_REPORT_INTERVAL };
+            let report_window = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { PROBE_REPORT_INTERVAL };
             probe.message.id == msg::PEER_UNREACHABLE
                 && probe.peer.as_ref() == peer
                 && since(first, &probe.first).is_some_and(|time| time > -SignedDuration::from_secs(1))
-                && since(last, &probe.last).is_some_and(|time| time < told_for)
+                && since(last, &probe.last).is_some_and(|time| time < report_window)
         })
     }
 }
@@ -81,25 +81,25 @@ impl Facts {
     pub fn clocks_behind(&self) -> Vec<ClockBehind> {
         let measured = self.sightings(msg::PEER_CLOCK_DIFFERENCE);
         let measured = measured.filter(|(log, s)| !log.repeats_difference(s.peer.as_ref(), [&s.first, &s.last]));
-        let told = measured.filter_map(|(log, sighting)| {
-            let of = |s: &Sighting| self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id());
+        let clocks = measured.filter_map(|(log, sighting)| {
+            let peer_index_of = |s: &Sighting| self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id());
             let (difference, mark) = sighting.longest.as_ref()?;
             let most_us = u64::try_from(difference.as_micros()).ok()?;
-            Some(ClockBehind { observer: log.member?, peer: of(sighting)?, max_us: most_us, mark: mark.clone() })
+            Some(ClockBehind { observer: log.member?, peer: peer_index_of(sighting)?, max_us: most_us, mark: mark.clone() })
         });
-        let mut told: Vec<ClockBehind> = told.collect();
-        told.sort_by_key(|clock| (clock.observer, clock.peer));
-        told
+        let mut clocks: Vec<ClockBehind> = clocks.collect();
+        clocks.sort_by_key(|clock| (clock.observer, clock.peer));
+        clocks
     }
 
     /// Returns the clock offset in microseconds (positive if ahead) of the one member, of three or more, that is part of every measured difference. With two members either clock could be right, so nothing is corrected.
     pub fn clock_offsets(&self) -> BTreeMap<MemberIndex, i64> {
-        let told = self.clocks_behind();
-        let is_in_all = |at: &MemberIndex| told.iter().all(|clock| clock.observer == *at || clock.peer == *at);
-        let odd: Vec<MemberIndex> = (0..self.members.len()).filter(is_in_all).collect();
-        let ([at], true) = (odd.as_slice(), told.len() > 1 && self.members.len() > 2) else { return BTreeMap::new() };
+        let clocks = self.clocks_behind();
+        let is_in_all = |at: &MemberIndex| clocks.iter().all(|clock| clock.observer == *at || clock.peer == *at);
+        let outliers: Vec<MemberIndex> = (0..self.members.len()).filter(is_in_all).collect();
+        let ([at], true) = (outliers.as_slice(), clocks.len() > 1 && self.members.len() > 2) else { return BTreeMap::new() };
         let signed = |clock: &ClockBehind| i64::try_from(clock.max_us).ok().map(|us| if clock.peer == *at { -us } else { us });
-        let offsets: Option<Vec<i64>> = told.iter().map(signed).collect();
+        let offsets: Option<Vec<i64>> = clocks.iter().map(signed).collect();
         let Some(offsets) = offsets else { return BTreeMap::new() };
         // Mixed signs mean that the clock was adjusted in between.
         let is_of_one_sign = offsets.iter().all(|us| *us > 0) || offsets.iter().all(|us| *us < 0);

@@ -67,11 +67,11 @@ impl Timings {
         quote: &Quote,
     ) {
         let with = |value: Option<Duration>| value.map(|value| (value, quote.clone()));
-        let mut told = Timing::default();
-        told.fill(with(heartbeat), with(election));
+        let mut timing = Timing::default();
+        timing.fill(with(heartbeat), with(election));
         let is_newer = |old: &(String, Timing)| old.0 == quote.citation().path();
         if self.by_starts.get(&member).is_none_or(is_newer) {
-            self.by_starts.insert(member, (quote.citation().path().to_owned(), told));
+            self.by_starts.insert(member, (quote.citation().path().to_owned(), timing));
         }
     }
 
@@ -87,8 +87,8 @@ impl Timings {
             all.entry(member.map(&place)).or_default().fill(both(timing.heartbeat), both(timing.election));
         }
         for log in &facts.logs {
-            let told = log.log.start.clone();
-            all.entry(log.member).or_default().fill(told.heartbeat, told.election);
+            let start = log.log.start.clone();
+            all.entry(log.member).or_default().fill(start.heartbeat, start.election);
         }
         for (member, (_, timing)) in self.by_starts {
             all.entry(member.map(&place)).or_default().fill(both(timing.heartbeat), both(timing.election));

@@ -171,11 +171,11 @@ impl ConnectionOptions {
 fn option_value<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
     let (before, behind) = words.split_at_checked(at)?;
     // Another command may follow.
-    let behind = || behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"));
+    let arguments = || behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"));
     let flag = format!("--{name}");
     let variable = format!("ETCDCTL_{}=", name.to_ascii_uppercase().replace('-', "_"));
-    let joined = behind().find_map(|word| word.strip_prefix(&flag)?.strip_prefix('='));
-    let apart = || behind().skip_while(|word| **word != flag).nth(1).map(String::as_str);
+    let joined = arguments().find_map(|word| word.strip_prefix(&flag)?.strip_prefix('='));
+    let apart = || arguments().skip_while(|word| **word != flag).nth(1).map(String::as_str);
     joined.or_else(apart).or_else(|| before.iter().find_map(|word| word.strip_prefix(&variable)))
 }
 
@@ -266,13 +266,16 @@ mod tests {
 
     #[test]
     fn container_commands_lose_terminal_flags_and_subcommand() {
-        let of = |command| asked(&[(command, OptionSource::Tried)]).container_command().map(str::to_owned);
+        let container_command_of = |command| asked(&[(command, OptionSource::Tried)]).container_command().map(str::to_owned);
         let typed =
             "kubectl exec -it -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert /ca.crt alarm disarm";
         let kept = "kubectl exec -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert=/ca.crt";
-        assert_eq!(of(typed).as_deref(), Some(kept));
+        assert_eq!(container_command_of(typed).as_deref(), Some(kept));
         assert_eq!(
-            [of("kubectl exec etcd-0 -- sh -c 'etcdctl member list'"), of("docker exec $(docker ps -q) etcdctl version")],
+            [
+                container_command_of("kubectl exec etcd-0 -- sh -c 'etcdctl member list'"),
+                container_command_of("docker exec $(docker ps -q) etcdctl version")
+            ],
             [None, None]
         );
     }

@@ -70,8 +70,8 @@ const USER_EMPTY_ERROR: &str = "user name is empty";
 impl Facts {
     /// Whether etcdctl needs a user: a request without one was rejected, or a log shows that authentication is enabled.
     pub fn requires_login(&self) -> bool {
-        let said = |id| self.sightings(id).map(|(_, seen)| &seen.last);
-        let is_on = said(msg::AUTH_ENABLED).any(|on| !said(msg::AUTH_DISABLED).any(|off| on.is_before(off)));
+        let last_lines = |id| self.sightings(id).map(|(_, seen)| &seen.last);
+        let is_on = last_lines(msg::AUTH_ENABLED).any(|on| !last_lines(msg::AUTH_DISABLED).any(|off| on.is_before(off)));
         is_on || self.answered_failures().iter().any(|failure| failure.words.raw().contains(USER_EMPTY_ERROR))
     }
 
@@ -86,24 +86,24 @@ impl Facts {
         let serves = |at: &MemberIndex| self.healthy_answer(*at).is_some();
         let is_alone = !serves(&at) && self.expected().filter(|other| *other != at).all(|other| serves(&other));
         // If the host of the command is unknown, attribute the error to the only member that does not serve.
-        let is_its = |host: Option<MemberIndex>| host == Some(at) || host.is_none() && is_alone;
+        let is_from_member = |host: Option<MemberIndex>| host == Some(at) || host.is_none() && is_alone;
         let refusals = self.errors.iter().filter(|error| error.text.raw().contains("etcdserver: too many requests"));
-        let mut own = refusals.filter(|error| is_its(error.host)).map(|error| &error.quote);
+        let mut own = refusals.filter(|error| is_from_member(error.host)).map(|error| &error.quote);
         own.next().filter(|_| !serves(&at) && self.expected().any(|other| serves(&other)))
     }
 
     /// Returns the failures in command output: etcdctl, curl, health checks and client library warnings.
     pub fn answered_failures<'a>(&'a self) -> Vec<Failure<'a>> {
-        fn of<'a>(words: &'a Untrusted, asked: Option<MemberIndex>, quote: &'a Quote) -> Failure<'a> {
+        fn new_failure<'a>(words: &'a Untrusted, asked: Option<MemberIndex>, quote: &'a Quote) -> Failure<'a> {
             Failure { reason: reason_of(words.raw()), words, asked, is_health: false, count: 1, quote, log: None }
         }
-        let mut out: Vec<Failure<'_>> = self.errors.iter().map(|error| of(&error.text, None, &error.quote)).collect();
+        let mut out: Vec<Failure<'_>> = self.errors.iter().map(|error| new_failure(&error.text, None, &error.quote)).collect();
         let bad = self.health.iter().filter(|answer| answer.health != Health::Healthy);
         let of_health = |answer: &'a HealthAnswer| {
-            Some(Failure { is_health: true, ..of(answer.error.as_ref()?, Some(answer.member), &answer.quote) })
+            Some(Failure { is_health: true, ..new_failure(answer.error.as_ref()?, Some(answer.member), &answer.quote) })
         };
         out.extend(bad.filter_map(of_health));
-        out.extend(self.warnings.iter().map(|warning| of(&warning.error, warning.asked, &warning.quote)));
+        out.extend(self.warnings.iter().map(|warning| new_failure(&warning.error, warning.asked, &warning.quote)));
         out
     }
 

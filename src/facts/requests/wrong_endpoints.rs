@@ -63,7 +63,7 @@ pub(in crate::facts) fn wrong_urls(texts: &[Text]) -> Vec<WrongUrl> {
 
 fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
-    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|said| &said.value);
+    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|quoted| &quoted.value);
     let listens = || flags().filter_map(|flags| flags.value("listen-client-urls")).flat_map(|urls| urls.raw().split(','));
     // The URL goes into a command in the report, so it must not contain shell metacharacters.
     let is_plain_text = |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
@@ -75,7 +75,7 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
         |name: &str| parts(texts).flat_map(|(_, passage)| advertised_urls(passage)).any(|url| host_of(address_of(url)) == name);
     let is_unknown = |name: &str| {
         let is_it = |body: &Body| matches!(body, Body::Curl { code: 6, host: Some(host), .. } if host.raw() == name);
-        own().flat_map(|passage| &passage.http).any(|said| is_it(&said.value)) && !is_members(name)
+        own().flat_map(|passage| &passage.http).any(|body| is_it(&body.value)) && !is_members(name)
     };
     let is_plain = |port: u16| {
         let at_port = || listens().filter(|url| host_port(url).is_some_and(|(_, at)| at == port));
@@ -85,7 +85,7 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
         host_port(url)
             .is_some_and(|(name, port)| is_unknown(name) || url.starts_with("https://") && is_local(name) && is_plain(port))
     };
-    let asked = own().flat_map(|passage| &passage.answers).filter_map(|said| match &said.value {
+    let asked = own().flat_map(|passage| &passage.answers).filter_map(|answer| match &answer.value {
         Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => Some(endpoint),
         _ => None,
     });
@@ -105,9 +105,9 @@ pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
         return Vec::new();
     }
     let extracts = || texts.iter().map(|(.., extract)| &**extract);
-    let mut told: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(configured_ports).collect();
-    told.extend(extracts().flat_map(logged_ports).chain([CLIENT_PORT]));
-    hosts.into_iter().flat_map(|host| on_host(texts, host, &told)).collect()
+    let mut known_ports: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(configured_ports).collect();
+    known_ports.extend(extracts().flat_map(logged_ports).chain([CLIENT_PORT]));
+    hosts.into_iter().flat_map(|host| on_host(texts, host, &known_ports)).collect()
 }
 
 /// All passages with their hosts.
@@ -118,7 +118,7 @@ fn parts(texts: &[Text]) -> impl Iterator<Item = (Option<&str>, &Passage)> {
 }
 
 fn listeners(passage: &Passage) -> impl Iterator<Item = &Listener> {
-    passage.screens.iter().filter_map(|said| match &said.value {
+    passage.screens.iter().filter_map(|output| match &output.value {
         ToolOutput::Listener(listener) => Some(listener),
         _ => None,
     })
@@ -128,15 +128,15 @@ fn is_etcd(listener: &Listener) -> bool {
     listener.process.as_ref().is_some_and(|process| process.raw() == "etcd")
 }
 
-fn on_host(texts: &[Text], host: &str, told: &BTreeSet<u16>) -> Vec<WrongPort> {
+fn on_host(texts: &[Text], host: &str, known_ports: &BTreeSet<u16>) -> Vec<WrongPort> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
     let listeners: Vec<&Listener> = own().flat_map(listeners).collect();
-    let Some(serving) = listeners.iter().find(|it| is_etcd(it) && told.contains(&it.port)) else {
+    let Some(serving) = listeners.iter().find(|it| is_etcd(it) && known_ports.contains(&it.port)) else {
         return Vec::new();
     };
     let is_here =
         |asked: &str| is_local(asked) || listeners.iter().any(|it| host_of(address_of(it.address.raw())) == host_of(asked));
-    let is_wrong = |port: u16| !told.contains(&port) && listeners.iter().all(|it| it.port != port);
+    let is_wrong = |port: u16| !known_ports.contains(&port) && listeners.iter().all(|it| it.port != port);
     let asked = own().flat_map(failed_addresses).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
     let ports: BTreeSet<u16> = asked.map(|(_, port)| port).collect();
     let wrong = |asked| WrongPort { host: host.into(), asked, serves: serving.port };
@@ -145,7 +145,7 @@ fn on_host(texts: &[Text], host: &str, told: &BTreeSet<u16>) -> Vec<WrongPort> {
 
 /// Returns the client ports that members are configured with or advertise.
 fn configured_ports(passage: &Passage) -> Vec<u16> {
-    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.value);
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|quoted| &quoted.value);
     let listens = flags.filter_map(|flags| flags.value("listen-client-urls")).map(Untrusted::raw);
     let set_up = passage.setups.iter().filter_map(|setup| setup.value("listen-client-urls"));
     let urls = listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(advertised_urls(passage));
@@ -154,8 +154,8 @@ fn configured_ports(passage: &Passage) -> Vec<u16> {
 
 /// Yields the advertised client URLs.
 fn advertised_urls(passage: &Passage) -> impl Iterator<Item = &str> {
-    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|said| &said.value.client_urls);
-    let lists = passage.answers.iter().filter_map(|said| match &said.value {
+    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|quoted| &quoted.value.client_urls);
+    let lists = passage.answers.iter().filter_map(|answer| match &answer.value {
         Answer::Member { client_urls, .. } => Some(client_urls),
         _ => None,
     });
@@ -172,13 +172,13 @@ fn logged_ports(extract: &Extract) -> Vec<u16> {
 
 /// Hosts and ports that gave no good answer.
 fn failed_addresses(passage: &Passage) -> Vec<(String, u16)> {
-    let of_etcdctl = passage.answers.iter().filter_map(|said| match &said.value {
+    let of_etcdctl = passage.answers.iter().filter_map(|answer| match &answer.value {
         Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => {
             host_port(endpoint.raw()).map(|(host, port)| (host.to_owned(), port))
         }
         _ => None,
     });
-    let of_curl = passage.http.iter().filter_map(|said| match &said.value {
+    let of_curl = passage.http.iter().filter_map(|body| match &body.value {
         Body::Curl { host: Some(host), port: Some(port), .. } => Some((host.raw().to_owned(), *port)),
         _ => None,
     });

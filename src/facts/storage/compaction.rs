@@ -8,8 +8,8 @@ const HIGH_IN_USE_RATIO: f64 = 0.8;
 impl Facts {
     /// Whether members report that their history was never compacted (compact revision -1 or 0).
     pub fn was_never_compacted(&self) -> bool {
-        let mut told = self.hashes.iter().filter_map(|hash| hash.compact_revision).peekable();
-        told.peek().is_some() && told.all(|revision| revision <= 0)
+        let mut revisions = self.hashes.iter().filter_map(|hash| hash.compact_revision).peekable();
+        revisions.peek().is_some() && revisions.all(|revision| revision <= 0)
     }
 
     /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by the sizes that etcd logs from 3.4 on.

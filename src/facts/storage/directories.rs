@@ -57,8 +57,8 @@ impl Facts {
 
     /// Returns a listing in which every snapshot is marked broken and the WAL no longer starts at the first entry. The listing is from `host` or from an unknown host.
     pub fn has_only_broken_snapshots(&self, host: Option<&Untrusted>) -> Option<&Quote> {
-        let is_its = |of: &Option<Untrusted>| of.is_none() || host.is_none() || of.as_ref() == host;
-        let listings = self.listings.iter().filter(|(of, _)| is_its(of)).map(|(_, listing)| listing);
+        let matches_host = |of: &Option<Untrusted>| of.is_none() || host.is_none() || of.as_ref() == host;
+        let listings = self.listings.iter().filter(|(of, _)| matches_host(of)).map(|(_, listing)| listing);
         let purged = |listing: &&Listing| listing.first_wal().is_none_or(|(index, _)| index > 0);
         listings.filter(purged).find_map(Listing::all_snaps_broken)
     }

@@ -72,12 +72,12 @@ impl Facts {
                 None => rounds.push(vec![hash]),
             }
         }
-        let odd: Vec<Option<usize>> = rounds.iter().map(|round| outlier_index(round)).collect();
-        let at = (*odd.last()?)?;
+        let outliers: Vec<Option<usize>> = rounds.iter().map(|round| outlier_index(round)).collect();
+        let at = (*outliers.last()?)?;
         let hashes = rounds.last()?.clone();
         let member = hashes.get(at)?.member;
         let member_of = |(round, at): (&Vec<&BareHash>, &Option<usize>)| round.get((*at)?).map(|hash| hash.member);
-        let times = rounds.iter().zip(&odd).filter(|row| member_of(*row) == Some(member)).count();
+        let times = rounds.iter().zip(&outliers).filter(|row| member_of(*row) == Some(member)).count();
         let is_between = at > 0 && at + 1 < hashes.len();
         Some(HashOutlier { member, hashes, is_sure: is_between || times > 1 })
     }
@@ -86,9 +86,9 @@ impl Facts {
 /// Returns the index of the only hash that differs from the rest, given three or more.
 fn outlier_index(round: &[&BareHash]) -> Option<usize> {
     let same = |hash: &BareHash| round.iter().filter(|other| other.hash == hash.hash).count();
-    let odd = round.iter().position(|hash| same(hash) == 1)?;
+    let outlier = round.iter().position(|hash| same(hash) == 1)?;
     let agree = round.iter().filter(|hash| same(hash) == round.len() - 1).count();
-    (round.len() > 2 && agree == round.len() - 1).then_some(odd)
+    (round.len() > 2 && agree == round.len() - 1).then_some(outlier)
 }
 
 #[cfg(test)]

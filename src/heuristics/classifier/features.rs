@@ -145,15 +145,15 @@ impl ReportBuffer {
         for ReportLine { quote, words, is_program_output: is_programs } in self.lines {
             let features: BTreeSet<FeatureId> = knowledge.features(&words).collect();
             common.features.extend(&features);
-            let is_spoken = !is_programs && is_prose(&words, knowledge);
-            for sentence in sentences(&words).filter(|_| is_spoken) {
-                let its: Vec<FeatureId> = knowledge.features(sentence).collect();
-                if !sentence.ends_with('?') || worry.is_none_or(|worry| !its.contains(&worry)) {
-                    common.written.extend(its);
+            let is_user_prose = !is_programs && is_prose(&words, knowledge);
+            for sentence in sentences(&words).filter(|_| is_user_prose) {
+                let sentence_features: Vec<FeatureId> = knowledge.features(sentence).collect();
+                if !sentence.ends_with('?') || worry.is_none_or(|worry| !sentence_features.contains(&worry)) {
+                    common.written.extend(sentence_features);
                 }
             }
-            let loudness = features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
-            common.informative.push(ScoredLine { quote, features, score: loudness });
+            let total_weight = features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
+            common.informative.push(ScoredLine { quote, features, score: total_weight });
         }
         common.keep_most_informative();
         common
@@ -212,22 +212,21 @@ pub struct ReportFeatures<'k> {
 
 impl<'k> ReportFeatures<'k> {
     /// Extracts the features. Returns `None` for a long log, which contains the words of every cause.
-    pub fn extract(heard: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
-        if heard.text_features.lines > MAX_REPORT_LINES {
+    pub fn extract(observed: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
+        if observed.text_features.lines > MAX_REPORT_LINES {
             return None;
         }
-        let (mut features, mut written) = (heard.text_features.features.clone(), heard.text_features.written.clone());
+        let (mut features, mut written) = (observed.text_features.features.clone(), observed.text_features.written.clone());
         let mut lines: Vec<_> =
-            heard.text_features.informative.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
-        let signs = signs(heard, facts, knowledge);
-        let is_excused = signs.values().any(|standing| !standing.kind.why.is_empty());
-        let is_wrong =
-            |(at, standing): (&SignId, &SignState<'_>)| standing.is_bad && !standing.is_over || UNEXPLAINED_SIGNS.contains(at);
+            observed.text_features.informative.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
+        let signs = signs(observed, facts, knowledge);
+        let is_excused = signs.values().any(|state| !state.kind.why.is_empty());
+        let is_wrong = |(at, state): (&SignId, &SignState<'_>)| state.is_bad && !state.is_over || UNEXPLAINED_SIGNS.contains(at);
         let is_explained = is_excused && !signs.iter().any(is_wrong);
-        let is_answered = signs.values().any(|standing| standing.kind.is_question);
-        let is_hurt = signs.values().any(|standing| {
-            standing.is_bad && !standing.is_over && !standing.sign.is_from_prose && standing.sign.strength < Strength::Weak
-        });
+        let is_answered = signs.values().any(|state| state.kind.is_question);
+        let is_hurt = signs
+            .values()
+            .any(|state| state.is_bad && !state.is_over && !state.sign.is_from_prose && state.sign.strength < Strength::Weak);
         let is_hurt = is_hurt || signs.contains_key(&sign::OUTAGE_TOLD);
         let has = |at: SignId| signs.contains_key(&at);
         let is_curious = is_explained && has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
@@ -236,20 +235,19 @@ impl<'k> ReportFeatures<'k> {
         let is_running = serves && !EXIT_SIGNS.iter().any(|at| has(*at));
         let counted = [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
         // A composite sign is as firm as a recognized part of it.
-        let is_made = |standing: &SignState<'_>| standing.kind.all_of.iter().any(|part| heard.recognised.contains(part));
-        let made = signs.iter().filter(|(_, standing)| is_made(standing)).map(|(at, _)| *at);
+        let is_made = |state: &SignState<'_>| state.kind.all_of.iter().any(|part| observed.recognised.contains(part));
+        let made = signs.iter().filter(|(_, state)| is_made(state)).map(|(at, _)| *at);
         let firm: BTreeSet<SignId> =
-            counted.chain(made).chain(heard.recognised.iter().copied()).filter(|at| signs.contains_key(at)).collect();
+            counted.chain(made).chain(observed.recognised.iter().copied()).filter(|at| signs.contains_key(at)).collect();
         let firm = RULES.iter().filter(|rule| rule.signs.own().any(|at| firm.contains(at))).map(|rule| rule.code).collect();
         let is_refuted = |rule: &&Rule| rule.signs.against.iter().any(|at| signs.contains_key(at));
         let refuted = RULES.iter().filter(is_refuted).map(|rule| rule.code).collect();
-        for standing in signs.values() {
-            let name =
-                if standing.is_over { format!("[{} over]", standing.kind.name) } else { format!("[{}]", standing.kind.name) };
+        for state in signs.values() {
+            let name = if state.is_over { format!("[{} over]", state.kind.name) } else { format!("[{}]", state.kind.name) };
             let Some(feature) = knowledge.classifier.feature(&name) else { continue };
             features.insert(feature);
-            written.extend(Some(feature).filter(|_| standing.is_bad && standing.sign.is_from_prose));
-            for quote in &standing.sign.quotes {
+            written.extend(Some(feature).filter(|_| state.is_bad && state.sign.is_from_prose));
+            for quote in &state.sign.quotes {
                 match lines.iter_mut().find(|(known, _)| known.citation() == quote.citation()) {
                     Some((_, features)) => features.extend([feature]),
                     None => lines.push((quote.clone(), BTreeSet::from([feature]))),

@@ -208,10 +208,10 @@ mod tests {
 
     #[test]
     fn lines_are_split_into_stems_and_cjk_pairs() {
-        let of = |line: &'static str| words(line).collect::<Vec<_>>();
-        assert_eq!(of("member-3 is a learner, v3.5.1"), ["member", "learner"]);
-        assert_eq!(of("it expires, it expired: a used key"), ["expir", "expir", "used", "key"]);
-        assert_eq!(of("etcd 磁盘已满"), ["etcd", "磁盘", "盘已", "已满"]);
+        let words_of = |line: &'static str| words(line).collect::<Vec<_>>();
+        assert_eq!(words_of("member-3 is a learner, v3.5.1"), ["member", "learner"]);
+        assert_eq!(words_of("it expires, it expired: a used key"), ["expir", "expir", "used", "key"]);
+        assert_eq!(words_of("etcd 磁盘已满"), ["etcd", "磁盘", "盘已", "已满"]);
     }
 
     #[test]

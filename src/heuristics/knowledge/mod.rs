@@ -100,7 +100,7 @@ impl Knowledge {
     fn add_defects(&mut self, file: &str, table: &str) -> Result<(), TableError> {
         let (mut defects, mut texts) = (self.defects.to_vec(), Vec::new());
         let (first, columns) = (self.kinds.len(), table::columns(table));
-        for crate::catalog::defects::DefectRow { defect, texts: said, place } in
+        for crate::catalog::defects::DefectRow { defect, texts: defect_texts, place } in
             crate::catalog::defects::read(file, table, &columns)?
         {
             if let Some(unknown) = defect.reported_sign.as_deref().filter(|name| self.sign(name).is_none()) {
@@ -116,9 +116,9 @@ impl Knowledge {
                 }
                 None => defects.push(defect),
             }
-            for said in said {
-                let degree = if said.is_unique { Strength::Proves } else { Strength::Suggests };
-                texts.push(Text::read(sign, degree, said.text, place)?);
+            for defect_text in defect_texts {
+                let degree = if defect_text.is_unique { Strength::Proves } else { Strength::Suggests };
+                texts.push(Text::read(sign, degree, defect_text.text, place)?);
             }
         }
         choose_words(&mut texts);
@@ -201,8 +201,8 @@ mod tests {
 
     #[test]
     fn the_tables_can_be_read() {
-        if let Err(mistake) = read().and_then(|known| read_speech(&known.kinds)) {
-            panic!("{mistake}");
+        if let Err(error) = read().and_then(|known| read_speech(&known.kinds)) {
+            panic!("{error}");
         }
     }
 

@@ -138,7 +138,7 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
         let entries = all.iter().filter(|entry| entry.section == section && !entry.key.is_empty());
         entries.map(|entry| parse_patterns(entry, &names, signs)).collect::<Result<Vec<_>, _>>().map(|ways| ways.concat())
     };
-    let (told, asked) = (shown("told")?, shown("asked")?);
+    let (statements, asked) = (shown("told")?, shown("asked")?);
     let worry = names.get("worry").copied().unwrap_or(u16::MAX);
     let mut ideas = vec![Box::<str>::default(); names.len()];
     for (name, at) in &names {
@@ -149,7 +149,7 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
         ideas,
         states,
         worry,
-        statement_patterns: told,
+        statement_patterns: statements,
         question_patterns: asked,
     })
 }
@@ -236,9 +236,9 @@ impl Sentence<'_> {
             "'ll ",
         ];
         let is_own = |words: &str| words.starts_with("i ") || words.starts_with("we ");
-        let (did, came) = self.words.strip_prefix("if ")?.split_once(", ")?;
-        let is_seen = !came.trim_end().ends_with('?') && !OPEN.iter().any(|word| came.contains(word));
-        (is_own(did) && is_own(came) && is_seen).then(|| self.words.len() - came.len())
+        let (action, outcome) = self.words.strip_prefix("if ")?.split_once(", ")?;
+        let is_seen = !outcome.trim_end().ends_with('?') && !OPEN.iter().any(|word| outcome.contains(word));
+        (is_own(action) && is_own(outcome) && is_seen).then(|| self.words.len() - outcome.len())
     }
 
     /// Whether the phrase at `at` is negated by a word at most `within` characters before it.
@@ -368,10 +368,10 @@ impl Speech {
             ideas
         };
         let lines: Vec<Ideas> = lines.map(ideas).collect();
-        let of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.union(line));
+        let union_of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.union(line));
         // Ideas far apart in a long report do not belong to the same question.
-        let parts: Vec<Ideas> = lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(of).collect();
-        let all = of(&lines);
+        let parts: Vec<Ideas> = lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(union_of).collect();
+        let all = union_of(&lines);
         let most =
             |way: &IdeaPattern| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.required)));
         let is_asked = |way: &&IdeaPattern| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
@@ -407,8 +407,8 @@ pub fn sentences(passage: &str) -> impl Iterator<Item = &str> {
             return None;
         }
         let end = rest.char_indices().find(|(at, c)| {
-            let behind = || rest.get(at + 1..).is_none_or(|behind| behind.is_empty() || behind.starts_with(' '));
-            matches!(c, '。') || matches!(c, '.' | '!' | '?' | ';') && behind()
+            let is_before_space_or_end = || rest.get(at + 1..).is_none_or(|behind| behind.is_empty() || behind.starts_with(' '));
+            matches!(c, '。') || matches!(c, '.' | '!' | '?' | ';') && is_before_space_or_end()
         });
         let cut = end.map_or(rest.len(), |(at, c)| at + c.len_utf8());
         let (sentence, behind) = rest.split_at(cut);

@@ -86,8 +86,8 @@ pub(crate) fn member_counts(words: &str) -> (u8, u8) {
     let tokens: Vec<&str> = tokens(words).collect();
     let text = Tokens(&tokens);
     let at = 0..tokens.len();
-    if let Some(told) = at.clone().find_map(|at| text.left(at).or_else(|| text.scaled(at))) {
-        return told;
+    if let Some(counts) = at.clone().find_map(|at| text.left(at).or_else(|| text.scaled(at))) {
+        return counts;
     }
     let members = at.clone().filter_map(|at| text.members(at)).max().unwrap_or(0);
     let gone = at.clone().filter_map(|at| text.gone(at)).max().unwrap_or(0);
@@ -184,13 +184,13 @@ impl Tokens<'_> {
     /// `one of three is left`
     fn left(&self, at: usize) -> Option<(u8, u8)> {
         let left = number(self.get(at))?;
-        let of = self.skip(at + 1, &["out"], 1);
-        let next = self.skip(of + 1, &["the", "our", "my"], 1);
-        let all = number(self.get(next)).filter(|_| self.get(of) == "of")?;
-        let mut behind = next + 1;
-        behind += usize::from(is_nodes(self.get(behind)));
-        behind = self.skip(behind, &["is", "are", "was", "were"], 1);
-        let is_left = ["left", "remain", "surviv", "alive", "still"].iter().any(|word| self.get(behind).starts_with(word));
+        let of_index = self.skip(at + 1, &["out"], 1);
+        let next = self.skip(of_index + 1, &["the", "our", "my"], 1);
+        let all = number(self.get(next)).filter(|_| self.get(of_index) == "of")?;
+        let mut state_index = next + 1;
+        state_index += usize::from(is_nodes(self.get(state_index)));
+        state_index = self.skip(state_index, &["is", "are", "was", "were"], 1);
+        let is_left = ["left", "remain", "surviv", "alive", "still"].iter().any(|word| self.get(state_index).starts_with(word));
         is_left.then_some((all, all.saturating_sub(left)))
     }
 
@@ -198,10 +198,10 @@ impl Tokens<'_> {
     fn alive(&self, at: usize) -> Option<u8> {
         const ALIVE: &[&str] = &["running", "runs", "up", "alive", "left"];
         let alive = number(self.get(at)).filter(|_| self.get(at + 1) == "of" && self.get(at + 2) == "them")?;
-        let behind = self.skip(at + 3, &["is", "are", "was", "were", "still"], 2);
+        let state_index = self.skip(at + 3, &["is", "are", "was", "were", "still"], 2);
         let is_on = at.checked_sub(2).is_some_and(|verb| self.get(verb + 1) == "on" && ALIVE.contains(&self.get(verb)));
         let is_supposed = (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&self.get(at)));
-        (!is_supposed && (is_on || ALIVE.contains(&self.get(behind)))).then_some(alive)
+        (!is_supposed && (is_on || ALIVE.contains(&self.get(state_index)))).then_some(alive)
     }
 
     /// `scaled from three to one`
@@ -239,25 +239,25 @@ impl Tokens<'_> {
         if lost > 0 {
             let next = self.skip(at + lost, STOPPED, 5);
             let counted = number(self.get(next))?;
-            let behind = self.get(next + 1);
-            let is_counted = matches!(behind, "" | "of" | "out" | "other" | "more" | "one" | "at")
-                || is_nodes(behind)
-                || !behind.starts_with(|c: char| c.is_alphanumeric());
+            let next_word = self.get(next + 1);
+            let is_counted = matches!(next_word, "" | "of" | "out" | "other" | "more" | "one" | "at")
+                || is_nodes(next_word)
+                || !next_word.starts_with(|c: char| c.is_alphanumeric());
             return is_counted.then_some(counted);
         }
         let before = at.checked_sub(1).map_or("", |at| self.get(at));
         let counted = number(self.get(at)).filter(|_| !NAMED.contains(&before))?;
         // "one of my three nodes": the three are all of them.
-        let of = (at.saturating_sub(3)..at).find(|at| self.get(*at) == "of").and_then(|of| of.checked_sub(1));
-        if of.is_some_and(|at| number(self.get(at)).is_some() || self.get(at) == "out") {
+        let before_of = (at.saturating_sub(3)..at).find(|at| self.get(*at) == "of").and_then(|of| of.checked_sub(1));
+        if before_of.is_some_and(|at| number(self.get(at)).is_some() || self.get(at) == "out") {
             return None;
         }
         let mut next = self.skip(at + 1, &["out", "of", "the", "these", "those", "them", "my", "our", "its", "other", "more"], 3);
         next += usize::from(number(self.get(next)).is_some());
         let nodes = (next..next + 3).find(|at| is_nodes(self.get(*at)));
-        let behind = nodes.map_or(next, |at| at + 1);
-        let is_lost = self.lost(self.skip(behind, BETWEEN, 4)) > 0;
-        (is_lost || behind > at + 1 && self.is_missed(behind)).then_some(counted)
+        let after_nodes = nodes.map_or(next, |at| at + 1);
+        let is_lost = self.lost(self.skip(after_nodes, BETWEEN, 4)) > 0;
+        (is_lost || after_nodes > at + 1 && self.is_missed(after_nodes)).then_some(counted)
     }
 }
 
@@ -303,18 +303,18 @@ fn chinese_gone(words: &str) -> u8 {
     const NODES: &[&str] = &["节点", "机器", "成员", "服务器", "主机", "etcd", "的", "服务", "都", "已经", "同时"];
     let is_gone = |(before, _, behind): &(&str, u8, &str)| {
         let before = before.trim_end().trim_end_matches("其中").trim_end_matches("任意").trim_end_matches('了');
-        let mut behind = behind.trim_start();
-        while let Some(rest) = NODES.iter().find_map(|word| behind.strip_prefix(word)) {
-            behind = rest.trim_start();
+        let mut remainder = behind.trim_start();
+        while let Some(rest) = NODES.iter().find_map(|word| remainder.strip_prefix(word)) {
+            remainder = rest.trim_start();
         }
-        GONE_IN_CHINESE.iter().any(|word| before.ends_with(word) || behind.starts_with(word))
+        GONE_IN_CHINESE.iter().any(|word| before.ends_with(word) || remainder.starts_with(word))
     };
     chinese_counts(words).filter(is_gone).map(|(_, number, _)| number).max().unwrap_or(0)
 }
 
 #[test]
 fn members_are_counted_in_words() {
-    for (words, told) in [
+    for (words, expected) in [
         ("we have a three-node cluster. i stopped two of them.", (3, 2)),
         ("2 of 3 masters are down", (3, 2)),
         ("only one of three members is left", (3, 2)),
@@ -339,7 +339,7 @@ fn members_are_counted_in_words() {
         ("three members are up and answer", (3, 0)),
         ("三台 etcd, 有两台失联", (3, 2)),
     ] {
-        assert_eq!(member_counts(words), told, "{words}");
+        assert_eq!(member_counts(words), expected, "{words}");
     }
 }
 

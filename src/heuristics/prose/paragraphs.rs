@@ -108,7 +108,7 @@ impl Prose {
     }
 
     /// Records the signs in the prose. `whole` is the last line number if the text is a complete log. Then only paragraphs near the start or end count; the rest merely looks like prose, as file comments do.
-    pub(crate) fn record_signs(mut self, whole: Option<u64>, knowledge: &Knowledge, heard: &mut ObservedSigns) {
+    pub(crate) fn record_signs(mut self, whole: Option<u64>, knowledge: &Knowledge, observed: &mut ObservedSigns) {
         if let Some(last) = whole {
             let is_around = |line: u64| line <= MAX_SURROUNDING_LINES || line + MAX_SURROUNDING_LINES > last;
             self.passages.retain(|passage| passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line())));
@@ -117,7 +117,7 @@ impl Prose {
         for passage in &self.passages {
             let speech = knowledge.speech();
             let is_speech = speech.sentence(&passage.words).has(Manner::Person) || !passage.words.is_ascii();
-            heard.has_prose |= speech.sentence(&passage.words).is_narrative();
+            observed.has_prose |= speech.sentence(&passage.words).is_narrative();
             let mut at = 0;
             for words in sentences(&passage.words) {
                 at += passage.words.get(at..).and_then(|rest| rest.find(words)).unwrap_or(0);
@@ -132,20 +132,21 @@ impl Prose {
                     all.push(' ');
                 }
                 for (kind, degree) in speech.signs(&sentence) {
-                    heard.note(kind, reported_sign(degree, line.map(|(_, quote)| quote.clone())));
+                    observed.note(kind, reported_sign(degree, line.map(|(_, quote)| quote.clone())));
                 }
             }
         }
         let (members, gone) = member_counts(&all);
         let listed = u8::try_from(self.nodes.len()).unwrap_or(u8::MAX);
-        heard.members = (if members > 1 { members } else { members.max(listed) }, gone.max(count_named_down(&all, &self.nodes)));
-        heard.is_stopped = are_stopped(&all);
+        observed.members =
+            (if members > 1 { members } else { members.max(listed) }, gone.max(count_named_down(&all, &self.nodes)));
+        observed.is_stopped = are_stopped(&all);
         // Each control plane node runs etcd, even if the user does not mention it.
         const PLANES: [&str; 3] = ["kubectl", "apiserver", "control plane"];
-        let is_counted = heard.members.0 > 2 && heard.members.1 > 0;
-        heard.is_about_etcd |= is_counted && PLANES.iter().any(|name| all.contains(name));
+        let is_counted = observed.members.0 > 2 && observed.members.1 > 0;
+        observed.is_about_etcd |= is_counted && PLANES.iter().any(|name| all.contains(name));
         let first = self.passages.first().and_then(|passage| passage.lines.first());
-        heard.members_down_quote = first.filter(|_| heard.members.1 > 0).map(|(_, quote)| quote.clone());
+        observed.members_down_quote = first.filter(|_| observed.members.1 > 0).map(|(_, quote)| quote.clone());
     }
 }
 

@@ -36,33 +36,33 @@ impl LineCache {
         let number = hash_shape(&self.shape);
         let known = match self.without_digits.get(&number).filter(|(shape, _)| **shape == *self.shape) {
             None => CacheLookup::Miss,
-            Some((_, Some(said))) => CacheLookup::SameExceptDigits(Rc::clone(said)),
+            Some((_, Some(line_signs))) => CacheLookup::SameExceptDigits(Rc::clone(line_signs)),
             Some((_, None)) => {
                 strip_times(line, &mut self.shape);
                 let known = self.without_times.get(&hash_shape(&self.shape)).filter(|(shape, _)| **shape == *self.shape);
-                known.map_or(CacheLookup::Miss, |(_, said)| CacheLookup::SameExceptTime(Rc::clone(said)))
+                known.map_or(CacheLookup::Miss, |(_, line_signs)| CacheLookup::SameExceptTime(Rc::clone(line_signs)))
             }
         };
         (number, known)
     }
 
     /// Caches the signs of a line. `varies` is whether other digits could produce other signs.
-    pub(crate) fn keep(&mut self, line: &str, said: LineSigns, varies: bool) -> Rc<LineSigns> {
-        let said = Rc::new(said);
+    pub(crate) fn keep(&mut self, line: &str, line_signs: LineSigns, varies: bool) -> Rc<LineSigns> {
+        let line_signs = Rc::new(line_signs);
         strip_digits(line, &mut self.shape);
         if self.without_digits.len() >= MAX_CACHED_LINES {
             self.without_digits.clear();
         }
-        let of_alike = (!varies).then(|| Rc::clone(&said));
+        let of_alike = (!varies).then(|| Rc::clone(&line_signs));
         self.without_digits.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), of_alike));
         if varies {
             strip_times(line, &mut self.shape);
             if self.without_times.len() >= MAX_CACHED_LINES {
                 self.without_times.clear();
             }
-            self.without_times.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), Rc::clone(&said)));
+            self.without_times.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), Rc::clone(&line_signs)));
         }
-        said
+        line_signs
     }
 }
 

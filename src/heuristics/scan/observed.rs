@@ -142,11 +142,11 @@ impl ObservedSigns {
 
     /// Removes the signs that occur only in these line ranges.
     pub(crate) fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
-        let is_said = |quote: &Quote| !is_within(measured, quote);
+        let is_unmeasured = |quote: &Quote| !is_within(measured, quote);
         self.signs.retain(|_, sign| {
-            let is_any = sign.quotes.is_empty() || sign.quotes.iter().any(is_said);
+            let is_any = sign.quotes.is_empty() || sign.quotes.iter().any(is_unmeasured);
             if is_any {
-                sign.quotes.retain(is_said);
+                sign.quotes.retain(is_unmeasured);
             }
             is_any || !sign.is_from_prose && !covers(measured, sign.last.1)
         });

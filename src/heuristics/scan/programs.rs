@@ -73,10 +73,10 @@ impl Programs {
     }
 
     /// Records for each sign how long its program kept logging after the last occurrence.
-    pub(crate) fn record_silences(&self, heard: &mut ObservedSigns) {
-        heard.end = self.all.iter().map(|(_, end)| *end).max();
+    pub(crate) fn record_silences(&self, observed: &mut ObservedSigns) {
+        observed.end = self.all.iter().map(|(_, end)| *end).max();
         for (sign, place) in &self.printed_by {
-            let Some(sign) = heard.signs.get_mut(sign) else { continue };
+            let Some(sign) = observed.signs.get_mut(sign) else { continue };
             sign.silence = self.all.get(*place).map_or(0, |(_, end)| end.seconds_since(sign.last.0));
         }
     }

@@ -142,50 +142,50 @@ impl<'k> SignScanner<'k> {
         let names_etcd = || has_etcd_marker(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
         self.observed.is_about_etcd = self.observed.is_about_etcd || names_etcd();
         let (alike, known) = self.cache.find(raw);
-        let said = match known {
-            CacheLookup::SameExceptDigits(said) => said,
-            CacheLookup::SameExceptTime(said) => {
-                if !said.is_metric {
-                    self.report.keep(line, || normalize_line(raw), said.is_program_output);
+        let line_signs = match known {
+            CacheLookup::SameExceptDigits(line_signs) => line_signs,
+            CacheLookup::SameExceptTime(line_signs) => {
+                if !line_signs.is_metric {
+                    self.report.keep(line, || normalize_line(raw), line_signs.is_program_output);
                 }
-                said
+                line_signs
             }
             CacheLookup::Miss => {
                 let words = normalize_line(raw);
-                let (said, varies) = self.analyze_line(&words);
+                let (line_signs, varies) = self.analyze_line(&words);
                 for [major, minor, _] in
                     words.match_indices("etcd").filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
                 {
                     self.observed.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
-                if !said.is_metric {
-                    self.report.keep(line, || words, said.is_program_output);
+                if !line_signs.is_metric {
+                    self.report.keep(line, || words, line_signs.is_program_output);
                 }
-                self.cache.keep(raw, said, varies)
+                self.cache.keep(raw, line_signs, varies)
             }
         };
-        self.take(line, &said);
+        self.take(line, &line_signs);
         alike
     }
 
-    fn take(&mut self, line: Line<'_>, said: &LineSigns) {
+    fn take(&mut self, line: Line<'_>, line_signs: &LineSigns) {
         let raw = line.text();
         let time = self.timeline.read(line);
         self.programs.line(line, time);
         self.time = time.map(|time| (time, line.number())).or(self.time);
         if let Some(time) = time {
-            self.printed.extend(said.all_matches.iter().map(|at| (*at, (time, line.number()))));
+            self.printed.extend(line_signs.all_matches.iter().map(|at| (*at, (time, line.number()))));
         }
-        for (kind, degree, text) in &said.signs {
-            self.note(line, (*kind, *degree, *text), said.is_from_other_program);
+        for (kind, degree, text) in &line_signs.signs {
+            self.note(line, (*kind, *degree, *text), line_signs.is_from_other_program);
         }
-        if !said.is_program_output && !said.is_metric {
-            self.unframed(line, said);
+        if !line_signs.is_program_output && !line_signs.is_metric {
+            self.unframed(line, line_signs);
         }
-        let is_understood = said.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
+        let is_understood = line_signs.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
         self.last.0.clear();
         self.last.0.push_str(raw);
-        (self.last.1, self.last.2) = (line.number(), is_understood || said.is_metric);
+        (self.last.1, self.last.2) = (line.number(), is_understood || line_signs.is_metric);
     }
 
     /// Returns the latest time of any sign before `line` in a long log, for use when the line with its timestamp was skipped.
@@ -250,13 +250,13 @@ impl<'k> SignScanner<'k> {
         self.observed.releases.extend(releases(line));
         let is_programs = is_log_record(line);
         let (found, mut varies) = self.knowledge.find(line);
-        let is_said = |at: &TextId| {
+        let is_asserted = |at: &TextId| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
             text.is_some_and(|text| {
                 is_programs && text.sign != sign::ALL_HEALTHY || self.is_stated(text.key(), text.degree, line)
             })
         };
-        let mut found: Vec<TextId> = found.into_iter().filter(|at| !is_command_or_key(line) && is_said(at)).collect();
+        let mut found: Vec<TextId> = found.into_iter().filter(|at| !is_command_or_key(line) && is_asserted(at)).collect();
         if ends_inside_quotes(line) {
             found.extend(self.knowledge.truncated_matches(line));
         }
@@ -279,11 +279,11 @@ impl<'k> SignScanner<'k> {
             signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
         }
         // Sentence analysis is slow, so it only runs on prose.
-        let somebody_complains = || {
+        let user_reports_problem = || {
             let sentence = self.knowledge.speech().sentence(line);
             sentence.complains() && !sentence.asks() && !sentence.asks_who() && !sentence.has(Manner::Noisy)
         };
-        let complains = || if is_programs { has_error_level(line) && of_etcd } else { somebody_complains() };
+        let complains = || if is_programs { has_error_level(line) && of_etcd } else { user_reports_problem() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
             signs.push((sign::UNREAD, Strength::Harmless, None));
@@ -297,8 +297,8 @@ impl<'k> SignScanner<'k> {
             signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Strength::Weak);
         if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
-            let told = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
-            signs.extend(told.map(|(sign, degree)| (sign, degree, None)));
+            let sentence_signs = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
+            signs.extend(sentence_signs.map(|(sign, degree)| (sign, degree, None)));
         }
         if signs.is_empty() && !is_any && is_programs && has_info_level(line) {
             signs.push((sign::ROUTINE, Strength::Harmless, None));
@@ -379,7 +379,7 @@ impl<'k> SignScanner<'k> {
     }
 
     /// Handles a line without a log header: a table row, an error, a sentence or the rest of a wrapped line.
-    fn unframed(&mut self, line: Line<'_>, said: &LineSigns) {
+    fn unframed(&mut self, line: Line<'_>, line_signs: &LineSigns) {
         const MIN_WRAPPED_LINE_LEN: usize = 60;
         if self.last.0.len() >= MIN_WRAPPED_LINE_LEN && self.last.1 + 1 == line.number() && self.prose.is_within_limit() {
             for at in self.wrapped_matches(&self.last.0, line.text(), MIN_WRAPPED_LINE_LEN) {
@@ -389,7 +389,7 @@ impl<'k> SignScanner<'k> {
             }
         }
         let words = normalize_line(line.text());
-        let is_quoted = said
+        let is_quoted = line_signs
             .signs
             .iter()
             .any(|(.., text)| text.and_then(|at| self.knowledge.text(at)).is_some_and(|text| text.size * 2 > words.len()));
@@ -402,7 +402,7 @@ impl<'k> SignScanner<'k> {
                 kind.is_some_and(|kind| !kind.takes.is_empty() || text.size * 3 > words.len())
             })
         };
-        let is_excused = said.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
+        let is_excused = line_signs.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
         if is_quoted || is_excused || is_table_row(line.text()) || !is_prose(&words) {
             self.prose.end_paragraph();
             if self.prose.is_within_limit() {
@@ -422,14 +422,14 @@ impl<'k> SignScanner<'k> {
         let head: String = behind.chars().take(length).collect();
         let mut found = Vec::new();
         for seam in [format!("{tail}{head}"), format!("{tail} {head}")] {
-            let is_torn = |at: &TextId| {
+            let spans_line_break = |at: &TextId| {
                 self.knowledge.text(*at).is_some_and(|text| {
-                    let is_anybodys = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
+                    let is_generic = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
                     let is_whole = head.contains(text.key()) || tail.contains(text.key());
-                    text.size >= MIN_PATTERN_LEN && !text.has_limit() && !is_anybodys && !is_whole
+                    text.size >= MIN_PATTERN_LEN && !text.has_limit() && !is_generic && !is_whole
                 })
             };
-            found.extend(self.knowledge.find(&seam).0.into_iter().filter(is_torn));
+            found.extend(self.knowledge.find(&seam).0.into_iter().filter(spans_line_break));
         }
         found.sort_unstable();
         found.dedup();

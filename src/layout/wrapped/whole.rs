@@ -97,6 +97,6 @@ fn starts_prefixed_record(line: &str) -> bool {
     let begins_with_clock =
         || line.split(' ').next().is_some_and(|word| word.len() >= 8 && word.as_bytes().get(2) == Some(&b':'));
     let names = line.char_indices().take(MAX_PREFIX_CHARS).filter(|(_, c)| matches!(c, '|' | '[' | ':' | '"'));
-    let mut behind = names.filter_map(|(at, _)| line.get(at + 1..)).map(str::trim_start);
-    line.starts_with(|c: char| c.is_ascii_digit()) && begins_with_clock() || behind.any(is_dated)
+    let mut after_names = names.filter_map(|(at, _)| line.get(at + 1..)).map(str::trim_start);
+    line.starts_with(|c: char| c.is_ascii_digit()) && begins_with_clock() || after_names.any(is_dated)
 }

@@ -66,8 +66,8 @@ pub fn etcd_flags(text: &str) -> Option<EtcdFlags> {
     static ETCD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("etcd"));
     // `etcd` must end a word: `etcdserver`, `etcd[812]:` and `etcd-member` do not match.
     let is_end = |at: usize| {
-        let behind = text.get(at + "etcd".len()..).unwrap_or_default();
-        behind.starts_with(".exe") || !behind.starts_with(|c: char| !c.is_whitespace() && !matches!(c, '\0' | '"' | '\''))
+        let after_name = text.get(at + "etcd".len()..).unwrap_or_default();
+        after_name.starts_with(".exe") || !after_name.starts_with(|c: char| !c.is_whitespace() && !matches!(c, '\0' | '"' | '\''))
     };
     if !ETCD.find_iter(text.as_bytes()).any(is_end) {
         return None;

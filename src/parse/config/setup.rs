@@ -64,7 +64,7 @@ impl Setup {
 
     /// Returns the value of a flag.
     pub fn value(&self, flag: &str) -> Option<&str> {
-        self.0.get(flag).map(|said| said.value.raw())
+        self.0.get(flag).map(|setting| setting.value.raw())
     }
 }
 
@@ -188,7 +188,7 @@ mod tests {
             setups.line(source.line(number, line));
         }
         let describe = |setup: &Setup| {
-            setup.0.iter().map(|(flag, said)| format!("{flag}={}", said.value.raw())).collect::<Vec<_>>().join(" ")
+            setup.0.iter().map(|(flag, setting)| format!("{flag}={}", setting.value.raw())).collect::<Vec<_>>().join(" ")
         };
         setups.finish().iter().map(describe).collect()
     }

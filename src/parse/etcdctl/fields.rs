@@ -246,8 +246,8 @@ mod tests {
         let text = format!(
             "{HEADER}\"ID\" : 8e9e05c52164694d\n\"Name\" : \"m1\"\n\"PeerURL\" : \"http://a:2380\"\n\"PeerURL\" : \"http://b:2380\"\n\"IsLearner\" : true\n\n\"Endpoint\" : \"a:2379\"\n\"Health\" : false\n\"Took\" : \"5s\"\n\"Error\" : \"context deadline exceeded\"\n\n{HEADER}\"Endpoint\" : \"a:2379\"\n\"Hash\" : 7\n\n{HEADER}\"MemberID\" : 5\n\"AlarmType\" : NOSPACE\n"
         );
-        let said: Vec<Answer> = read(&text).answers.into_iter().map(|s| s.value).collect();
-        let [member, health, hash, alarm] = said.as_slice() else { panic!("{said:?}") };
+        let parsed: Vec<Answer> = read(&text).answers.into_iter().map(|s| s.value).collect();
+        let [member, health, hash, alarm] = parsed.as_slice() else { panic!("{parsed:?}") };
         let Answer::Member { id, peer_urls, is_learner, .. } = member else { panic!("{member:?}") };
         assert_eq!((*id, peer_urls.len(), *is_learner), (10_276_657_743_932_975_437, 2, Some(true)));
         assert!(matches!(health, Answer::EndpointHealth { healthy: false, took: Some(_), error: Some(_), .. }));
@@ -257,9 +257,9 @@ mod tests {
 
     #[test]
     fn a_header_alone_is_no_alarm_only_where_the_file_is_an_alarm_list() {
-        let what = |path| read_at(path, HEADER).answers.into_iter().map(|s| s.value).next();
-        assert_eq!(what("nodes/a/etcdctl-alarm-list-w-fields.txt"), Some(Answer::EmptyAlarmList));
-        assert!(matches!(what("nodes/a/out.txt"), Some(Answer::Cluster { bare: true, .. })));
+        let first_answer = |path| read_at(path, HEADER).answers.into_iter().map(|s| s.value).next();
+        assert_eq!(first_answer("nodes/a/etcdctl-alarm-list-w-fields.txt"), Some(Answer::EmptyAlarmList));
+        assert!(matches!(first_answer("nodes/a/out.txt"), Some(Answer::Cluster { bare: true, .. })));
     }
 
     #[test]

@@ -70,8 +70,8 @@ fn read_top_level_object(object: &Object, text: &str, place: &Place<'_>, alarms:
     let whole = 0..text.trim_end().len();
     let (members, alarm_list) = (object.get("members"), object.get("alarms"));
     if members.is_none() && alarm_list.is_none() {
-        let what = element(object).or_else(|| bare_header(object, alarms));
-        return push_answer(place, &whole, what, out);
+        let parsed_answer = element(object).or_else(|| bare_header(object, alarms));
+        return push_answer(place, &whole, parsed_answer, out);
     }
     let header = push_answer(place, &whole, header(object, false), out);
     let items = |list: Option<&Value>| list.and_then(Value::as_array).cloned().unwrap_or_default();
@@ -357,11 +357,11 @@ mod tests {
     fn a_header_alone_means_no_alarm_only_in_an_alarm_list() {
         let text = r#"{"header":{"cluster_id":7,"member_id":8,"revision":5,"raft_term":2}}"#;
         assert!(matches!(answers(text).as_slice(), [Answer::Cluster { bare: true, revision: Some(5), .. }]));
-        let said = read_at("nodes/a/etcdctl-alarm-list-w-json.txt", text).answers;
-        assert_eq!(said.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
+        let parsed = read_at("nodes/a/etcdctl-alarm-list-w-json.txt", text).answers;
+        assert_eq!(parsed.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
         // etcdctl 3.4.23 of Debian.
-        let said = read_at("nodes/a/etcdctl/alarm-list.json", "{}").answers;
-        assert_eq!(said.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
+        let parsed = read_at("nodes/a/etcdctl/alarm-list.json", "{}").answers;
+        assert_eq!(parsed.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
         assert!(answers("{}").is_empty());
         let listed = r#"{"header":{"cluster_id":7},"alarms":[{"memberID":10276657743932975437,"alarm":1},{"alarm":2}]}"#;
         let alarms: Vec<Answer> = answers(listed).split_off(1);

@@ -196,7 +196,7 @@ mod tests {
     }
 
     pub(super) fn statuses(reading: &Reading) -> Vec<Status> {
-        let status = |said: &Quoted<Answer>| match &said.value {
+        let status = |answer: &Quoted<Answer>| match &answer.value {
             Answer::EndpointStatus(status) => Some((**status).clone()),
             _ => None,
         };
@@ -215,9 +215,9 @@ mod tests {
         let reading = read(text);
         let id = 0x2c2b_4931_6550_7658;
         let endpoint = Some("http://10.133.188.2:2379".into());
-        let said: Vec<&Answer> = reading.answers.iter().map(|s| &s.value).collect();
+        let parsed: Vec<&Answer> = reading.answers.iter().map(|s| &s.value).collect();
         assert_eq!(
-            said,
+            parsed,
             [
                 &Answer::MemberHealth { id, health: Health::Healthy, endpoint, why: None },
                 &Answer::ClusterVerdict(Verdict::Healthy)
@@ -268,10 +268,10 @@ mod tests {
         let reading = read(text);
         assert_eq!(reading.answers.len(), 5);
         let lines: Vec<&str> = text.lines().collect();
-        for said in &reading.answers {
-            let range = said.quote.citation().line()..=said.quote.citation().end_line();
+        for answer in &reading.answers {
+            let range = answer.quote.citation().line()..=answer.quote.citation().end_line();
             let cited: Vec<&str> = range.filter_map(|n| lines.get(usize::try_from(n).ok()?.checked_sub(1)?).copied()).collect();
-            assert!(cited.join("\n").contains(said.quote.excerpt().raw()), "{said:?}");
+            assert!(cited.join("\n").contains(answer.quote.excerpt().raw()), "{answer:?}");
         }
     }
 }

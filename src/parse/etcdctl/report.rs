@@ -106,16 +106,16 @@ mod tests {
 	]
 }
 "#;
-        let said = read(report).answers;
-        let lines: Vec<u64> = said.iter().map(|said| said.quote.citation().line()).collect();
+        let answer = read(report).answers;
+        let lines: Vec<u64> = answer.iter().map(|said| said.quote.citation().line()).collect();
         assert_eq!(lines, [9, 10, 9, 17, 25, 26]);
-        let health = |at: usize| match &said[at].value {
+        let health = |at: usize| match &answer[at].value {
             Answer::EndpointHealth { endpoint, healthy, error, .. } => (endpoint.raw(), *healthy, error.is_some()),
             other => panic!("{other:?}"),
         };
         assert_eq!(health(4), ("http://10.0.0.1:2379", true, false));
         assert_eq!(health(5), ("http://10.0.0.2:2379", false, true));
-        assert!(matches!(&said[3].value, Answer::EndpointStatus(status) if status.is_leader == Some(true)));
+        assert!(matches!(&answer[3].value, Answer::EndpointStatus(status) if status.is_leader == Some(true)));
     }
 
     #[test]

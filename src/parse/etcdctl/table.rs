@@ -205,9 +205,9 @@ mod tests {
 | 127.0.0.1:2379 | 1084519789 |            42 |";
         let reading = read(text);
         assert!(reading.unparsed.is_empty());
-        let said: Vec<Answer> = reading.answers.into_iter().map(|s| s.value).collect();
-        let [Answer::Member { .. }, late, Answer::EndpointHealth { healthy: true, .. }, sick, last] = said.as_slice() else {
-            panic!("{said:?}")
+        let parsed: Vec<Answer> = reading.answers.into_iter().map(|s| s.value).collect();
+        let [Answer::Member { .. }, late, Answer::EndpointHealth { healthy: true, .. }, sick, last] = parsed.as_slice() else {
+            panic!("{parsed:?}")
         };
         let Answer::Member { id, name, started, is_learner, .. } = late else { panic!("{late:?}") };
         assert_eq!((*id, name.is_none(), *started, *is_learner), (0x04c3_f6ff_91f5_09de, true, Some(false), Some(true)));
@@ -224,9 +224,9 @@ mod tests {
 +------------------+-----------+------+----------------------+----------------------+
 | 37ba778ea6435e17 |   started | db01 | http://10.0.0.1:2380 | http://10.0.0.1:2379 |
 | 4c3f6ff91f509de2 |   started | db02 |  http://10.0";
-        let said = read(text).answers;
-        let [_, torn] = said.as_slice() else { panic!("{said:?}") };
-        let Answer::Member { name, peer_urls, started, .. } = &torn.value else { panic!("{torn:?}") };
+        let parsed = read(text).answers;
+        let [_, truncated] = parsed.as_slice() else { panic!("{parsed:?}") };
+        let Answer::Member { name, peer_urls, started, .. } = &truncated.value else { panic!("{truncated:?}") };
         assert_eq!((name.clone(), peer_urls.len(), *started), (Some(Untrusted::from("db02")), 0, Some(true)));
         assert_eq!(read(text.rsplit_once("started").unwrap().0).answers.len(), 1);
     }

@@ -27,11 +27,11 @@ impl Columns {
         if self.0.is_empty() {
             return false;
         }
-        let what = self.answer(text);
-        if what.is_none() {
+        let answer = self.answer(text);
+        if answer.is_none() {
             self.0.clear();
         }
-        out.answers.extend(what.map(|what| Quoted { value: what, quote: line.quote() }));
+        out.answers.extend(answer.map(|what| Quoted { value: what, quote: line.quote() }));
         !self.0.is_empty()
     }
 

@@ -203,7 +203,7 @@ fn is_listed(text: &str) -> bool {
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).take(10).collect();
     let [mode, links, owner, group, bytes, day, time, zone, name] = words.as_slice() else { return false };
     let is_mode = mode.len() == 10 && mode.bytes().skip(1).all(|b| b"rwx-".contains(&b));
-    let is_owned = [owner, group].iter().all(|who| matches!(**who, "root" | "etcd"));
+    let is_owned = [owner, group].iter().all(|account| matches!(**account, "root" | "etcd"));
     let is_dated = day.len() == 10
         && consists_of(day, b"-")
         && time.len() == 18

@@ -37,7 +37,7 @@ pub(super) fn short(text: &str) -> Option<LogLine<'_>> {
 
 /// Returns the message of a short-format line (`INFO[0004] text   key=value`), without level, clock and fields.
 pub(in crate::parse) fn logrus_short_message(text: &str) -> Option<&str> {
-    parts(text).map(|(_, _, said)| said)
+    parts(text).map(|(_, _, message)| message)
 }
 
 /// Splits a short-format line into level, clock and message.
@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn fields_and_the_short_form_are_read() {
-        for (text, level, said) in [
+        for (text, level, expected) in [
             (
                 r#"time="2026-11-22T15:46:32+08:00" level=warning msg="Errors present: \"x\" y " n=1"#,
                 Level::Warn,
@@ -98,7 +98,7 @@ mod tests {
             (r#"time="2026-11-22T15:46:32Z" level=info msg="cut off in the mi"#, Level::Info, "cut off in the mi"),
         ] {
             let line = fields(text).unwrap();
-            assert_eq!((line.level, line.body, line.stamp.is_some()), (Some(level), Body::Text(said), true), "{text}");
+            assert_eq!((line.level, line.body, line.stamp.is_some()), (Some(level), Body::Text(expected), true), "{text}");
         }
         let line = short("FATA[0004] Failed to start: x ").unwrap();
         assert_eq!((line.level, line.body), (Some(Level::Fatal), Body::Text("Failed to start: x")));

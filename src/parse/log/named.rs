@@ -48,8 +48,8 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     let rest = rest.split_once(':').filter(|(number, _)| is_number(number)).map_or(rest, |(_, rest)| rest);
     // A container's runtime may have put its date before the record.
     let by_runtime = date::iso(rest).and_then(|(stamp, behind)| {
-        let behind = [" stdout F ", " stderr F "].iter().find_map(|stream| behind.strip_prefix(stream))?;
-        Some((stamp, behind))
+        let after_stream = [" stdout F ", " stderr F "].iter().find_map(|stream| behind.strip_prefix(stream))?;
+        Some((stamp, after_stream))
     });
     let rest = match by_runtime {
         Some((stamp, behind)) => {

@@ -269,7 +269,7 @@ fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     outer.process = Some("kernel");
     // The calling thread or CPU: `[T123] `, `[    C0] `.
     let caller =
-        rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).filter(|(who, _)| who.trim_start().starts_with(['T', 'C']));
+        rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).filter(|(tag, _)| tag.trim_start().starts_with(['T', 'C']));
     Some(caller.map_or(rest, |(_, rest)| rest))
 }
 

@@ -103,16 +103,16 @@ fn parse_result_size(result: &str) -> (Option<u64>, Option<u64>) {
     const SIZE: &str = "size:";
     static COUNTS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(COUNT));
     static SIZES: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(SIZE));
-    let behind = |words: &Finder<'_>| {
+    let value_after = |words: &Finder<'_>| {
         let at = words.find(result.as_bytes())?;
         result.get(at + words.needle().len()..)
     };
-    let (keys, rest) = match result.strip_prefix(COUNT).or_else(|| behind(&COUNTS)) {
+    let (keys, rest) = match result.strip_prefix(COUNT).or_else(|| value_after(&COUNTS)) {
         Some(counted) => number(counted),
         None => (None, ""),
     };
     // The size usually follows the count directly.
-    let sized = rest.strip_prefix(" size:").filter(|_| result.starts_with(COUNT)).or_else(|| behind(&SIZES));
+    let sized = rest.strip_prefix(" size:").filter(|_| result.starts_with(COUNT)).or_else(|| value_after(&SIZES));
     (keys, sized.and_then(|sized| number(sized).0))
 }
 
@@ -139,7 +139,7 @@ mod tests {
     #[test]
     fn sizes_of_answers_are_read_in_both_forms() {
         let size = |result: &str| response_size(&Measures { result: Some(result), ..Measures::default() });
-        for (result, told) in [
+        for (result, expected) in [
             ("range_response_count:500 size:1048576", (Some(500), Some(1_048_576))),
             ("range_response_count:0 size:7", (Some(0), Some(7))),
             (
@@ -152,7 +152,7 @@ mod tests {
             ("range_response_count: size:", (None, None)),
             ("error:etcdserver: mvcc: required revision has been compacted", (None, None)),
         ] {
-            assert_eq!(size(result), told, "{result}");
+            assert_eq!(size(result), expected, "{result}");
         }
     }
 

@@ -97,12 +97,12 @@ impl Membership {
     /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let asked = self.asked.values_mut().map(|asked| &mut asked.mark);
-        self.members.values_mut().map(|told| &mut told.mark).chain(asked)
+        self.members.values_mut().map(|record| &mut record.mark).chain(asked)
     }
 
     /// Corrects the order for a newest-first log, in which the vote requests precede the start of their election.
     pub(in crate::parse) fn reverse(&mut self) {
-        self.members.values_mut().for_each(|told| swap(&mut told.first, &mut told.last));
+        self.members.values_mut().for_each(|record| swap(&mut record.first, &mut record.last));
         for asked in self.asked.values_mut() {
             (asked.first, asked.last) = (self.elections - asked.last, self.elections - asked.first);
         }
@@ -110,24 +110,25 @@ impl Membership {
 
     /// Returns the current members, each with its ID, its peer URLs and a line about it.
     pub fn members(&self) -> impl Iterator<Item = (&Untrusted, &[Untrusted], &Mark)> {
-        self.members.iter().filter(|(_, told)| told.last).map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
+        self.members.iter().filter(|(_, record)| record.last).map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
     }
 
     /// Returns the removed members, each with the line that reports the removal.
     pub fn removed(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
-        self.members.iter().filter(|(_, told)| !told.last).map(|(id, told)| (id, &told.mark))
+        self.members.iter().filter(|(_, record)| !record.last).map(|(id, told)| (id, &told.mark))
     }
 
     /// Returns the line that reports a member's removal, unless it was added again.
     pub fn removal_of(&self, id: u64) -> Option<&Mark> {
-        let is_match = |(known, told): &(&Untrusted, &MemberRecord)| !told.last && hex_id(known.raw()) == Some(id);
-        self.members.iter().find(is_match).map(|(_, told)| &told.mark)
+        let is_match = |(known, record): &(&Untrusted, &MemberRecord)| !record.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_match).map(|(_, record)| &record.mark)
     }
 
     /// Returns the first line that reports a member, unless it was removed since.
     pub fn arrival_of(&self, id: u64) -> Option<&Mark> {
-        let is_match = |(known, told): &(&Untrusted, &MemberRecord)| told.first && told.last && hex_id(known.raw()) == Some(id);
-        self.members.iter().find(is_match).map(|(_, told)| &told.mark)
+        let is_match =
+            |(known, record): &(&Untrusted, &MemberRecord)| record.first && record.last && hex_id(known.raw()) == Some(id);
+        self.members.iter().find(is_match).map(|(_, record)| &record.mark)
     }
 
     /// Returns the other voters according to the last elections. Each election asks all of them.
@@ -139,7 +140,7 @@ impl Membership {
 
     /// Returns the peer URLs of a member.
     pub fn urls_of(&self, id: &Untrusted) -> &[Untrusted] {
-        self.members.get(id).map_or(&[], |told| told.urls.as_slice())
+        self.members.get(id).map_or(&[], |record| record.urls.as_slice())
     }
 }
 

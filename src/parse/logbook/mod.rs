@@ -151,7 +151,7 @@ pub struct Log {
     /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed again.
     args: Option<Untrusted>,
     /// The previous message, and whether it came from Go's `panic: ` line.
-    told: Option<(MessageId, bool)>,
+    previous_message: Option<(MessageId, bool)>,
     /// Whether some message has reached, or almost reached, [`MAX_PEERS`].
     is_near_peer_limit: bool,
 }

@@ -106,7 +106,7 @@ impl Log {
             None if is_etcd => {
                 // Without a level, an unknown line cannot be classified as good or bad.
                 self.understood += u64::from(read.level.is_some());
-                self.told = self.told.filter(|_| read.form == Form::Bare);
+                self.previous_message = self.previous_message.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
                     self.unknown_count += 1;
                     if self.unknown.len() < MAX_UNKNOWN_LINES {
@@ -134,8 +134,9 @@ impl Log {
     /// Whether the line duplicates the previous message: a logger's last line and Go's `panic: ` have the same text. In a newest-first log the panic comes first. Stack lines may be between them.
     fn is_echo(&mut self, id: MessageId, read: &LogLine<'_>) -> bool {
         let is_panic = read.form == Form::Bare && read.words().starts_with("panic: ");
-        let is_echo = self.told.take().is_some_and(|(told, by_panic)| told == id && by_panic != is_panic);
-        self.told = (!is_echo).then_some((id, is_panic));
+        let is_echo =
+            self.previous_message.take().is_some_and(|(previous_id, by_panic)| previous_id == id && by_panic != is_panic);
+        self.previous_message = (!is_echo).then_some((id, is_panic));
         is_echo
     }
 
@@ -268,7 +269,7 @@ impl Log {
 
     /// Whether a line with this message duplicates the preceding Go panic.
     pub(in crate::parse) fn is_echo_of_panic(&self, id: MessageId) -> bool {
-        self.told.is_some_and(|(told, by_panic)| by_panic && told == id)
+        self.previous_message.is_some_and(|(previous_id, by_panic)| by_panic && previous_id == id)
     }
 
     /// Whether further lines with this message can only affect its sighting. A late heartbeat also provides the interval, until one is known.
@@ -302,7 +303,7 @@ impl Log {
     pub(in crate::parse) fn note_repeated_unknown(&mut self, again: RepeatedLine, moment: &impl CurrentLine) {
         self.count_repeated(again, moment);
         self.understood += u64::from(again.level.is_some());
-        self.told = self.told.filter(|_| again.form == Form::Bare);
+        self.previous_message = self.previous_message.filter(|_| again.form == Form::Bare);
         if again.level.is_some_and(|level| level >= Level::Warn) || again.is_bad {
             self.unknown_count += 1;
             if self.unknown.len() < MAX_UNKNOWN_LINES {
@@ -322,7 +323,7 @@ impl Log {
         let message = says.message();
         self.count_repeated(again, moment);
         self.understood += 1;
-        self.told = Some((message.id, false));
+        self.previous_message = Some((message.id, false));
         let seen = at.and_then(|at| self.sightings.get(at));
         let provides = seen.map_or_else(|| ProvidedFacts::of(message), |seen| seen.provides);
         if provides.ids {
@@ -352,7 +353,7 @@ impl Log {
     ) -> Option<Reason> {
         self.count_repeated(again, moment);
         self.understood += 1;
-        self.told = Some((message.id, false));
+        self.previous_message = Some((message.id, false));
         self.sightings.get_mut(at)?.add_values(amounts, named, moment, 1)
     }
 

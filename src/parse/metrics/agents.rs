@@ -155,8 +155,8 @@ impl Datadog {
 
 /// Extracts `10.0.0.1:2379` from `http://10.0.0.1:2379/metrics`.
 fn authority(url: &str) -> &str {
-    let behind = url.split_once("://").map_or(url, |(_, behind)| behind);
-    behind.split('/').next().unwrap_or(behind)
+    let after_scheme = url.split_once("://").map_or(url, |(_, behind)| behind);
+    after_scheme.split('/').next().unwrap_or(after_scheme)
 }
 
 /// A member's metrics in Metricbeat's format: a tree whose keys are the parts of the metric names.

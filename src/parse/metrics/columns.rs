@@ -182,8 +182,8 @@ impl Columns {
 }
 
 fn delimiter_behind_time(text: &str) -> Option<char> {
-    let behind = text.strip_prefix("\"Time\"").or_else(|| text.strip_prefix("Time"))?;
-    behind.chars().next().filter(|c| matches!(c, ',' | ';' | '\t'))
+    let after_time = text.strip_prefix("\"Time\"").or_else(|| text.strip_prefix("Time"))?;
+    after_time.chars().next().filter(|c| matches!(c, ',' | ';' | '\t'))
 }
 
 fn mentions_etcd(text: &str) -> bool {

@@ -66,8 +66,8 @@ pub(in crate::parse) fn read(text: &str, after_metric_line: bool) -> Parsed<'_> 
 
 /// Parses a sample from `promtool tsdb dump`, which has the name among the labels: `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
 fn read_with_name_label(text: &str) -> Option<Parsed<'_>> {
-    let behind = text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
-    let (name, _) = behind.split_once('"').filter(|(name, _)| is_known(name))?;
+    let from_name = text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
+    let (name, _) = from_name.split_once('"').filter(|(name, _)| is_known(name))?;
     let mut sample = read_sample(name, text, true, false);
     if let Parsed::Sample { labels, .. } = &mut sample {
         labels.retain(|(label, _)| label != "__name__");
@@ -306,9 +306,9 @@ fn read_value(rest: &str, labelled: bool) -> Value {
         return if is_meter(field) { Value::Garbled } else { Value::Words };
     };
     // OpenMetrics appends an exemplar to a bucket: `# {trace_id="…"} 0.05`.
-    let behind = behind.split_once(" # {").map_or(behind, |(behind, _)| behind);
+    let without_exemplar = behind.split_once(" # {").map_or(behind, |(behind, _)| behind);
     let read = |at, junk| Value::Read { value, at, junk };
-    match Trailer::classify(behind) {
+    match Trailer::classify(without_exemplar) {
         Trailer::Nothing => read(None, false),
         Trailer::Time(at) => read(Some(at), false),
         Trailer::Meter => read(None, true),
@@ -360,9 +360,9 @@ impl Trailer {
 /// Parses a sample's timestamp into milliseconds since 1970. etcd never writes one. Prometheus federation writes milliseconds (13 digits starting with 1, from 2001 to 2033); OpenMetrics and `promtool` write seconds with decimals. The check is strict because the tail of a garbled sum can have 13 digits too.
 fn time_of(word: &str) -> Option<i64> {
     let word = word.strip_prefix("@[").and_then(|word| word.strip_suffix(']')).unwrap_or(word);
-    let behind = word.starts_with('1').then(|| word.get(digits(word)..))??;
-    let is_seconds = behind.starts_with('.') && (word.len() - behind.len() == 10 || word.ends_with("e+09"));
-    match behind {
+    let after_digits = word.starts_with('1').then(|| word.get(digits(word)..))??;
+    let is_seconds = after_digits.starts_with('.') && (word.len() - after_digits.len() == 10 || word.ends_with("e+09"));
+    match after_digits {
         "" if word.len() == 13 => word.parse().ok(),
         _ if is_seconds => parse_number(word).map(|seconds| (seconds * 1e3).round() as i64),
         _ => None,

@@ -243,10 +243,10 @@ mod tests {
 
     #[test]
     fn the_total_is_whichever_of_count_and_infinity_fits_the_buckets() {
-        let torn_infinity = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 8)], Some(10)).unwrap();
-        assert_eq!((torn_infinity.count(), torn_infinity.broken()), (10, 1));
-        let torn_count = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 10)], Some(1)).unwrap();
-        assert_eq!((torn_count.count(), torn_count.broken()), (10, 1));
+        let truncated_infinity = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 8)], Some(10)).unwrap();
+        assert_eq!((truncated_infinity.count(), truncated_infinity.broken()), (10, 1));
+        let truncated_count = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 10)], Some(1)).unwrap();
+        assert_eq!((truncated_count.count(), truncated_count.broken()), (10, 1));
         let only_infinity = build(&[(0.001, 5), (f64::INFINITY, 10)], None).unwrap();
         assert_eq!((only_infinity.count(), only_infinity.broken()), (10, 0));
     }

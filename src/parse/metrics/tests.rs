@@ -68,7 +68,7 @@ fn text_around_the_metrics_is_ignored() {
 
 #[test]
 fn single_characters_of_the_progress_meter_are_removed() {
-    let torn = fragment(
+    let interleaved = fragment(
         "100 33358  100 # HELP etcd_storage_db_total_size_in_bytes Total size of the underlying database in bytes.\n\
          33358 # TYPE etcd_storage_db_total_size_in_bytes gauge\n \
          etcd_storage_db_total_size_in_bytes 0\n\
@@ -80,9 +80,9 @@ fn single_characters_of_the_progress_meter_are_removed() {
          -etcd_wal_fsync_durations_seconds_sum 2.5465495319999953\n\
          --:--:-- --:--:-- 10.6M",
     );
-    assert_eq!((torn.intact(), torn.repaired(), torn.broken_count()), (1, 8, 0));
-    assert_eq!(torn.gauge(Metric::DbTotalSize).unwrap().0, 0.0);
-    let fsync = torn.histogram(Metric::WalFsync, &[]).unwrap();
+    assert_eq!((interleaved.intact(), interleaved.repaired(), interleaved.broken_count()), (1, 8, 0));
+    assert_eq!(interleaved.gauge(Metric::DbTotalSize).unwrap().0, 0.0);
+    let fsync = interleaved.histogram(Metric::WalFsync, &[]).unwrap();
     assert_eq!((fsync.within(0.016), fsync.within(0.008)), (Some((2816, 2825)), None));
     assert_eq!(fsync.quantile_bounds(0.99), Some(Bounds { gt: 0.001, le: 0.016 }));
 }

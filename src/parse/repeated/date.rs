@@ -63,7 +63,7 @@ impl Dates {
             let date = text.get(..length).and_then(|date| std::str::from_utf8(date).ok());
             self.when = date.and_then(read_date).map(|stamp| (self.minute.len(), stamp.when().round_down(MINUTE)));
         }
-        self.next = DatePattern::of(text, self.minute.len(), fraction, length);
+        self.next = DatePattern::from_text(text, self.minute.len(), fraction, length);
         Some(length)
     }
 
@@ -146,7 +146,7 @@ struct DatePattern {
 
 impl DatePattern {
     /// Builds the pattern for the leading date from the offset of its seconds, the length of its fraction with the separator, and its total length.
-    fn of(text: &[u8], seconds: usize, fraction: usize, length: usize) -> Option<Self> {
+    fn from_text(text: &[u8], seconds: usize, fraction: usize, length: usize) -> Option<Self> {
         let (mut least, mut more) = (*text.first_chunk()?, [u8::MAX; MAX_DATE_LEN]);
         more.get_mut(..=length)?.fill(0);
         for at in [seconds, seconds + 1].into_iter().chain(seconds + 3..seconds + 2 + fraction) {

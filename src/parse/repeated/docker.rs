@@ -217,10 +217,10 @@ mod tests {
             let line = format!("{{\"log\":{escaped},\"stream\":\"stderr\"}}");
             for at in 0..inner.len() {
                 let before = serde_json::to_string(&inner[..at]).unwrap().replace('<', "\\u003c");
-                let there = BEGIN.len() + before.len() - 2;
+                let expected_offset = BEGIN.len() + before.len() - 2;
                 for last in 0..12 {
                     let mut shift = last;
-                    assert_eq!(outer_offset(&line, at, &mut shift), Some(there), "{line} {at} {last}");
+                    assert_eq!(outer_offset(&line, at, &mut shift), Some(expected_offset), "{line} {at} {last}");
                 }
             }
         }

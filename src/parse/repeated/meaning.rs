@@ -154,8 +154,8 @@ impl Meaning {
             return None;
         }
         let wordings = wordings_of_zap(msg);
-        let only = wordings.only().filter(|(.., told)| told.iter().all(|(name, _)| !SIGHTING_CAPTURES.contains(name)));
-        let only = only.map(|(message, wording, told)| {
+        let only = wordings.only().filter(|(.., from_msg)| from_msg.iter().all(|(name, _)| !SIGHTING_CAPTURES.contains(name)));
+        let only = only.map(|(message, wording, from_msg)| {
             // Extract only the captures that are used.
             let counts =
                 |capture: &str| ProvidedFacts::of(message) != ProvidedFacts::NOTHING || SIGHTING_CAPTURES.contains(&capture);
@@ -164,7 +164,7 @@ impl Meaning {
             let names: Vec<&str> = captures.iter().map(|(capture, _)| *capture).collect();
             let peer = peer_among(&names).and_then(|at| captures.get(at)).map(|(_, field)| *field);
             let measured = MeasureIndexes::from_names(&names);
-            FixedMessage { message, wording, captures, msg_captures: told.to_vec(), peer, measured }
+            FixedMessage { message, wording, captures, msg_captures: from_msg.to_vec(), peer, measured }
         });
         let (own_id, error, args) = (is_of("local-member-id"), is_of("error"), is_of("args"));
         Some(Self { level, is_bad: suggests_failure(msg), own_id, error, args, wordings, fixed: only })
@@ -189,8 +189,9 @@ impl<'r> Record<'r> {
             if values().all(|(_, value)| value.is_plain) {
                 return Some(Known::Plain(PlainMatch { only, values: self.values, opened }));
             }
-            let told = only.msg_captures.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
-            let captures = values().filter_map(|(capture, value)| Some((capture, value.text(opened)?))).chain(told).collect();
+            let msg_captures = only.msg_captures.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
+            let captures =
+                values().filter_map(|(capture, value)| Some((capture, value.text(opened)?))).chain(msg_captures).collect();
             return Some(Known::Hit(Hit::new(only.message, only.wording, captures)));
         }
         let field = |name: &str| {

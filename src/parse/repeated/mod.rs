@@ -119,24 +119,27 @@ impl RepeatedLines {
         let record = text.get(own..)?;
         let date =
             if let RecordFormat::Dated(dates) = &mut header.format { (0, dates.match_len(record.as_bytes())?) } else { (0, 0) };
-        let behind = record.get(date.1..)?;
+        let after_date = record.get(date.1..)?;
         // Reject times: with other digits they could be valid and end another header. `|` is part of headers, and control characters split lines.
         let is_special = |byte: u8| matches!(byte, b'{' | b'|') || byte.is_ascii_control();
-        let has_time = behind.as_bytes().windows(4).any(|part| matches!(part, [b':', b'0'..=b'9', b'0'..=b'9', b':']));
-        if has_time || behind.trim_ascii_start().starts_with(|c: char| c.is_ascii_digit()) || behind.bytes().any(is_special) {
+        let has_time = after_date.as_bytes().windows(4).any(|part| matches!(part, [b':', b'0'..=b'9', b'0'..=b'9', b':']));
+        if has_time
+            || after_date.trim_ascii_start().starts_with(|c: char| c.is_ascii_digit())
+            || after_date.bytes().any(is_special)
+        {
             return None;
         }
-        if !is_plain(text, behind, header) || may_quote(words) {
+        if !is_plain(text, after_date, header) || may_quote(words) {
             return None;
         }
         // The message lookup is slow, so do it only if the shape can be stored.
         let room = header.reserve_bucket(record, date.1).filter(|_| read.message().is_none())?;
         let is_bad = read.level.is_none_or(|level| level < Level::Warn) && is_trouble(read);
         let again = RepeatedLine { level: read.level, form: read.form, is_dated: read.stamp.is_some(), is_bad };
-        let tells = ShapeMeaning { line: again, message: ShapeMessage::Nothing, names: None, is_always_scanned: true };
-        header.learn(room, record, date, tells, |varying| {
+        let shape_meaning = ShapeMeaning { line: again, message: ShapeMessage::Nothing, names: None, is_always_scanned: true };
+        header.learn(room, record, date, shape_meaning, |varying| {
             Scope::of(words, None)?;
-            varying.numbers_and_hex(date.1, behind)
+            varying.numbers_and_hex(date.1, after_date)
         })
     }
 
@@ -473,10 +476,10 @@ fn take_zap(
         return None;
     }
     let again = RepeatedLine { level: record.level, form: Form::Zap, is_dated: here.position.date.1 > 0, is_bad: record.is_bad };
-    let said = record.look_up(opened)?;
-    match &said {
+    let lookup = record.look_up(opened)?;
+    match &lookup {
         Known::Nothing => places.unknown(book, header, again, here),
-        Known::Plain(told) => places.known(book, header, told, again, here),
+        Known::Plain(plain_match) => places.known(book, header, plain_match, again, here),
         Known::Hit(hit) => places.known(book, header, hit, again, here),
     }?;
     if args.is_some() {
@@ -489,7 +492,7 @@ fn take_zap(
     let before = line.len() - own - opened.len();
     let date = (before + date.0, before + date.0 + date.1);
     let Some(room) = header.reserve_bucket(own_record, date.1) else { return Some(()) };
-    let (wording, seat) = match &said {
+    let (wording, seat) = match &lookup {
         Known::Nothing => (None, None),
         Known::Plain(told) => (Some(told.wording()), places.slot(book, header, told)),
         Known::Hit(hit) => (Some(hit.wording), places.slot(book, header, hit)),

@@ -60,26 +60,26 @@ impl Records {
     pub(super) fn record<'r>(&'r mut self, opened: &str, dates: &mut Dates) -> Option<((usize, usize), Record<'r>)> {
         let opened = opened.as_bytes();
         let level = memchr::memchr(b'"', opened.get(..MAX_LEVEL_LEN).unwrap_or(opened))?;
-        let behind = opened.get(level..)?.strip_prefix(b"\",\"ts\":\"")?;
-        let date_from = opened.len() - behind.len();
-        let date = dates.match_len(behind)?;
-        let behind = behind.get(date..)?.strip_prefix(b"\",")?;
-        let head_from = opened.len() - behind.len();
+        let from_date = opened.get(level..)?.strip_prefix(b"\",\"ts\":\"")?;
+        let date_from = opened.len() - from_date.len();
+        let date = dates.match_len(from_date)?;
+        let after_date = from_date.get(date..)?.strip_prefix(b"\",")?;
+        let head_from = opened.len() - after_date.len();
         let level_word = opened.get(..level)?;
         if self.places.is_empty() {
             self.places.resize_with(CACHE_SLOTS, || None);
             self.guesses.resize(GUESSES, 0);
         }
-        let guess = self.guesses.get_mut(guess_of(behind)?)?;
+        let guess = self.guesses.get_mut(guess_of(after_date)?)?;
         let guessed = self.places.get_mut(*guess)?.as_mut();
         let is_guessed = guessed.is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values));
         if !is_guessed {
-            let head = Head::parse(behind)?;
+            let head = Head::parse(after_date)?;
             *guess = head.slot(level_word);
             let slot = self.places.get_mut(*guess)?;
             if !slot.as_mut().is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values)) {
                 let fields_from = head_from + head.length;
-                *slot = Kind::of(level_word, &head, opened, fields_from).map(Box::new);
+                *slot = Kind::from_record(level_word, &head, opened, fields_from).map(Box::new);
                 if !slot.as_mut()?.values(opened, fields_from, &mut self.values) {
                     return None;
                 }
@@ -158,7 +158,7 @@ impl<'a> Head<'a> {
 }
 
 impl Kind {
-    fn of(level_word: &[u8], head: &Head<'_>, opened: &[u8], from: usize) -> Option<Self> {
+    fn from_record(level_word: &[u8], head: &Head<'_>, opened: &[u8], from: usize) -> Option<Self> {
         let mut keys: Vec<Box<[u8]>> = Vec::new();
         let mut at = from;
         loop {

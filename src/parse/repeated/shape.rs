@@ -182,7 +182,13 @@ pub(super) struct Found {
 
 impl Shape {
     /// Builds the shape of a record that extends to the end of its line. `date` is the range of its date, `spans` are the varying parts after it in order, and `is_wrapped` means that such records are inside Docker's string.
-    pub(super) fn new(record: &str, date: (usize, usize), spans: &[Span], tells: ShapeMeaning, is_wrapped: bool) -> Option<Self> {
+    pub(super) fn new(
+        record: &str,
+        date: (usize, usize),
+        spans: &[Span],
+        shape_meaning: ShapeMeaning,
+        is_wrapped: bool,
+    ) -> Option<Self> {
         if spans.len() > MAX_SPANS {
             return None;
         }
@@ -212,7 +218,7 @@ impl Shape {
             other_digits: DigitPattern::default(),
             named: None,
             fit: None,
-            meaning: tells,
+            meaning: shape_meaning,
             kind: None,
             last_index: None,
         })
@@ -347,8 +353,8 @@ struct Bucket {
 
 impl Shapes {
     /// Creates an empty set.
-    pub(super) fn new(telling: HashKey, all_bytes: &Rc<Cell<usize>>) -> Self {
-        Self { all: Vec::new(), buckets: Vec::new(), hash_key: telling, bytes: 0, all_bytes: Rc::clone(all_bytes) }
+    pub(super) fn new(key: HashKey, all_bytes: &Rc<Cell<usize>>) -> Self {
+        Self { all: Vec::new(), buckets: Vec::new(), hash_key: key, bytes: 0, all_bytes: Rc::clone(all_bytes) }
     }
 
     /// Returns the number of shapes.

@@ -91,10 +91,10 @@ mod tests {
 
     #[test]
     fn records_share_a_bucket_if_they_differ_only_in_numbers() {
-        let place = |telling: HashKey, text: &str| telling.bucket(text.as_bytes()).unwrap();
-        let behind = |words: &str| place(HashKey::AfterLevel, &format!(" I | etcdserver: {words}"));
-        assert_eq!(behind("trace[1063760554] range"), behind("trace[9999999999] range"));
-        assert_ne!(behind("trace[1063760554] range"), behind("saved snapshot at index 7"));
+        let place = |hash_key: HashKey, text: &str| hash_key.bucket(text.as_bytes()).unwrap();
+        let place_after_level = |words: &str| place(HashKey::AfterLevel, &format!(" I | etcdserver: {words}"));
+        assert_eq!(place_after_level("trace[1063760554] range"), place_after_level("trace[9999999999] range"));
+        assert_ne!(place_after_level("trace[1063760554] range"), place_after_level("saved snapshot at index 7"));
         assert_eq!(place(HashKey::Words, "compact 1000385 and more"), place(HashKey::Words, "compact 9876543 and more"));
         // Each source line logs a different message.
         let caller = |line: u32| place(HashKey::Caller, &format!(r#"","caller":"etcdserver/server.go:{line}","msg":"x""#));

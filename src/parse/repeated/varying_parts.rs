@@ -135,8 +135,8 @@ fn free_text_pattern(scope: Scope, hole: &PlaceholderSpan, begin: usize, text: &
     };
     // A placeholder at the very start must be one word, which other lines may violate.
     let is_free = hole.from > 0 && hole.next_literal_len > 0 && begin + hole.from >= fixed_len;
-    let there = text.as_bytes().get(begin + hole.from..begin + hole.to)?;
-    (is_free && there.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'['))).then_some(free)
+    let placeholder_bytes = text.as_bytes().get(begin + hole.from..begin + hole.to)?;
+    (is_free && placeholder_bytes.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'['))).then_some(free)
 }
 
 /// Marks the numbers and addresses of a stack frame, which differ in each crash. The frame is at offset `from` of the record.

@@ -164,7 +164,9 @@ impl Reader {
     fn take_logged_flags(&mut self, args: &str, line: Line<'_>) {
         if self.args.as_deref() == Some(args) {
             keep_flags_again(&mut self.passage.flags, line.quote());
-        } else if self.take_flags(line) && self.passage.flags.last().is_some_and(|said| said.value.origin == Origin::Log) {
+        } else if self.take_flags(line)
+            && self.passage.flags.last().is_some_and(|last_flags| last_flags.value.origin == Origin::Log)
+        {
             self.args = Some(args.into());
         }
     }

@@ -240,11 +240,11 @@ mod tests {
         let text = "               Local time: Sun 2026-11-22 16:00:00 CST\n           Universal time: Sun 2026-11-22 08:00:00 UTC\n\
             \x20                RTC time: Sun 2026-11-22 08:00:00\n                Time zone: Asia/Shanghai (CST, +0800)\n\
             System clock synchronized: no\n              NTP service: inactive\n          RTC in local TZ: no\n";
-        let said = read("", text);
+        let outputs = read("", text);
         assert!(
-            matches!(said.first(), Some(ToolOutput::Date(when)) if when.instant().unwrap().to_string() == "2026-11-22T08:00:00Z")
+            matches!(outputs.first(), Some(ToolOutput::Date(when)) if when.instant().unwrap().to_string() == "2026-11-22T08:00:00Z")
         );
-        assert_eq!(said.get(1), Some(&clock(None, Some(false))));
+        assert_eq!(outputs.get(1), Some(&clock(None, Some(false))));
         assert!(unknown(text).is_empty());
         assert_eq!(read("timedatectl timesync-status", "       Offset: -1min 2.300s"), [clock(Some(62_300_000), None)]);
         let ntpq = "     remote           refid      st t when poll reach   delay   offset  jitter\n\

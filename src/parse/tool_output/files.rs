@@ -18,14 +18,14 @@ pub struct OpenFiles {
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     /// The number of etcd's rows in `lsof` output, and the first of them.
-    listed: Option<(u64, Quote)>,
-    in_list: bool,
+    lsof_rows: Option<(u64, Quote)>,
+    in_lsof_output: bool,
     in_limits: bool,
     in_ulimit: bool,
 }
 
 /// The prefixes of the other lines in `/proc/PID/limits`.
-const LIMITS: &[&str] = &["Max ", "Limit   "];
+const LIMITS_LINE_PREFIXES: &[&str] = &["Max ", "Limit   "];
 
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
@@ -50,7 +50,7 @@ impl Reader {
         if let Ok(number) = text.parse::<u64>() {
             return interpret_number(command, number).map(record).is_some();
         }
-        self.in_limits = LIMITS.iter().any(|start| text.starts_with(start))
+        self.in_limits = LIMITS_LINE_PREFIXES.iter().any(|start| text.starts_with(start))
             && (self.in_limits || text.contains("Soft Limit") || has_unit(text));
         if self.in_limits || is_ulimit(text) {
             return true;
@@ -59,27 +59,27 @@ impl Reader {
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
-        if let Some((open, quote)) = self.listed.take() {
+        if let Some((open, quote)) = self.lsof_rows.take() {
             out.push(ToolOutput::Files(OpenFiles { open: Some(open), ..OpenFiles::default() }), quote);
         }
     }
 
     /// Parses `etcd 812 root 7u IPv4 …` below `COMMAND PID USER FD TYPE …`. Only numeric FDs count; `cwd`, `txt` and `mem` are not descriptors.
     fn lsof(&mut self, text: &str, line: Line<'_>) -> bool {
-        if !self.in_list && !text.starts_with("COMMAND") {
+        if !self.in_lsof_output && !text.starts_with("COMMAND") {
             return false;
         }
         let words: Vec<&str> = text.split_whitespace().collect();
         if words.first() == Some(&"COMMAND") && words.contains(&"FD") && words.contains(&"TYPE") {
-            self.in_list = true;
+            self.in_lsof_output = true;
             return true;
         }
-        self.in_list &= words.len() >= 5 && words.get(1).is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit()));
+        self.in_lsof_output &= words.len() >= 5 && words.get(1).is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit()));
         let is_open = words.get(3).is_some_and(|fd| fd.starts_with(|c: char| c.is_ascii_digit()));
-        if self.in_list && is_open && words.first() == Some(&"etcd") {
-            self.listed.get_or_insert_with(|| (0, line.quote())).0 += 1;
+        if self.in_lsof_output && is_open && words.first() == Some(&"etcd") {
+            self.lsof_rows.get_or_insert_with(|| (0, line.quote())).0 += 1;
         }
-        self.in_list
+        self.in_lsof_output
     }
 }
 
@@ -113,15 +113,15 @@ mod tests {
 
     #[test]
     fn the_soft_limit_is_read_from_every_source() {
-        let expected = |of_shell| [ToolOutput::Files(OpenFiles { limit: Some(1024), open: None, is_shell_limit: of_shell })];
+        let expected = |is_shell_limit| [ToolOutput::Files(OpenFiles { limit: Some(1024), open: None, is_shell_limit })];
         let limits = "Limit                     Soft Limit           Hard Limit           Units     \n\
             Max cpu time              unlimited            unlimited            seconds   \n\
             Max open files            1024                 4096                 files     \n\
             Max nice priority         0                    0                    \n";
         let ulimit = "core file size              (blocks, -c) 0\nopen files                          (-n) 1024\ncpu time                   (seconds, -t) unlimited\n";
         let all = [("", limits, false), ("", ulimit, true), ("", "LimitNOFILE=1024", false), ("ulimit -n", "1024", true)];
-        for (typed, text, of_shell) in all {
-            assert_eq!(read(typed, text), expected(of_shell), "{text}");
+        for (command, text, is_shell_limit) in all {
+            assert_eq!(read(command, text), expected(is_shell_limit), "{text}");
         }
         assert!(unknown(limits).is_empty() && unknown(ulimit).is_empty());
         assert!(read("echo", "1024").is_empty());

@@ -79,9 +79,9 @@ vda              0.00      0.00     0.00   0.00    0.00     0.00   20.00    215.
 
     #[test]
     fn the_first_report_is_since_boot_and_the_second_is_current() {
-        let said = read("iostat -x 1 2", NEW);
-        assert_eq!(said.iter().filter(|screen| **screen == ToolOutput::Device).count(), 2);
-        assert!(said.contains(&ToolOutput::Cpu(CpuShares {
+        let outputs = read("iostat -x 1 2", NEW);
+        assert_eq!(outputs.iter().filter(|screen| **screen == ToolOutput::Device).count(), 2);
+        assert!(outputs.contains(&ToolOutput::Cpu(CpuShares {
             user: 1.0,
             system: 2.0,
             iowait: 60.0,

@@ -91,11 +91,11 @@ fn load(text: &str) -> Option<Load> {
 /// Parses `%Cpu(s):  0.0 us,  0.0 sy, …`, `Cpu(s):  0.5%us, …` (procps before 3.3) and `CPU:   0% usr …` (busybox). Lines for single CPUs (`%Cpu0`) are ignored.
 fn cpu_line(text: &str) -> Option<CpuShares> {
     let heads = ["%Cpu(s):", "%CPU(s):", "Cpu(s):", "CPU(s):", "CPU:"];
-    let behind = heads.iter().find_map(|head| text.strip_prefix(head))?;
+    let after_head = heads.iter().find_map(|head| text.strip_prefix(head))?;
     let mut shares = CpuShares::default();
     let mut value = None;
     let (mut has_user, mut has_idle) = (false, false);
-    for word in words(behind).iter().map(String::as_str) {
+    for word in words(after_head).iter().map(String::as_str) {
         if let Some(found) = number(word) {
             value = Some(found);
             continue;

@@ -71,8 +71,8 @@ mod tests {
                 "             total       used       free     shared    buffers     cached\nMem:          7870       7700        170          0         30        200\n-/+ buffers/cache:       7470        400\nSwap:            0          0          0\n",
             ),
         ] {
-            let said = read("free", text);
-            let [ToolOutput::Memory(available)] = said.as_slice() else { panic!("{said:?}") };
+            let outputs = read("free", text);
+            let [ToolOutput::Memory(available)] = outputs.as_slice() else { panic!("{outputs:?}") };
             assert_eq!(available.map(|percent| percent.round() as u64), left, "{text}");
             assert!(unknown(text).is_empty());
         }

@@ -194,15 +194,15 @@ mod tests {
             screens.observe(line);
             screens.line(line);
         }
-        let said = screens.finish();
-        assert!(said.iter().all(|s| text.contains(s.quote.excerpt().raw())), "{said:?}");
-        said.into_iter().map(|s| s.value).collect()
+        let outputs = screens.finish();
+        assert!(outputs.iter().all(|s| text.contains(s.quote.excerpt().raw())), "{outputs:?}");
+        outputs.into_iter().map(|s| s.value).collect()
     }
 
     /// Parses a text that yields exactly one record.
     pub(super) fn one(typed: &str, text: &str) -> ToolOutput {
-        let said: [ToolOutput; 1] = read(typed, text).try_into().unwrap();
-        let [screen] = said;
+        let outputs: [ToolOutput; 1] = read(typed, text).try_into().unwrap();
+        let [screen] = outputs;
         screen
     }
 

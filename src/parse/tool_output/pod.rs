@@ -265,8 +265,8 @@ mod tests {
     #[test]
     fn a_container_is_read_from_a_partial_description() {
         let part = "  etcd:\n    Container ID:  docker://f03c\n    Image:         quay.io/coreos/etcd:latest\n    State:          Waiting\n      Reason:       CrashLoopBackOff\n    Last State:     Terminated\n      Reason:       OOMKilled\n      Exit Code:    137\n    Ready:          False\n    Restart Count:  43\nThat is all.";
-        let said = read("", part);
-        let [ToolOutput::Container(container)] = said.as_slice() else { panic!("{said:?}") };
+        let outputs = read("", part);
+        let [ToolOutput::Container(container)] = outputs.as_slice() else { panic!("{outputs:?}") };
         assert_eq!(
             (container.run, container.restarts, container.ended.as_ref().map(|ended| ended.oom_killed)),
             (RunState::Down, Some(43), Some(true))
@@ -277,8 +277,8 @@ mod tests {
     #[test]
     fn a_bare_state_belongs_to_the_pod_in_the_command() {
         let part = "    State:          Waiting\n      Reason:       CrashLoopBackOff\n    Last State:     Terminated\n      Reason:       OOMKilled\n      Exit Code:    137\n";
-        let said = read("kubectl -n db describe pod gate-etcd-0", part);
-        let [ToolOutput::Container(container)] = said.as_slice() else { panic!("{said:?}") };
+        let outputs = read("kubectl -n db describe pod gate-etcd-0", part);
+        let [ToolOutput::Container(container)] = outputs.as_slice() else { panic!("{outputs:?}") };
         assert_eq!(container.ended.as_ref().map(|ended| ended.oom_killed), Some(true));
         assert_eq!(container.name.as_ref().map(Untrusted::raw), Some("gate-etcd-0"));
         assert!(read("kubectl describe pod web-0", part).is_empty());

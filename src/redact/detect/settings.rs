@@ -207,7 +207,7 @@ fn has_slash_in_password(rest: &[u8], slash: usize) -> bool {
     let word = rest.get(..rest.iter().take(512).take_while(|b| !ends(b)).count()).unwrap_or_default();
     let Some(colon) = memchr::memchr(b':', word).filter(|colon| *colon < slash && slash < word.len()) else { return false };
     let before = word.get(colon + 1..slash).unwrap_or_default();
-    let behind = word.get(slash..).unwrap_or_default();
-    let is_login = !before.contains(&b'@') && behind.contains(&b'@') && memchr::memmem::find(behind, b"://").is_none();
+    let from_slash = word.get(slash..).unwrap_or_default();
+    let is_login = !before.contains(&b'@') && from_slash.contains(&b'@') && memchr::memmem::find(from_slash, b"://").is_none();
     is_login && !before.iter().all(u8::is_ascii_digit) && is_real_value(before)
 }

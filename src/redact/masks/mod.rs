@@ -174,17 +174,17 @@ impl Masks {
     }
 
     fn search(&self) -> Option<Search> {
-        let of = |table: &BTreeMap<String, String>, hide| {
+        let distinctive_names = |table: &BTreeMap<String, String>, hide| {
             let free = table.iter().filter(|(name, _)| words::is_distinctive(name));
             free.map(|(name, with)| (name.clone(), (with.clone(), hide))).collect::<Vec<_>>()
         };
-        let hosts = of(&self.hosts, Hide::Hosts);
+        let hosts = distinctive_names(&self.hosts, Hide::Hosts);
         // A single-label domain is replaced only after a host name.
-        let domains = of(&self.domains, Hide::Hosts).into_iter().filter(|(name, _)| name.contains('.'));
+        let domains = distinctive_names(&self.domains, Hide::Hosts).into_iter().filter(|(name, _)| name.contains('.'));
         let (words, with): (Vec<_>, Vec<_>) = hosts
             .into_iter()
             .chain(domains)
-            .chain(of(&self.names, Hide::Names))
+            .chain(distinctive_names(&self.names, Hide::Names))
             .filter(|(_, (_, h))| self.hides.contains(h))
             .unzip();
         let words = AhoCorasick::builder().ascii_case_insensitive(true).build(words).ok()?;
@@ -253,9 +253,9 @@ impl Masks {
 
     /// Returns the end and the pseudonym of a single-label domain like `.lan` at `at`.
     fn short_domain(&self, line: &[u8], at: usize) -> Option<(usize, &str)> {
-        let behind = line.get(at..)?.strip_prefix(b".")?;
-        let length = behind.iter().take_while(|b| words::is_name_byte(**b)).count();
-        let word = std::str::from_utf8(behind.get(..length)?).ok()?.to_ascii_lowercase();
+        let after_dot = line.get(at..)?.strip_prefix(b".")?;
+        let length = after_dot.iter().take_while(|b| words::is_name_byte(**b)).count();
+        let word = std::str::from_utf8(after_dot.get(..length)?).ok()?.to_ascii_lowercase();
         self.domains.get(&word).map(|domain| (at + 1 + length, domain.as_str()))
     }
 

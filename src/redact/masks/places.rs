@@ -117,8 +117,8 @@ pub(super) fn find_names(line: &[u8]) -> Vec<(Range<usize>, NameKind)> {
             }
             Lead::Lookup => {
                 let span = word(line, end);
-                let behind = rest(line, span.end);
-                if behind.starts_with(b" on ") || behind.starts_with(b":") {
+                let after_span = rest(line, span.end);
+                if after_span.starts_with(b" on ") || after_span.starts_with(b":") {
                     add(span, NameKind::Host);
                 }
             }
@@ -300,8 +300,10 @@ fn leading_host(line: &[u8]) -> Option<Range<usize>> {
         return Some(word(line, 6));
     }
     let first = word(head, 0);
-    let behind = rest(head, first.end).trim_ascii_start();
-    if behind.len() < rest(head, first.end).len() && (behind.starts_with(b"Ready") || behind.starts_with(b"NotReady")) {
+    let after_first = rest(head, first.end).trim_ascii_start();
+    if after_first.len() < rest(head, first.end).len()
+        && (after_first.starts_with(b"Ready") || after_first.starts_with(b"NotReady"))
+    {
         // A row of `kubectl get nodes`.
         return Some(first);
     }

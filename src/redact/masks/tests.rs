@@ -20,17 +20,17 @@ fn masked(masks: &Masks, lines: &str) -> String {
         let mask = |line: &str| String::from_utf8(masks.mask(line.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap();
         lines.lines().map(mask).collect::<Vec<_>>().join("\n")
     };
-    let once = with(masks, lines);
-    assert_eq!(with(masks, &once), once, "a second pass");
+    let first_pass = with(masks, lines);
+    assert_eq!(with(masks, &first_pass), first_pass, "a second pass");
     assert_eq!(
-        with(&learnt(&once, &masks.hides.iter().copied().collect::<Vec<_>>()), &once),
-        once,
+        with(&learnt(&first_pass, &masks.hides.iter().copied().collect::<Vec<_>>()), &first_pass),
+        first_pass,
         "a second pass with a table of its own"
     );
     let back: Vec<String> =
-        once.lines().map(|line| String::from_utf8(masks.unmask(line.as_bytes()).into_owned()).unwrap()).collect();
+        first_pass.lines().map(|line| String::from_utf8(masks.unmask(line.as_bytes()).into_owned()).unwrap()).collect();
     assert_eq!(back.join("\n"), lines, "turned back");
-    once
+    first_pass
 }
 
 fn all(lines: &str) -> String {
@@ -70,8 +70,8 @@ fn ipv6_addresses_keep_their_subnet_in_every_notation() {
 fn dashed_and_hexadecimal_addresses_get_the_same_pseudonym() {
     let text = "Reference ID    : 0A000035 (10.0.0.53)\nkubelet ip-10-0-0-53 is ready";
     let masks = learnt(text, &[Hide::Addresses]);
-    let once = masked(&masks, text);
-    assert_eq!(once, "Reference ID    : F0000064 (240.0.0.100)\nkubelet ip-240-0-0-100 is ready");
+    let masked_text = masked(&masks, text);
+    assert_eq!(masked_text, "Reference ID    : F0000064 (240.0.0.100)\nkubelet ip-240-0-0-100 is ready");
 }
 
 const JOURNAL: &str = r#"2026-11-22T10:00:00+0000 db-1 etcd[9]: {"level":"info","msg":"starting an etcd server","etcd-version":"3.5.16","name":"infra0","initial-cluster":"infra0=https://db-1.corp.example.com:2380,infra1=https://db-1-a.corp.example.com:2380,infra2=https://10.0.0.3:2380"}
@@ -83,7 +83,7 @@ etcd-db-1 in /etc/etcd/db-1.crt of db-1.corp.example.com, and db-10 is another
 
 #[test]
 fn short_qualified_and_embedded_host_names_are_masked_consistently() {
-    let once = all(JOURNAL);
+    let masked_text = all(JOURNAL);
     for kept in [
         "+0000 host-1 etcd[9]: {",
         r#""name":"member-1","initial-cluster":"member-1=https://host-1.site-1.example:2380,member-2=https://host-2.site-1.example:2380,member-3=https://240.0.0.100:2380""#,
@@ -92,7 +92,7 @@ fn short_qualified_and_embedded_host_names_are_masked_consistently() {
         "etcd-host-1 in /etc/etcd/host-1.crt of host-1.site-1.example, and db-10 is another",
         "8e9e05c52164694d, started, member-2, https://host-2:2380",
     ] {
-        assert!(once.contains(kept), "{kept} is not in\n{once}");
+        assert!(masked_text.contains(kept), "{kept} is not in\n{masked_text}");
     }
 }
 
@@ -133,10 +133,16 @@ fn public_hosts_and_settings_stay() {
 
 #[test]
 fn only_what_was_asked_for_is_replaced() {
-    let once = masked(&learnt(JOURNAL, &[Hide::Names]), JOURNAL);
-    assert!(once.contains("member-1=https://db-1.corp.example.com:2380") && once.contains("https://10.0.0.3"), "{once}");
-    let once = masked(&learnt(JOURNAL, &[Hide::Addresses]), JOURNAL);
-    assert!(once.contains("infra2=https://240.0.0.100:2380") && once.contains("db-1"), "{once}");
+    let names_masked = masked(&learnt(JOURNAL, &[Hide::Names]), JOURNAL);
+    assert!(
+        names_masked.contains("member-1=https://db-1.corp.example.com:2380") && names_masked.contains("https://10.0.0.3"),
+        "{names_masked}"
+    );
+    let addresses_masked = masked(&learnt(JOURNAL, &[Hide::Addresses]), JOURNAL);
+    assert!(
+        addresses_masked.contains("infra2=https://240.0.0.100:2380") && addresses_masked.contains("db-1"),
+        "{addresses_masked}"
+    );
 }
 
 #[test]

@@ -119,9 +119,9 @@ pub(super) fn is_generic(name: &str) -> bool {
 
 /// Whether a span is a whole word. A program name before its PID, as in `db[17]:`, does not count.
 pub(super) fn is_word(line: &[u8], span: &Range<usize>) -> bool {
-    let behind = line.get(span.end).copied();
-    let is_program = behind == Some(b'[') && line.get(span.end + 1).is_some_and(u8::is_ascii_digit);
-    is_edge_before(line, span.start) && !behind.is_some_and(|b| b.is_ascii_alphanumeric()) && !is_program
+    let next_byte = line.get(span.end).copied();
+    let is_program = next_byte == Some(b'[') && line.get(span.end + 1).is_some_and(u8::is_ascii_digit);
+    is_edge_before(line, span.start) && !next_byte.is_some_and(|b| b.is_ascii_alphanumeric()) && !is_program
 }
 
 /// Whether a word can start at `at`. The `n` of an escaped `\n` in JSON is not a letter.

@@ -16,11 +16,11 @@ proptest::proptest! {
     fn a_second_pass_changes_nothing_and_a_line_does_not_explode(pieces in proptest::collection::vec(PIECES, 0..14)) {
         let line = pieces.concat();
         let mut redactor = Redactor::new(b"salt");
-        let once = redactor.line(line.as_bytes()).into_owned();
+        let first_pass = redactor.line(line.as_bytes()).into_owned();
         redactor.start_file();
-        let twice = redactor.line(&once).into_owned();
-        assert_eq!(String::from_utf8_lossy(&twice), String::from_utf8_lossy(&once), "{line}");
-        assert!(once.len() <= 24 * (line.len() + 1), "{line}");
+        let twice = redactor.line(&first_pass).into_owned();
+        assert_eq!(String::from_utf8_lossy(&twice), String::from_utf8_lossy(&first_pass), "{line}");
+        assert!(first_pass.len() <= 24 * (line.len() + 1), "{line}");
     }
 
     #[test]

@@ -118,9 +118,9 @@ fn a_configuration_file_keeps_only_etcds_settings() {
         let mut config = ConfigFilter::default();
         file.lines().map(|line| String::from_utf8(config.line(line.as_bytes()).into_owned()).unwrap() + "\n").collect::<String>()
     };
-    let once = left(file);
-    assert_eq!(once, says.replace("HERE", "[value removed]"));
-    assert_eq!(left(&once), once);
+    let first_pass = left(file);
+    assert_eq!(first_pass, says.replace("HERE", "[value removed]"));
+    assert_eq!(left(&first_pass), first_pass);
     assert_eq!(left(r#"{"name":"db-1","pin":"hush"}"#), "{\"name\":\"db-1\",\"pin\":\"[value removed]\"}\n");
     assert_eq!(
         left("{\n  \"name\":\"db-1\",\n  \"pin\":\"hush\",\n}"),

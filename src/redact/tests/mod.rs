@@ -14,15 +14,15 @@ use super::Redactor;
 /// Redacts a line with a fixed salt. Asserts that a second pass changes nothing and that valid JSON stays valid.
 fn redacted(line: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
-    let once = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
+    let first_pass = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
     redactor.start_file();
-    let twice = String::from_utf8(redactor.line(once.as_bytes()).into_owned()).unwrap();
-    assert_eq!(twice, once, "a second pass over {line}");
+    let twice = String::from_utf8(redactor.line(first_pass.as_bytes()).into_owned()).unwrap();
+    assert_eq!(twice, first_pass, "a second pass over {line}");
     if let Some(object) = line.find('{').map(|at| &line[at..]).filter(|object| is_json(object)) {
-        let after = &once[once.find('{').unwrap()..];
+        let after = &first_pass[first_pass.find('{').unwrap()..];
         assert!(is_json(after), "{object}\nbecame\n{after}");
     }
-    once
+    first_pass
 }
 
 fn is_json(text: &str) -> bool {

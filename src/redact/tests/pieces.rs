@@ -18,8 +18,8 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
         let pieces = [format!("{date} stderr P {first}"), format!("{date} stderr F {second}")];
         let left = joined(&pieces, date.len() + " stderr P ".len());
         // The start of a split secret can be too short to recognise: `http://root:hu`.
-        let torn = left.split("hush").count() - 1;
-        assert_eq!(torn, 0, "cut at {at}: {left}");
+        let leaked = left.split("hush").count() - 1;
+        assert_eq!(leaked, 0, "cut at {at}: {left}");
         assert!(left.ends_with(r#""n":1}"#), "cut at {at}: {left}");
     }
 }

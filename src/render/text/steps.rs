@@ -22,8 +22,8 @@ impl Page<'_> {
         }
         self.title(out, self.words.text.do_)?;
         // A step that sets up etcdctl precedes the command that needs it and does not count towards the limit.
-        let is_told = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
-        let mut limit = limit + (0..steps.len().min(limit)).filter(is_told).count();
+        let is_setup_step = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
+        let mut limit = limit + (0..steps.len().min(limit)).filter(is_setup_step).count();
         // Never end on a risky step: after removing a member, the user must see how to add it again.
         while limit < steps.len()
             && limit.checked_sub(1).and_then(|last| steps.get(last)).is_some_and(|step| step.risk != Risk::None)

@@ -125,9 +125,10 @@ fn differing(facts: &Facts) -> BTreeSet<Option<MemberIndex>> {
     let known: Vec<_> = facts.timings.iter().filter_map(|(at, timing)| Some((*at, timing.election.as_ref()?.value))).collect();
     let alike = |value: Duration| known.iter().filter(|(_, other)| *other == value).count();
     let most = known.iter().map(|(_, value)| alike(*value)).max().unwrap_or_default();
-    let usual: BTreeSet<Duration> = known.iter().map(|(_, value)| *value).filter(|value| alike(*value) == most).collect();
-    let is_split = usual.len() > 1;
-    known.iter().filter(|(_, value)| is_split || !usual.contains(value)).map(|(at, _)| *at).collect()
+    let most_common_values: BTreeSet<Duration> =
+        known.iter().map(|(_, value)| *value).filter(|value| alike(*value) == most).collect();
+    let is_split = most_common_values.len() > 1;
+    known.iter().filter(|(_, value)| is_split || !most_common_values.contains(value)).map(|(at, _)| *at).collect()
 }
 
 /// A round trip between two members.

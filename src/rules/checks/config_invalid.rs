@@ -102,13 +102,13 @@ fn loopback_peer_listener(facts: &Facts) -> Option<FindingBuilder> {
         return None;
     }
     let typed = facts.flags.iter().map(|(at, flags)| (*at, Setup::from_flags(&flags.value, &flags.quote)));
-    let told = facts.setups.iter().map(|setup| (setup.member, setup.config.clone())).chain(typed);
-    told.into_iter().find_map(|(at, told)| {
+    let setups = facts.setups.iter().map(|setup| (setup.member, setup.config.clone())).chain(typed);
+    setups.into_iter().find_map(|(at, told)| {
         let advertised =
-            told.0.get("initial-advertise-peer-urls").filter(|said| !said.value.raw().split(',').any(is_loopback_url))?;
+            told.0.get("initial-advertise-peer-urls").filter(|setting| !setting.value.raw().split(',').any(is_loopback_url))?;
         told.value("initial-cluster").filter(|list| list.contains(','))?;
         let (url, quote) = match told.0.get("listen-peer-urls") {
-            Some(said) => (said.value.raw().to_owned(), said.quote.clone()),
+            Some(setting) => (setting.value.raw().to_owned(), setting.quote.clone()),
             None => {
                 // Only the first and last matching lines are kept, so all addresses are known only for up to two lines.
                 let mut own = facts
@@ -125,7 +125,7 @@ fn loopback_peer_listener(facts: &Facts) -> Option<FindingBuilder> {
         }
         let mut draft = FindingBuilder::new("deaf", member_evidence(facts, at, &quote));
         draft.show([member_evidence(facts, at, &advertised.quote)]).harms(Harm::Untold).at_most(Severity::Warning);
-        draft.for_host(at, told.0.get("name").map(|said| &said.value));
+        draft.for_host(at, told.0.get("name").map(|setting| &setting.value));
         draft.value("deaf-url", Untrusted::from(url.as_str()).escaped()).value("other-way", "");
         Some(draft)
     })
@@ -138,12 +138,13 @@ fn link_local_without_zone(facts: &Facts) -> Option<FindingBuilder> {
         host.starts_with("fe80:") && !host.contains('%')
     };
     let typed = facts.flags.iter().map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
-    let told = facts.setups.iter().map(|setup| setup.config.clone()).chain(typed);
-    told.into_iter().filter(|_| !facts.is_served()).find_map(|told| {
-        let said = told.0.get("initial-cluster")?;
-        let mut urls = said.value.raw().split(',').filter_map(|entry| Some(entry.split_once('=')?.1)).filter(is_zoneless);
+    let setups = facts.setups.iter().map(|setup| setup.config.clone()).chain(typed);
+    setups.into_iter().filter(|_| !facts.is_served()).find_map(|told| {
+        let initial_cluster = told.0.get("initial-cluster")?;
+        let mut urls =
+            initial_cluster.value.raw().split(',').filter_map(|entry| Some(entry.split_once('=')?.1)).filter(is_zoneless);
         let (first, _) = (urls.next()?, urls.next()?);
-        let mut draft = FindingBuilder::new("link-local", Evidence::of(said.quote.clone()));
+        let mut draft = FindingBuilder::new("link-local", Evidence::of(initial_cluster.quote.clone()));
         draft.value("zoneless", Untrusted::from(host_of(address_of(first))).escaped()).value("other-way", "").harms(Harm::All);
         Some(draft)
     })

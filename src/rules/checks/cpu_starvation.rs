@@ -204,7 +204,7 @@ impl Suspect<'_> {
         let is_used_up = |shares: &CpuShares| shares.idle <= MAX_IDLE_PERCENT && shares.iowait <= MAX_IOWAIT_PERCENT;
         let (shown, shares) = seen.last().filter(|(_, shares)| is_used_up(shares))?;
         if wal_syncs::has_slow_lines(self.facts, self.member)
-            || self.facts.sightings(wal_syncs::SLOW_LINE).any(|(log, _)| log.member.is_none())
+            || self.facts.sightings(wal_syncs::SLOW_FSYNC_MESSAGE).any(|(log, _)| log.member.is_none())
         {
             return None;
         }
@@ -235,9 +235,9 @@ impl Suspect<'_> {
     fn by_syncs(&self, kind: Option<Kind>) -> Option<FindingBuilder> {
         let (measured, syncs) = wal_syncs::of_member(self.facts, self.member).filter(|_| kind == Some(Kind::Starved))?;
         let [cpu, disk] = wal_syncs::waited_for_cpu(self.facts, measured)?;
-        let of = |quote: &Quote, note| member_evidence(self.facts, self.member, quote).note(note);
-        let cpu = cpu.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for CPU"));
-        let disk = disk.quotes.iter().rev().map(|quote| of(quote, "how long processes waited for the disk"));
+        let evidence_of = |quote: &Quote, note| member_evidence(self.facts, self.member, quote).note(note);
+        let cpu = cpu.quotes.iter().rev().map(|quote| evidence_of(quote, "how long processes waited for CPU"));
+        let disk = disk.quotes.iter().rev().map(|quote| evidence_of(quote, "how long processes waited for the disk"));
         let mut draft = FindingBuilder::from_lines("unserved", cpu.chain(disk))?;
         draft.show(measured.last().and_then(|sample| sample.total_quote(Metric::WalFsync)).map(Evidence::of));
         draft.value("mean", seconds(Duration::from_secs_f64(syncs.histogram.mean()?)));
@@ -351,8 +351,8 @@ fn stalls_without_slow_fsync(late: &LateHeartbeats<'_>) -> bool {
     let is_whole = has(Class::Start)
         && has(Class::Serving)
         && log.start.version.as_ref().is_some_and(|version| version.raw().starts_with('3'));
-    let is_told = log.sightings().any(|s| s.message.id == wal_syncs::SLOW_LINE);
-    is_whole && !is_told && late.longest.is_some_and(|(away, _)| away >= MIN_UNEXPLAINED_STALL)
+    let has_slow_sync_line = log.sightings().any(|s| s.message.id == wal_syncs::SLOW_FSYNC_MESSAGE);
+    is_whole && !has_slow_sync_line && late.longest.is_some_and(|(away, _)| away >= MIN_UNEXPLAINED_STALL)
 }
 
 /// Reports a cgroup that is throttled by its CPU quota.

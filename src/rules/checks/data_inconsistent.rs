@@ -21,13 +21,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // Members that agree at an early revision can differ later, so use the larger set.
     let is_wider = odd_by_revision.len() > odd.len();
     let none_agree = is_wider && !odd.is_empty();
-    let odd = if is_wider { odd_by_revision } else { odd };
+    let outliers = if is_wider { odd_by_revision } else { odd };
     // Status responses show it more clearly than metrics.
     let (revisions, entries) = match facts.outrunning_revisions() {
         Some((outrunning, entries)) if revisions.is_empty() => (outrunning, Some(entries)),
         _ => (revisions, None),
     };
-    let odd = if odd.is_empty() && entries.is_some() { outnumbered(&revisions) } else { odd };
+    let outliers = if outliers.is_empty() && entries.is_some() { outnumbered(&revisions) } else { outliers };
     let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
     let logged: Vec<_> = named_lines(facts, Code::DATA_INCONSISTENT).collect();
     let client_errors = facts.errors.iter().filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
@@ -36,7 +36,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 
     let dissent = facts.hash_outlier().filter(|_| hashed.is_empty());
     let sure = dissent.as_ref().filter(|dissent| dissent.is_sure);
-    let odd = if odd.is_empty() { sure.map(|dissent| dissent.member).into_iter().collect() } else { odd };
+    let outliers = if outliers.is_empty() { sure.map(|dissent| dissent.member).into_iter().collect() } else { outliers };
 
     let mut shown: Vec<Evidence> = hashed.iter().map(|h| member_evidence(facts, h.member, &h.quote)).collect();
     shown.extend(revisions.iter().map(|r| member_evidence(facts, r.member, &r.quote)));
@@ -59,7 +59,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         if let Some(draft) = by_failed_compactions(facts) {
             return RuleResult::Fail(vec![draft]);
         }
-        if let Some(open) = dissent.map(|dissent| unsure(facts, dissent.member)).or_else(|| behind(facts)) {
+        if let Some(open) = dissent.map(|dissent| unsure(facts, dissent.member)).or_else(|| future_revision_question(facts)) {
             return RuleResult::Unknown(Some(open));
         }
         let is_compared = |group: &Vec<&KeyspaceHash>| group.iter().any(|h| group.iter().any(|other| h.member != other.member));
@@ -77,15 +77,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     draft.values.extend(entries.map(|entries| ("entries", entries.to_string())));
     if let Some(r) = revisions.first() {
-        let of = |r: &RevisionAt| format!("{} {}", facts.key(r.member).escaped(), r.revision);
+        let format_revision = |r: &RevisionAt| format!("{} {}", facts.key(r.member).escaped(), r.revision);
         draft.value("index", r.index);
-        draft.value("revisions", revisions.iter().map(of).collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
+        draft.value("revisions", revisions.iter().map(format_revision).collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
     }
     if let Some(h) = hashed.first() {
         draft.value("revision", h.revision).number("revision", h.revision);
     }
     let named = || alarms.iter().filter_map(|alarm| alarm.member).chain(lacking.iter().filter_map(|failure| failure.asked));
-    draft.for_members(if odd.is_empty() { named().collect() } else { odd });
+    draft.for_members(if outliers.is_empty() { named().collect() } else { outliers });
     draft.confirmed_if(are_several([
         !hashed.is_empty() || sure.is_some(),
         !revisions.is_empty(),
@@ -141,7 +141,7 @@ fn by_failed_compactions(facts: &Facts) -> Option<FindingBuilder> {
 }
 
 /// Returns the open question for a compaction to a future revision. Either a client is wrong, which all members log, or this member lacks data.
-fn behind(facts: &Facts) -> Option<OpenQuestion> {
+fn future_revision_question(facts: &Facts) -> Option<OpenQuestion> {
     let seen: Vec<&MemberLog> = facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
     let log = seen.first()?;
     if seen.len() > 1 && facts.logs.iter().all(|log| log.log.understood == 0 || seen.iter().any(|same| std::ptr::eq(*same, log)))
@@ -158,8 +158,8 @@ fn by_revisions(facts: &Facts) -> (Vec<MemberIndex>, Vec<RevisionAt>) {
     let with = |revision: i64| revisions.iter().filter(|r| r.revision == revision).count();
     let most = revisions.iter().map(|r| with(r.revision)).max().unwrap_or(0);
     let of_most: BTreeSet<i64> = revisions.iter().map(|r| r.revision).filter(|revision| with(*revision) == most).collect();
-    let odd = revisions.iter().filter(|r| of_most.len() > 1 || !of_most.contains(&r.revision)).map(|r| r.member).collect();
-    (odd, revisions)
+    let outliers = revisions.iter().filter(|r| of_most.len() > 1 || !of_most.contains(&r.revision)).map(|r| r.member).collect();
+    (outliers, revisions)
 }
 
 /// Returns the members whose revision contradicts the most others: the outlier of three, or both of two.
@@ -185,8 +185,8 @@ fn by_hashes(facts: &Facts) -> (Vec<MemberIndex>, Vec<&KeyspaceHash>) {
         }
         let most = by_hash.values().map(Vec::len).max().unwrap_or(0);
         let is_one_right = by_hash.values().filter(|same| same.len() == most).count() == 1;
-        let odd = by_hash.values().filter(|same| !is_one_right || same.len() < most).flatten().map(|h| h.member).collect();
-        return (odd, by_hash.values().flatten().copied().collect());
+        let outliers = by_hash.values().filter(|same| !is_one_right || same.len() < most).flatten().map(|h| h.member).collect();
+        return (outliers, by_hash.values().flatten().copied().collect());
     }
     (Vec::new(), Vec::new())
 }

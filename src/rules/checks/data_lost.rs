@@ -47,9 +47,10 @@ fn lost_entries(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 /// Whether etcd truncated the WAL at a damaged record, and then stopped soon after over the missing entries.
 fn is_cut_short(facts: &Facts, draft: &FindingBuilder) -> bool {
     const SOON: SignedDuration = SignedDuration::from_mins(1);
-    let is_its = |log: &MemberLog| log.member.is_none_or(|at| draft.members.contains(&at));
-    let repaired = || facts.sightings(msg::WAL_REPAIRED).filter(|(log, _)| is_its(log)).filter_map(|(_, seen)| seen.last.when);
-    let panics = lines::DATA_LOST.messages.iter().flat_map(|id| facts.sightings(*id)).filter(|(log, _)| is_its(log));
+    let is_affected_log = |log: &MemberLog| log.member.is_none_or(|at| draft.members.contains(&at));
+    let repaired =
+        || facts.sightings(msg::WAL_REPAIRED).filter(|(log, _)| is_affected_log(log)).filter_map(|(_, seen)| seen.last.when);
+    let panics = lines::DATA_LOST.messages.iter().flat_map(|id| facts.sightings(*id)).filter(|(log, _)| is_affected_log(log));
     let mut firsts = panics.filter_map(|(_, seen)| seen.first.when);
     firsts.any(|first| {
         repaired().any(|cut| first.difference(&cut).is_some_and(|since| since >= SignedDuration::ZERO && since < SOON))

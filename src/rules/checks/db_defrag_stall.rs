@@ -11,7 +11,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_logs(facts, facts.logs.iter().filter_map(|log| running(facts, log).or_else(|| ended(facts, log))))
 }
 
-fn find_message<'l>(log: &'l MemberLog, message: MessageId) -> Option<&'l Sighting> {
+fn find_message(log: &MemberLog, message: MessageId) -> Option<&Sighting> {
     log.log.sightings().find(|seen| seen.message.id == message)
 }
 

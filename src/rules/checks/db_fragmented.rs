@@ -63,12 +63,12 @@ fn wasted(facts: &Facts, seen: &[FileUsage]) -> Option<FindingBuilder> {
 }
 
 fn by_metrics(facts: &Facts) -> Vec<FileUsage> {
-    let of = |measured: &SampledMetrics| {
+    let sizes_of = |measured: &SampledMetrics| {
         let (total, shows_total) = measured.last()?.gauge(Metric::DbTotalSize)?;
         let (used, shows_used) = measured.last()?.gauge(Metric::DbInUse).filter(|(used, _)| *used > 0.0)?;
         Some(FileUsage { member: measured.member, total, used, quotes: vec![shows_total.clone(), shows_used.clone()] })
     };
-    facts.measured.iter().filter_map(of).collect()
+    facts.measured.iter().filter_map(sizes_of).collect()
 }
 
 /// One status of each member; zero or absent sizes mean that they are not known.

@@ -44,9 +44,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.harms(Harm::Untold).value("disarmed", "yes");
     }
     let alarmed: Vec<MemberIndex> = alarms.iter().filter_map(|alarm| alarm.member).collect();
-    let is_told = !alarmed.is_empty() || draft.is_over();
+    let is_alarmed_or_over = !alarmed.is_empty() || draft.is_over();
     add_full_members(facts, alarmed, &mut draft);
-    if draft.members.is_empty() && !is_told {
+    if draft.members.is_empty() && !is_alarmed_or_over {
         draft.for_members(logged.iter().filter_map(|(_, sighting)| facts.alarmed_by(&sighting.last.quote)));
     }
     let has = |name| draft.values.contains_key(name);
@@ -128,9 +128,9 @@ fn add_full_members(facts: &Facts, mut members: Vec<MemberIndex>, draft: &mut Fi
         draft.values.extend(quotas::is_raised(quota).then(|| ("set", quotas::format_size(quota))));
     }
     quotas::compare(facts, &members, draft);
-    let is_told = ["tiny", "leftover", "theirs"].iter().any(|name| draft.values.contains_key(name));
+    let has_quota_explanation = ["tiny", "leftover", "theirs"].iter().any(|name| draft.values.contains_key(name));
     // The configured quota is too small for any cluster, so freeing space helps only briefly.
-    if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= quotas::LOW)) && !is_told {
+    if largest.is_some_and(|(.., quota)| quota.is_some_and(|quota| quota <= quotas::LOW)) && !has_quota_explanation {
         draft.value("tiny", "").value("low", "");
     }
     draft.for_members(members);

@@ -49,8 +49,8 @@ fn by_metrics(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
 fn by_status(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
     facts.statuses.iter().filter_map(|(at, status)| {
         let size = status.value.db_size?.bytes as f64;
-        let told = status.value.quota.map(|quota| quota.bytes).filter(|bytes| *bytes > 0);
-        let quota = told.or_else(|| quotas::by_flags(facts, *at))? as f64;
+        let reported_quota = status.value.quota.map(|quota| quota.bytes).filter(|bytes| *bytes > 0);
+        let quota = reported_quota.or_else(|| quotas::by_flags(facts, *at))? as f64;
         Some(QuotaUsage { member: Some(*at), share: size / quota, quota, quotes: vec![status.quote.clone()] })
     })
 }

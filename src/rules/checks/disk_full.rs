@@ -71,10 +71,10 @@ fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
     if row.used > MAX_WRITABLE_PERCENT || row.inodes || !is_known {
         return;
     }
-    let is_its = |draft: &&mut FindingBuilder| {
+    let is_same_member = |draft: &&mut FindingBuilder| {
         !draft.is_over() && member.map_or(draft.members.is_empty(), |at| draft.members.contains(&at))
     };
-    let Some(draft) = drafts.iter_mut().find(is_its).filter(|draft| !draft.values.contains_key("mount")) else { return };
+    let Some(draft) = drafts.iter_mut().find(is_same_member).filter(|draft| !draft.values.contains_key("mount")) else { return };
     let by_it =
         |log: &MemberLog, end: &Mark| log.log.sightings().any(|s| s.last == *end && lines::DISK_FULL.proves(facts, log, s));
     let has_ended = final_exit(facts, member).is_some_and(|(log, end)| by_it(log, end));

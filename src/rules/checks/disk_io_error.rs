@@ -47,11 +47,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     for (log, sighting) in by_kernel(facts) {
         let host = log.writer.host.as_ref();
         let member = log.member.or_else(|| facts.member_on(host?));
-        let is_its = |draft: &&mut FindingBuilder| match member {
+        let is_same_member = |draft: &&mut FindingBuilder| match member {
             Some(at) => draft.members.contains(&at),
             None => host.is_none() || draft.other_hosts.iter().any(|other| Some(other) == host),
         };
-        if let Some(draft) = drafts.iter_mut().find(is_its) {
+        if let Some(draft) = drafts.iter_mut().find(is_same_member) {
             draft.confirm([line_of(facts, log, &sighting.last).note("the kernel log agrees")]);
         } else {
             open = open.or(Some((log, sighting)));

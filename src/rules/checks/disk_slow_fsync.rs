@@ -13,7 +13,7 @@ use crate::{
         health::is_brief_spike,
         queries::{
             late_heartbeats::LateHeartbeats,
-            wal_syncs::{self, Kind, SLOW_LINE, Syncs, has_slow_lines},
+            wal_syncs::{self, Kind, SLOW_FSYNC_MESSAGE, Syncs, has_slow_lines},
         },
     },
 };
@@ -46,7 +46,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         let Some(syncs) = wal_syncs::newest(facts, measured) else { continue };
         match syncs.kind {
             Kind::Fine => drafts.extend(past(facts, measured).or_else(|| by_late_heartbeats(facts, measured, &syncs))),
-            Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.tail.gt, draft))),
+            Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.p99.gt, draft))),
             // A process suspended by a signal resumes in the middle of an fsync and measures the pause.
             Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
             Kind::Stalls => stalls = stalls.or_else(|| Some(question(facts, measured, &syncs))),
@@ -134,7 +134,7 @@ fn question(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> OpenQues
 
 /// Returns the fsync count and p99 as page values.
 fn figures(syncs: &Syncs) -> Values {
-    Values::from([("p99", seconds(syncs.tail.gt)), ("count", syncs.histogram.count().to_string())])
+    Values::from([("p99", seconds(syncs.p99.gt)), ("count", syncs.histogram.count().to_string())])
 }
 
 /// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the latest metrics are normal.
@@ -147,7 +147,7 @@ fn past(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder> {
     let mut draft = FindingBuilder::from_lines("measured-over", buckets.map(Evidence::of))?;
     draft.values = figures(&before);
     draft.show([line_of(facts, late.log, late.last)]).for_members(measured.member).recovered_if(true).at_most(Severity::Warning);
-    draft.time_range(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.tail.gt));
+    draft.time_range(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.p99.gt));
     Some(draft)
 }
 
@@ -157,7 +157,7 @@ fn by_late_heartbeats(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -
     // With the few fsyncs of a new process, the p99 is a single fsync.
     let are_few = syncs.histogram.count() < MIN_FSYNCS;
     if are_few
-        || syncs.tail.gt < FIO_SLOW.as_secs_f64()
+        || syncs.p99.gt < FIO_SLOW.as_secs_f64()
         || !LateHeartbeats::all(facts).iter().any(is_late)
         || facts.all_healthy().is_some()
     {
@@ -169,7 +169,8 @@ fn by_late_heartbeats(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -
 }
 
 fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
-    let Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, .. } = syncs;
+    let Syncs { histogram, window, p99: tail, slow_median, slow_p90: slow_tenth, highest_peer_median: peers, slow_mean, .. } =
+        syncs;
     let p99 = tail.gt;
     let steady = slow_median.filter(|_| p99 < SLOW_FSYNC_P99_SECS);
     let variant = match (steady, window) {
@@ -199,7 +200,7 @@ fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<Fi
 
 /// Adds logged slow fsyncs to the findings from metrics, or reports them on their own.
 fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
-    for (log, sighting) in facts.sightings(SLOW_LINE) {
+    for (log, sighting) in facts.sightings(SLOW_FSYNC_MESSAGE) {
         // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
         if kind == Some(Kind::Starved) || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls) {
@@ -252,8 +253,8 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             .at_most(severity);
         draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
         draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
-        let told = draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
-        if let Some(p99) = told {
+        let operator_p99 = draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
+        if let Some(p99) = operator_p99 {
             draft.reword("operator").value("p99", seconds(p99)).number("p99_over_us", micros(p99));
         }
         drafts.push(draft);
@@ -317,8 +318,8 @@ fn by_fio(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 /// Whether requests stay slow after the fsync, and no metrics or other log lines explain them.
 fn is_still_slow(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
     let is_later = |mark: &Mark| sync.last.is_before(mark) && !is_long_over(log, mark);
-    let is_told = |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;
-    facts.measured.is_empty() && slowest(log).any(is_later) && !log.log.sightings().any(is_told)
+    let shows_other_problem = |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;
+    facts.measured.is_empty() && slowest(log).any(is_later) && !log.log.sightings().any(shows_other_problem)
 }
 
 fn micros(seconds: f64) -> i64 {

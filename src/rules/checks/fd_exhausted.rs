@@ -66,8 +66,9 @@ fn reword_if_exited(facts: &Facts, draft: &mut FindingBuilder) {
 /// Parses the limit from the error with which etcd refuses to start.
 fn refused_limit(line: &str) -> Option<u64> {
     let (before, behind) = line.split_once("of etcd process is too low")?;
-    let told = behind.split_once("\"limit\":").map(|(_, number)| number).or_else(|| Some(before.split_once("limit[")?.1))?;
-    told.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
+    let limit_text =
+        behind.split_once("\"limit\":").map(|(_, number)| number).or_else(|| Some(before.split_once("limit[")?.1))?;
+    limit_text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
 /// Returns a member that takes part in raft but answers no client. At its limit etcd keeps existing connections and accepts no new ones, possibly without logging it.

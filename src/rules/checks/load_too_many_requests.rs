@@ -33,10 +33,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         return RuleResult::Pass;
     }
     let most = measured.into_iter().reduce(|a, b| if b.1 > a.1 { b } else { a });
-    let (is_told, figure) = (!rejected.is_empty(), most.as_ref().map(|(_, figure, _)| *figure));
-    let is_over = is_told && !is_now && most.is_none();
+    let (has_rejections, figure) = (!rejected.is_empty(), most.as_ref().map(|(_, figure, _)| *figure));
+    let is_over = has_rejections && !is_now && most.is_none();
     let variant = match &most {
-        Some((variant, ..)) if !is_told => *variant,
+        Some((variant, ..)) if !has_rejections => *variant,
         _ if is_over => "over",
         _ => "active",
     };
@@ -48,8 +48,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             facts.has_logs() || facts.measured.iter().any(|m| m.gauge(Metric::Applied).is_some()),
         );
     };
-    draft.harms(Harm::Slow).recovered_if(is_over).confirmed_if(is_told && figure.is_some());
-    if is_told {
+    draft.harms(Harm::Slow).recovered_if(is_over).confirmed_if(has_rejections && figure.is_some());
+    if has_rejections {
         draft.counted(count);
     }
     draft.values.extend(figure.map(|figure| ("figure", figure.round().to_string())));

@@ -322,13 +322,13 @@ fn is_at_once(sighting: &Sighting) -> bool {
 fn by_change(facts: &Facts) -> Option<FindingBuilder> {
     const REFUSED: MessageId = msg::MEMBER_CHANGE_REFUSED;
     const WORDS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members"];
-    let is_well = !facts.statuses.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
+    let has_good_answer = !facts.statuses.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
     let goes_on = |s: &Sighting| {
         s.message.fatal
             || matches!(s.message.class, Class::Fault | Class::Serving | Class::PeerUp)
             || s.message.id == msg::MEMBER_ADDED
     };
-    if is_well || facts.logs.iter().flat_map(|log| log.log.sightings()).any(goes_on) {
+    if has_good_answer || facts.logs.iter().flat_map(|log| log.log.sightings()).any(goes_on) {
         return None;
     }
     let is_of_stop = |s: &Sighting| s.last.quote.excerpt().raw().contains("transfer leadership");
@@ -338,8 +338,9 @@ fn by_change(facts: &Facts) -> Option<FindingBuilder> {
         .map(|(log, sighting)| by_line(facts, "refused-change", log, sighting));
     // A stopping leader logs the same error if no member can take over.
     let is_one = |text: &str| WORDS.iter().any(|words| text.contains(words)) && !text.contains("transfer leadership");
-    let told = || facts.errors.iter().rfind(|error| is_one(error.text.raw()));
-    let mut draft = logged.or_else(|| Some(FindingBuilder::new("refused-change", Evidence::of(told()?.quote.clone()))))?;
+    let client_error = || facts.errors.iter().rfind(|error| is_one(error.text.raw()));
+    let mut draft =
+        logged.or_else(|| Some(FindingBuilder::new("refused-change", Evidence::of(client_error()?.quote.clone()))))?;
     draft.uncertain_if(true);
     Some(draft)
 }
@@ -416,8 +417,8 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
         let is_gone = f.reason == Some(Reason::PodAbsent) && f.words.raw().contains("etcd")
             || f.reason == Some(Reason::Refused) && has_port();
         // The v2 client lists every address it tried, and etcd often does not listen on loopback.
-        let is_told = f.log.is_some() || !mentions_loopback(f.words.raw());
-        is_gone && is_told && f.asked.is_none() && client_failures::is_present(f)
+        let is_meaningful = f.log.is_some() || !mentions_loopback(f.words.raw());
+        is_gone && is_meaningful && f.asked.is_none() && client_failures::is_present(f)
     };
     let refused: Vec<&Failure<'_>> = failures.iter().filter(is_it).collect();
     let count = refused.iter().map(|failure| failure.count).sum::<u64>();

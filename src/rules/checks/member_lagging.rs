@@ -79,11 +79,11 @@ fn by_snapshots(
     let is_asked = facts.health.iter().any(|answer| answer.health == Health::Healthy);
     // Each further snapshot means that it fell behind again, so a healthy response in between is no recovery.
     let is_again = snapshots.count >= MANY_SNAPSHOTS && is_collected_soon(facts, &newest.last);
-    let is_well = is_healthy && is_close != Some(false) && !is_again;
+    let has_caught_up = is_healthy && is_close != Some(false) && !is_again;
     // If it was not queried, its own log can show that it applied the snapshot.
     let is_taken =
         facts.answers_of(at).next().is_none() && snapshots.count < MANY_SNAPSHOTS && has_taken(facts, at, &newest.last);
-    let is_over = is_well || is_taken || is_long_over(log, &newest.last);
+    let is_over = has_caught_up || is_taken || is_long_over(log, &newest.last);
     let is_bad =
         is_close == Some(false) || is_dropped_to(facts, at) || is_asked && !is_healthy || snapshots.count >= MANY_SNAPSHOTS;
     if !is_over && !is_bad {
@@ -124,11 +124,11 @@ fn with_snapshots(facts: &Facts, at: MemberIndex, mut draft: FindingBuilder, sna
 /// Returns the snapshots sent to or received by a member. Both describe the same transfers, so the larger count is used.
 fn snapshots(facts: &Facts, at: MemberIndex) -> Snapshots<'_> {
     let id = facts.member(at).and_then(|m| m.id);
-    let of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
+    let sightings_of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
         let seen = facts.sightings(message);
         seen.filter(|(log, s)| if own { log.member == Some(at) } else { id.is_some() && s.peer_id() == id }).collect()
     };
-    let (sent, received) = (of(msg::SNAP_SENDING, false), of(msg::SNAP_RECEIVING, true));
+    let (sent, received) = (sightings_of(msg::SNAP_SENDING, false), sightings_of(msg::SNAP_RECEIVING, true));
     let count = |seen: &[(&MemberLog, &Sighting)]| seen.iter().map(|(_, s)| s.count).sum::<u64>();
     let count = count(&sent).max(count(&received));
     Snapshots { count, seen: received.into_iter().chain(sent).collect() }
@@ -173,8 +173,8 @@ fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberIndex, Known<St
 /// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes from 3.4 on.
 fn unapplied_by_status(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     let (_, status) = facts.statuses.iter().rfind(|(member, _)| *member == at)?;
-    let behind = status.value.index?.checked_sub(status.value.applied?)?;
-    (behind > 0).then(|| (behind, vec![member_evidence(facts, at, &status.quote)]))
+    let unapplied_entries = status.value.index?.checked_sub(status.value.applied?)?;
+    (unapplied_entries > 0).then(|| (unapplied_entries, vec![member_evidence(facts, at, &status.quote)]))
 }
 
 /// Returns the number of entries that the member has committed but not applied.

@@ -68,7 +68,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         drafts = OTHER_IDS.search(facts);
         let pairs = unequal_ids(facts);
         for draft in &mut drafts {
-            draft.at_most(Severity::Warning).blame_nobody("peer-ids", "peer-ids-over");
+            draft.at_most(Severity::Warning).demote_members_to_observers("peer-ids", "peer-ids-over");
             if let [(own, other)] = pairs.as_slice() {
                 draft
                     .reword_active("two-ids")
@@ -111,7 +111,9 @@ fn refused_starts(facts: &Facts) -> Vec<FindingBuilder> {
     // Report one reason per start: for differing lists, 3.5 logs both the difference and a peer URL error.
     let mut by_urls = OTHER_URLS.search(facts);
     by_urls.retain(|draft| {
-        !drafts.iter().any(|told: &FindingBuilder| told.members == draft.members && told.other_hosts == draft.other_hosts)
+        !drafts
+            .iter()
+            .any(|existing: &FindingBuilder| existing.members == draft.members && existing.other_hosts == draft.other_hosts)
     });
     for draft in &mut by_urls {
         draft.value("reason", "its peer address is not the one that the cluster knows").value("unequal", "");
@@ -268,23 +270,24 @@ fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
     let sides = sides(facts, &seen);
     let right = right_side(facts, &sides);
     // If the log's member is unknown, the only peer it names may just as well be the correct one.
-    let is_told = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
-    let others = sides.iter().filter(|(id, _)| is_told && Some(*id) != right);
-    let odd: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.members()).collect();
+    let is_side_known = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
+    let others = sides.iter().filter(|(id, _)| is_side_known && Some(*id) != right);
+    let outliers: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.members()).collect();
     let (log, newest) = seen.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
     let (first_log, first) =
         seen.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
-    let is_over = is_over(facts, &odd, log, newest);
+    let is_over = is_over(facts, &outliers, log, newest);
     // A recreated member has a second entry with the same host and a new ID, so the cluster still depends on that host.
     let is_counted = |at: MemberIndex| facts.expected().any(|other| other == at || facts.key(other) == facts.key(at));
-    let are_foreign = !odd.is_empty() && odd.iter().all(|at| facts.is_non_member(*at) && !is_counted(*at));
+    let are_foreign = !outliers.is_empty() && outliers.iter().all(|at| facts.is_non_member(*at) && !is_counted(*at));
     // A rejected member that is still healthy has its own quorum, and clients write to it.
     let serves = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
-    let is_own = !are_foreign && !odd.is_empty() && odd.iter().all(serves) && !bootstrapped_instead_of_joining(facts, &odd);
+    let is_own =
+        !are_foreign && !outliers.is_empty() && outliers.iter().all(serves) && !bootstrapped_instead_of_joining(facts, &outliers);
     // The rejected member may be completely unknown.
     let callees: Vec<Untrusted> = right
         .and_then(|id| sides.get(id))
-        .filter(|_| odd.is_empty())
+        .filter(|_| outliers.is_empty())
         .map(|side| side.writers.iter().map(|at| facts.key(*at)).collect())
         .unwrap_or_default();
     let variant = match (is_over, right) {
@@ -316,7 +319,7 @@ fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
         Some(_) if variant == OWN => Harm::Data,
         Some(_) => Harm::Missing,
     });
-    draft.for_members(odd).counted(seen.iter().map(|(_, s)| s.count).sum()).time_range(moment(first), moment(newest));
+    draft.for_members(outliers).counted(seen.iter().map(|(_, s)| s.count).sum()).time_range(moment(first), moment(newest));
     draft.values.extend(right.map(|id| ("cluster", id.escaped().to_string())));
     Some(draft)
 }

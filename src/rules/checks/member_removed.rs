@@ -28,9 +28,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         // OpenShift removes the member of its bootstrap machine (`bootstrapteardown`, cluster-etcd-operator), which runs until the installer deletes it.
         let is_of_installer = facts.platform.as_ref().is_some_and(|known| known.value.id == "openshift");
         // A must-gather never has the bootstrap member's log, so a member that logs its own removal is a different one.
-        let is_told_by_others = draft.has_variant("rejected") || draft.has_variant("rejected-over");
+        let is_rejected_by_peers = draft.has_variant("rejected") || draft.has_variant("rejected-over");
         if is_of_installer
-            && is_told_by_others
+            && is_rejected_by_peers
             && facts.all_healthy().is_some()
             && draft.members.iter().all(|at| facts.member(*at).is_some_and(|m| !m.expected))
         {

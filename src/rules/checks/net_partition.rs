@@ -23,8 +23,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     unreached.retain(|complaint| !refused.iter().any(|later| is_reached_since(complaint, later, &lost)));
     let mut slow = round_trips::pinged(facts);
     // Slow round trips between members that are healthy now mean a slow link, not a partition.
-    let is_well = |at: MemberIndex| facts.healthy_answer(at).is_some();
-    slow.extend(round_trips::probed(facts).slow.into_iter().filter(|way| way.by.is_some_and(is_well) && is_well(way.to)));
+    let is_healthy = |at: MemberIndex| facts.healthy_answer(at).is_some();
+    slow.extend(round_trips::probed(facts).slow.into_iter().filter(|way| way.by.is_some_and(is_healthy) && is_healthy(way.to)));
     if !unreached.is_empty() && unreached.iter().all(|complaint| round_trips::is_of_slow_link(&slow, complaint)) {
         return RuleResult::Pass;
     }
@@ -94,20 +94,20 @@ fn is_reached_since(complaint: &Complaint<'_>, refused: &Complaint<'_>, lost: &[
 
 /// Reports members that respond locally but time out for remote clients that can reach other members. Something in between drops client traffic.
 fn by_client_timeouts(facts: &Facts) -> Vec<FindingBuilder> {
-    let is_well = |answer: &HealthAnswer| answer.health == Health::Healthy;
-    let reaches_others = |by: MemberIndex| facts.health.iter().any(|a| a.asked_by == Some(by) && a.member != by && is_well(a));
+    let is_healthy = |answer: &HealthAnswer| answer.health == Health::Healthy;
+    let reaches_others = |by: MemberIndex| facts.health.iter().any(|a| a.asked_by == Some(by) && a.member != by && is_healthy(a));
     let draft = |at: MemberIndex| {
         let by_own = || facts.answers_of(at).filter(move |a| a.asked_by == Some(at));
-        let own = by_own().find(|a| is_well(a))?;
+        let own = by_own().find(|a| is_healthy(a))?;
         // If local requests time out too, the member is busy or pausing, and the network is not the cause.
-        if by_own().any(|a| !is_well(a) && !a.is_refused() && !a.is_answer()) {
+        if by_own().any(|a| !is_healthy(a) && !a.is_refused() && !a.is_answer()) {
             return None;
         }
         let from_elsewhere = || facts.answers_of(at).filter(move |a| a.asked_by != Some(at));
         let is_missed =
-            |a: &&HealthAnswer| !is_well(a) && !a.is_refused() && !a.is_answer() && a.asked_by.is_some_and(reaches_others);
+            |a: &&HealthAnswer| !is_healthy(a) && !a.is_refused() && !a.is_answer() && a.asked_by.is_some_and(reaches_others);
         let mut missed = from_elsewhere().filter(is_missed);
-        let first = missed.next().filter(|_| !from_elsewhere().any(is_well))?;
+        let first = missed.next().filter(|_| !from_elsewhere().any(is_healthy))?;
         let answers = [first].into_iter().chain(missed.take(4)).chain([own]);
         let mut draft = FindingBuilder::from_lines("clients", answers.map(|answer| member_evidence(facts, at, &answer.quote)))?;
         draft.for_members([at]).harms(Harm::Slow).at_most(Severity::Warning);
@@ -171,9 +171,9 @@ const MIN_ELECTIONS_PER_LEADER: u64 = 4;
 /// Whether the complaining member keeps starting elections without success, either continuously since the timeout or repeatedly while the link flaps.
 fn keeps_campaigning(complaint: &Complaint<'_>) -> bool {
     let log = complaint.log;
-    let of = |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
-    let count = |id| of(id).map(|sighting| sighting.count).sum::<u64>();
-    let mut calls = of(msg::RAFT_ELECTION_STARTED).flat_map(|sighting| [&sighting.first, &sighting.last]);
+    let sightings_of = |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
+    let count = |id| sightings_of(id).map(|sighting| sighting.count).sum::<u64>();
+    let mut calls = sightings_of(msg::RAFT_ELECTION_STARTED).flat_map(|sighting| [&sighting.first, &sighting.last]);
     let lasts = calls.any(|called| called.since(complaint.first).is_some_and(|since| since >= MIN_FAULT_DURATION));
     let is_alone = count(msg::RAFT_ELECTION_STARTED) >= MIN_ELECTIONS_PER_LEADER * count(msg::RAFT_LEADER_ELECTED).max(1);
     lasts && (is_alone || peer_complaints::ends_in_failed_election(log))
@@ -202,12 +202,13 @@ fn timed_out_for_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
 
 /// Returns the isolated members or, if they are unknown, the unreachable ones.
 fn cut_off(facts: &Facts, unreached: &[Complaint<'_>]) -> BTreeSet<Party> {
-    let odd = peer_complaints::outliers(unreached);
+    let outlier_parties = peer_complaints::outliers(unreached);
     // A member that reaches no peer is isolated or the last survivor. If others are healthy, it is isolated.
     let silent = |at: MemberIndex| facts.healthy_answer(at).is_none();
     let healthy = facts.expected().filter(|at| !silent(*at)).count();
-    let asked: BTreeSet<Party> = odd.iter().filter(|party| matches!(party, Party::Member(at) if silent(*at))).cloned().collect();
-    if healthy > 0 && !asked.is_empty() { asked } else { odd }
+    let asked: BTreeSet<Party> =
+        outlier_parties.iter().filter(|party| matches!(party, Party::Member(at) if silent(*at))).cloned().collect();
+    if healthy > 0 && !asked.is_empty() { asked } else { outlier_parties }
 }
 
 /// Whether the member is running, according to its host or its log.

@@ -135,9 +135,9 @@ fn at_the_end(facts: &Facts) -> RuleResult {
     }
     // A leaderless member that reaches no peer is isolated or the last survivor. Only another member can show which.
     let speakers: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
-    let is_told =
+    let is_known_down =
         |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(&lost, *at);
-    if too_many && speakers.len() == 1 && unavailable.is_empty() && in_vain.is_empty() && !missing.iter().any(is_told) {
+    if too_many && speakers.len() == 1 && unavailable.is_empty() && in_vain.is_empty() && !missing.iter().any(is_known_down) {
         return RuleResult::Unknown(leaderless_alone(facts, &leaderless));
     }
     let of_missing = missing.iter().filter_map(|at| evidence_of_absence(facts, *at).or_else(|| refuses_peers(facts, *at)));
@@ -216,11 +216,11 @@ fn is_seen_from_one_host(facts: &Facts, missing: &[MemberIndex], lost: &[LostLin
     let askers: BTreeSet<Option<MemberIndex>> =
         facts.health.iter().map(|answer| answer.asked_by).chain(facts.errors.iter().map(|error| error.host)).collect();
     let Some(Some(asker)) = askers.first().filter(|_| askers.len() == 1) else { return false };
-    let is_told =
+    let is_known_down =
         |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(lost, *at);
     let has_other_logs = facts.logs.iter().any(|log| log.log.understood > 0 && log.member != Some(*asker));
     let is_another = missing.iter().any(|at| at != asker);
-    !has_other_logs && is_another && !missing.iter().any(is_told)
+    !has_other_logs && is_another && !missing.iter().any(is_known_down)
 }
 
 /// Returns an open question if a member has no leader and the state of the others is unknown.
@@ -230,13 +230,13 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuesti
     let is_majority = facts.voters().is_some_and(|voters| keys.len() >= quorum(voters));
     let has_one =
         |m: &SampledMetrics| m.last().and_then(|sample| sample.gauge(Metric::HasLeader)).is_some_and(|(value, _)| value > 0.0);
-    let said = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
+    let is_settled = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
         || facts.measured.iter().any(has_one)
         || leaderless.is_empty()
         || is_majority;
     let members = (0..facts.members.len()).filter(|at| keys.contains(&facts.key(*at)));
     let open = || OpenQuestion::new("leaderless", Values::new(), vec!["etcdctl endpoint status of all members"]);
-    (!said).then(|| open().for_members(facts, members))
+    (!is_settled).then(|| open().for_members(facts, members))
 }
 
 /// Returns the evidence of members that report having no leader.
@@ -336,10 +336,10 @@ fn by_addition(facts: &Facts) -> Option<FindingBuilder> {
 fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
     const SOON: SignedDuration = SignedDuration::from_secs(30);
     facts.sightings(msg::RAFT_QUORUM_INACTIVE).find_map(|(log, left)| {
-        let of = |ids: &'static [MessageId]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
-        let is_back = of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).any(|s| left.last.is_before(&s.last));
+        let sightings_of = |ids: &'static [MessageId]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
+        let is_back = sightings_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).any(|s| left.last.is_before(&s.last));
         let is_soon = |added: &Mark| left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON);
-        let added = of(&[msg::MEMBER_ADDED]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
+        let added = sightings_of(&[msg::MEMBER_ADDED]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
         let mut draft = FindingBuilder::new("added", line_of(facts, log, &left.last));
         draft.show([line_of(facts, log, added)]).harms(Harm::All).time_range(moment(&left.first), moment(&left.last));
         draft.seen_by = Vec::from_iter(log.member);
@@ -361,10 +361,11 @@ fn timed_out_removals(facts: &Facts) -> impl Iterator<Item = Evidence> {
 
 /// Reports clients that repeatedly received `etcdserver: no leader`. A normal election causes that once or twice.
 fn by_no_leader_errors(facts: &Facts) -> Option<FindingBuilder> {
-    let told = facts.answered_failures();
-    let told: Vec<&Failure<'_>> = told.iter().filter(|failure| failure.words.raw().contains("etcdserver: no leader")).collect();
-    let count = told.iter().map(|failure| failure.count).sum::<u64>();
-    let shown = told.into_iter().take(5).map(|failure| client_failures::evidence(facts, failure));
+    let failures = facts.answered_failures();
+    let no_leader_errors: Vec<&Failure<'_>> =
+        failures.iter().filter(|failure| failure.words.raw().contains("etcdserver: no leader")).collect();
+    let count = no_leader_errors.iter().map(|failure| failure.count).sum::<u64>();
+    let shown = no_leader_errors.into_iter().take(5).map(|failure| client_failures::evidence(facts, failure));
     let mut draft = FindingBuilder::from_lines("clients", shown.filter(|_| count >= MIN_NO_LEADER_ERRORS))?;
     draft.harms(Harm::All).counted(count);
     Some(draft)

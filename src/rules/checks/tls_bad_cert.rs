@@ -97,12 +97,12 @@ fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
     draft.reword(if draft.is_over() { "versions-over" } else { "versions" });
     // Show each member's configured TLS versions.
-    let told = facts.flags.iter().filter_map(|(at, known)| {
+    let version_flags = facts.flags.iter().filter_map(|(at, known)| {
         let flag = |name| Some(format!("--{name}={}", known.value.value(name)?.escaped()));
         let set: Vec<String> = ["tls-min-version", "tls-max-version"].into_iter().filter_map(flag).collect();
         (!set.is_empty()).then(|| member_evidence(facts, *at, &known.quote).note(set.join(" ")))
     });
-    draft.show_first(told);
+    draft.show_first(version_flags);
     Some(draft)
 }
 
@@ -153,9 +153,10 @@ pub(in crate::rules) const UNKNOWN_CA: &str = "certificate signed by unknown aut
 
 /// Reports a log that contains only etcd's rejections of its own gateway. A user who sends only these lines is asking about them.
 fn by_gateway_alone(facts: &Facts, of_gateway: &[peer_complaints::Complaint<'_>]) -> Option<FindingBuilder> {
-    let is_its = |s: &Sighting| s.message.id == msg::GRPC_RECONNECT || of_gateway.iter().any(|of| of.message.id == s.message.id);
-    let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_its(s));
-    if says_more || !facts.health.is_empty() || !facts.statuses.is_empty() {
+    let is_gateway_line =
+        |s: &Sighting| s.message.id == msg::GRPC_RECONNECT || of_gateway.iter().any(|of| of.message.id == s.message.id);
+    let has_other_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_gateway_line(s));
+    if has_other_lines || !facts.health.is_empty() || !facts.statuses.is_empty() {
         return None;
     }
     let mut draft =
@@ -186,8 +187,8 @@ fn by_remote_alerts_alone(facts: &Facts) -> Option<FindingBuilder> {
 
 /// Reports a member that receives certificate alerts and finds no leader. The reason is in its peers' logs. Alerts from clients alone (an API server, a monitor) are the clients' problem.
 fn by_remote_alerts(facts: &Facts) -> Option<FindingBuilder> {
-    let told_elsewhere = [Reason::CertExpired, Reason::CertNotYetValid, Reason::CertOutsideTime];
-    if !peer_complaints::with_reason(facts, &told_elsewhere).is_empty() {
+    let validity_reasons = [Reason::CertExpired, Reason::CertNotYetValid, Reason::CertOutsideTime];
+    if !peer_complaints::with_reason(facts, &validity_reasons).is_empty() {
         return None;
     }
     let echoes = peer_complaints::with_reason(facts, REMOTE_ALERTS);

@@ -26,7 +26,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if drafts.is_empty() {
         // Both sides of a rejected link log these lines, and they do not show which version is wrong.
         drafts = BY_PEERS.search(facts);
-        drafts.iter_mut().for_each(|draft| draft.blame_nobody("peers", "peers-over"));
+        drafts.iter_mut().for_each(|draft| draft.demote_members_to_observers("peers", "peers-over"));
     }
     if drafts.is_empty() {
         drafts.extend(by_client(facts).or_else(|| mixed(facts)));
@@ -36,22 +36,22 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 
 /// Parses the member's and the cluster's version from `current version: 3.3.25 is lower than determined cluster version: 3.4`, or from the fields of 3.4 and later.
 fn versions(line: &str) -> Option<[&str; 2]> {
-    let behind = |names: [&str; 2]| {
+    let version_after = |names: [&str; 2]| {
         let (_, rest) = names.iter().find_map(|name| line.split_once(name))?;
         let version = rest.trim_start_matches(['"', ':', '\\', ' ']);
         let end = version.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(version.len());
         version.get(..end).map(|version| version.trim_end_matches('.')).filter(|version| !version.is_empty())
     };
-    let own = behind(["current version:", "current-server-version"])?;
-    Some([own, behind(["determined cluster version:", "determined-cluster-version"])?])
+    let own = version_after(["current version:", "current-server-version"])?;
+    Some([own, version_after(["determined cluster version:", "determined-cluster-version"])?])
 }
 
 /// Names both versions, and the one to install: that of the other members where they have one in common.
 fn add_versions(facts: &Facts, draft: &mut FindingBuilder, own: &str, agreed: &str) {
     let others = facts.expected().filter(|at| !draft.members.contains(at));
-    let theirs: BTreeSet<&Untrusted> = others.filter_map(|at| facts.member(at)?.version.as_ref()).collect();
-    let theirs = theirs.first().filter(|_| theirs.len() == 1).map(|only| only.escaped().to_string());
-    draft.value("own", own).value("agreed", agreed).value("theirs", theirs.unwrap_or_else(|| agreed.to_owned()));
+    let other_versions: BTreeSet<&Untrusted> = others.filter_map(|at| facts.member(at)?.version.as_ref()).collect();
+    let other_version = other_versions.first().filter(|_| other_versions.len() == 1).map(|only| only.escaped().to_string());
+    draft.value("own", own).value("agreed", agreed).value("theirs", other_version.unwrap_or_else(|| agreed.to_owned()));
     draft.reword_active("older");
 }
 
@@ -112,11 +112,11 @@ fn mixed(facts: &Facts) -> Option<FindingBuilder> {
     let mut note = FindingBuilder::from_lines("mixed", shown.filter(|_| by_version.len() > 1))?;
     let minors: BTreeSet<&str> = by_version.keys().map(|version| minor(version)).collect();
     note.harms(Harm::None).at_most(if minors.len() > 1 { Severity::Warning } else { Severity::Info });
-    let told = by_version.iter().map(|(version, (members, _))| {
+    let version_groups = by_version.iter().map(|(version, (members, _))| {
         let members: Vec<String> = members.iter().map(|at| facts.key(*at).escaped().to_string()).collect();
         format!("{} ({})", version.escaped(), members.join(", "))
     });
-    note.value("versions", told.collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
+    note.value("versions", version_groups.collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
     // Name the minority: the upgrade has just begun with these members, or has not reached them.
     let few = by_version.values().map(|(members, _)| members).filter(|members| members.len() * 2 < all);
     note.for_members(few.flatten().copied());

@@ -16,10 +16,10 @@ impl StepContext<'_> {
             }
             // A snapshot needs a member that runs.
             "unanswered" => {
-                let is_well = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
+                let has_healthy_answer = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
                 let mut services = self.facts.services().map(|(_, service)| service.running).peekable();
                 let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
-                !is_well && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
+                !has_healthy_answer && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
             }
             "removed" => {
                 let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));
@@ -39,9 +39,9 @@ impl StepContext<'_> {
             // If the quota is raised through the API server, that must come last: it cannot write during the alarm.
             "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
             "match-quota" => {
-                let theirs = self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
+                let others_quota = self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
                 // A low quota is not worth copying from the other members.
-                !self.holds("leftover") && theirs.is_some_and(|bytes| bytes > quotas::LOW)
+                !self.holds("leftover") && others_quota.is_some_and(|bytes| bytes > quotas::LOW)
             }
             "frees-space" => {
                 let is_settings = ["leftover", "tiny", "match-quota"].iter().any(|name| self.holds(name));

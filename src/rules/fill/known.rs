@@ -45,7 +45,7 @@ impl StepContext<'_> {
             "config-file" => flag("config-file"),
             "log-file" => {
                 let is_file = |output: &&str| output.starts_with('/') && !output.starts_with("/dev/");
-                let told = |at| facts.flag_of(at, "log-outputs")?.raw().split(',').find(is_file).map(Untrusted::from);
+                let configured_file = |at| facts.flag_of(at, "log-outputs")?.raw().split(',').find(is_file).map(Untrusted::from);
                 let read_from = |at: MemberIndex| {
                     let own = facts.logs.iter().filter(|log| log.member == Some(at)).filter_map(|log| log.log.last.as_ref());
                     let mut paths = own.map(|mark| mark.quote.citation().path());
@@ -59,7 +59,7 @@ impl StepContext<'_> {
                 };
                 let shared =
                     |of: &dyn Fn(MemberIndex) -> Option<Untrusted>| self.common(&|at| of(at).filter(|file| is_shared(&at, file)));
-                shared(&told).or_else(|| shared(&read_from))
+                shared(&configured_file).or_else(|| shared(&read_from))
             }
             "mount" | "device" => {
                 let row = self.file_system()?;
@@ -125,8 +125,8 @@ impl StepContext<'_> {
         let others = (0..self.facts.members.len()).filter(|at| Some(*at) != self.subject());
         let members = self.subject().into_iter().chain(others).filter_map(|at| self.facts.member(at));
         let urls = members.flat_map(|member| member.endpoints.iter().chain(&member.peers));
-        let told = urls.chain(self.facts.warnings.iter().map(|warning| warning.quote.excerpt()));
-        told.filter_map(|text| in_cluster(text.raw())).map(|(pod, namespace)| (pod.map(Untrusted::from), namespace.into()))
+        let texts = urls.chain(self.facts.warnings.iter().map(|warning| warning.quote.excerpt()));
+        texts.filter_map(|text| in_cluster(text.raw())).map(|(pod, namespace)| (pod.map(Untrusted::from), namespace.into()))
     }
 
     /// The port at which clients are served.
@@ -136,8 +136,8 @@ impl StepContext<'_> {
             let ports = urls.iter().filter_map(|url| address_of(url.raw()).rsplit_once(':').map(|(_, port)| port));
             ports.into_iter().find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
         };
-        let told = self.values.get("client-port").cloned();
-        told.or_else(|| Some(self.common(&port)?.raw().to_owned())).unwrap_or_else(|| "2379".to_owned())
+        let from_finding = self.values.get("client-port").cloned();
+        from_finding.or_else(|| Some(self.common(&port)?.raw().to_owned())).unwrap_or_else(|| "2379".to_owned())
     }
 
     /// Returns the first member to act on, or else the only known member. A member known only from its peers' logs is never the target of a step.
@@ -196,10 +196,10 @@ impl StepContext<'_> {
     pub(super) fn likely_endpoint(&self, member: &Member) -> Option<String> {
         let known: Vec<&str> = self.facts.members.iter().flat_map(|member| non_local_urls(&member.endpoints)).collect();
         let port = |url: &str| address_of(url).rsplit_once(':').map(|(_, port)| port.to_owned());
-        let usual = port(known.first()?)?;
+        let common_port = port(known.first()?)?;
         let (host, _) = address_of(non_local_urls(&member.peers).next()?).rsplit_once(':')?;
         let scheme = if known.iter().any(|url| url.starts_with("https://")) { "https://" } else { "" };
-        known.iter().all(|url| port(url).as_ref() == Some(&usual)).then(|| format!("{scheme}{host}:{usual}"))
+        known.iter().all(|url| port(url).as_ref() == Some(&common_port)).then(|| format!("{scheme}{host}:{common_port}"))
     }
 
     /// Returns the endpoints to query during a repair: a healthy one, or else all that are not known to be down.
@@ -239,8 +239,8 @@ impl StepContext<'_> {
         }
         let is_known = self.facts.expected().any(|at| self.members.contains(&at));
         let is_unwell = |at: &MemberIndex| !is_known && self.facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
-        let but: Vec<MemberIndex> = self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
-        self.all_endpoints(&but)
+        let excluded: Vec<MemberIndex> = self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
+        self.all_endpoints(&excluded)
     }
 
     /// Returns the peer URL of the member to act on.
@@ -343,13 +343,14 @@ impl StepContext<'_> {
 
     /// Whether the database holds hardly any free space, so that a defragmentation frees nothing.
     pub(super) fn is_full(&self) -> bool {
-        let of = |at: MemberIndex| {
+        let db_sizes_of = |at: MemberIndex| {
             let status = self.facts.statuses.iter().find(|(of, _)| *of == at).map(|(_, status)| &status.value);
-            let told = status.and_then(|status| Some((status.db_size?.bytes as f64, status.in_use?.bytes as f64)));
+            let from_status = status.and_then(|status| Some((status.db_size?.bytes as f64, status.in_use?.bytes as f64)));
             let measured = self.facts.measured.iter().find(|measured| measured.member == Some(at));
-            told.or_else(|| Some((measured?.gauge(Metric::DbTotalSize)?, measured?.gauge(Metric::DbInUse)?)))
+            from_status.or_else(|| Some((measured?.gauge(Metric::DbTotalSize)?, measured?.gauge(Metric::DbInUse)?)))
         };
-        let sizes: Vec<(f64, f64)> = self.members.iter().filter_map(|at| of(*at)).filter(|(_, used)| *used > 0.0).collect();
+        let sizes: Vec<(f64, f64)> =
+            self.members.iter().filter_map(|at| db_sizes_of(*at)).filter(|(_, used)| *used > 0.0).collect();
         match sizes.as_slice() {
             [] => self.facts.was_defragmented_in_vain(),
             sizes => sizes.iter().all(|(total, used)| *used > total * 0.8),

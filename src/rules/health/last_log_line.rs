@@ -12,27 +12,28 @@ use crate::{
 };
 
 /// The maximum number of characters quoted from a line. The reason for an exit is at the start of the line.
-const MOST_WORDS: usize = 200;
+const MAX_LINE_CHARS: usize = 200;
 
 /// Returns the last line of a log that ends with an unexplained exit. It usually gives the reason.
 pub(super) fn unexplained_exit(facts: &Facts, words: &Words) -> Option<Trouble> {
-    const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
-    let is_last = |log: &MemberLog, last: &Mark| {
+    const FATAL_LEVEL_MARKERS: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
+    let precedes_exit = |log: &MemberLog, last: &Mark| {
         let failed = facts.sightings(msg::SYSTEMD_FAILED).filter(|(unit, _)| unit.writer.host == log.writer.host);
         let mut ends = failed.filter_map(|(_, failed)| failed.last.since(last));
         ends.any(|since| !since.is_negative() && since <= UNIT_FAILURE_DELAY)
-            || FATAL.iter().any(|level| last.quote.excerpt().raw().contains(level))
+            || FATAL_LEVEL_MARKERS.iter().any(|level| last.quote.excerpt().raw().contains(level))
     };
     let is_etcd = |log: &MemberLog| log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"));
     // If the member serves again, the exit is over. It is usually in the log of the previous run.
-    let is_open = |log: &MemberLog, last: &Mark| is_etcd(log) && is_last(log, last) && facts.recovery_after(log, last).is_none();
-    let of = |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_open(log, last)).cloned();
-    let (log, last) = facts.logs.iter().find_map(|log| Some((log, of(log)?)))?;
+    let is_unresolved =
+        |log: &MemberLog, last: &Mark| is_etcd(log) && precedes_exit(log, last) && facts.recovery_after(log, last).is_none();
+    let open_last_line = |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_unresolved(log, last)).cloned();
+    let (log, last) = facts.logs.iter().find_map(|log| Some((log, open_last_line(log)?)))?;
     Some(trouble_at(facts, words.trouble.ended, &last.quote, log.member, [("line", truncated(last.quote.excerpt().raw()))]))
 }
 
 fn truncated(line: &str) -> String {
-    escape(&line.chars().take(MOST_WORDS).collect::<String>()).to_string()
+    escape(&line.chars().take(MAX_LINE_CHARS).collect::<String>()).to_string()
 }
 
 /// Returns the text of an unrecognized line; for a zap record, only its message.

@@ -19,8 +19,8 @@ pub(super) fn inconsistent_lists(facts: &Facts, words: &Words) -> Option<Trouble
 }
 
 /// Reports a member that was stopped and shows no later activity.
-pub(super) fn stopped(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (log, mark) = facts.logs.iter().filter(|log| !log.is_prose).find_map(|log| Some((log, stop(facts, log)?)))?;
+pub(super) fn stopped_member(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (log, mark) = facts.logs.iter().filter(|log| !log.is_prose).find_map(|log| Some((log, final_stop(facts, log)?)))?;
     Some(match &mark.as_read {
         Some(when) => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, [("when", when.escaped().to_string())]),
         None => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, []),
@@ -28,7 +28,7 @@ pub(super) fn stopped(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Returns the stop with which a member's logs end. All logs of one host belong to one member.
-fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
+fn final_stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
     let stop = Mark::latest(log.log.sightings().filter(|s| s.message.class == Class::Stop).map(|s| &s.last))?;
     if answered_since(facts, log, stop.when) || log.member.is_some_and(|at| is_running(facts, at)) {
         return None;
@@ -36,8 +36,8 @@ fn stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
     let is_own = |other: &&MemberLog| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member;
     let runs = |class: Class| matches!(class, Class::Start | Class::Serving | Class::PeerUp);
     let mut signs = facts.logs.iter().filter(is_own).flat_map(|own| own.log.sightings());
-    let is_again = signs.any(|s| runs(s.message.class) && stop.is_before(&s.last));
-    (!is_again).then_some(stop)
+    let has_restarted = signs.any(|s| runs(s.message.class) && stop.is_before(&s.last));
+    (!has_restarted).then_some(stop)
 }
 
 /// Whether the member was running when the evidence was collected.

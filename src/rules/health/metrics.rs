@@ -17,10 +17,10 @@ use crate::{
 };
 
 /// The maximum number of peers examined. A cluster has at most seven members.
-const MOST_PEERS: usize = 16;
+const MAX_PEERS: usize = 16;
 
 /// Reports slow commits or round trips, from recent samples if available and otherwise since the start.
-pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
+pub(super) fn slow_commit_or_round_trip(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().find_map(|measured| {
         let values = measured.member.map(|at| ("member", facts.key(at).escaped().to_string())).into_iter().collect();
         slow_commit(measured, &values, words).or_else(|| slow_round_trip(facts, measured, &values, words))
@@ -29,19 +29,19 @@ pub(super) fn measured(facts: &Facts, words: &Words) -> Option<Trouble> {
 
 fn slow_commit(measured: &SampledMetrics, values: &Values, words: &Words) -> Option<Trouble> {
     let recent = measured.histogram(Metric::BackendCommit, Window::BetweenSamples);
-    let whole = || measured.histogram(Metric::BackendCommit, Window::SinceStart).filter(|h| h.count() >= 100);
-    let is_more_than_moments = |h: &Histogram| {
+    let since_start = || measured.histogram(Metric::BackendCommit, Window::SinceStart).filter(|h| h.count() >= 100);
+    let is_more_than_spikes = |h: &Histogram| {
         h.count() >= MIN_COMMITS_FOR_P99 || h.share_over(0.256).is_none_or(|share| share >= MIN_SLOW_COMMIT_SHARE)
     };
-    let tail = recent.or_else(whole).filter(is_more_than_moments)?.quantile_bounds(0.99)?;
+    let p99 = recent.or_else(since_start).filter(is_more_than_spikes)?.quantile_bounds(0.99)?;
     let mut values = values.clone();
-    values.insert("p99", format!("{:.0} ms", tail.gt * 1e3));
-    (tail.gt >= SLOW_COMMIT_P99_SECS).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
+    values.insert("p99", format!("{:.0} ms", p99.gt * 1e3));
+    (p99.gt >= SLOW_COMMIT_P99_SECS).then(|| Trouble { why: fill(words.trouble.slow_commit, &values), shown: None })
 }
 
 fn slow_round_trip(facts: &Facts, measured: &SampledMetrics, values: &Values, words: &Words) -> Option<Trouble> {
     let sample = measured.last()?;
-    sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MOST_PEERS).find_map(|peer| {
+    sample.label_values(Metric::PeerRoundTrip, "To").into_iter().take(MAX_PEERS).find_map(|peer| {
         // One probe every 30 s gives few samples, so use the median rather than the p99.
         let trip = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())])?.quantile_bounds(0.5)?;
         let mut values = values.clone();
@@ -58,9 +58,9 @@ pub(super) fn late_heartbeats(facts: &Facts, words: &Words) -> Option<Trouble> {
         let all = &|_: &Sample| true;
         let total = measured.since_start(Metric::HeartbeatSendFailures, all)?;
         // Defragmentation occupies the disk and a CPU, and blocks other requests.
-        let is_rewritten = measured.difference(Metric::Defragmentation).is_some_and(|done| done.count() > 0)
+        let has_defragmentation = measured.difference(Metric::Defragmentation).is_some_and(|done| done.count() > 0)
             || measured.gauge(Metric::DefragInflight).is_some_and(|runs| runs > 0.0);
-        if is_rewritten {
+        if has_defragmentation {
             return None;
         }
         let is_late = match measured.rise(Metric::HeartbeatSendFailures, all) {
@@ -99,14 +99,14 @@ pub(super) fn unreachable_peer(facts: &Facts, words: &Words) -> Option<Trouble> 
         });
         let idle = idle.filter_map(|(_, row)| Some((row.label("Remote")?, row)));
         let failing = failing.filter_map(|row| Some((row.label("To")?, row)));
-        for (peer, row) in idle.chain(failing).take(MOST_PEERS) {
+        for (peer, row) in idle.chain(failing).take(MAX_PEERS) {
             let at = u64::from_str_radix(peer.raw(), 16).ok().and_then(|id| facts.members.iter().position(|m| m.id == Some(id)));
             // A learner that never started has no vote.
-            let is_to_come = at
+            let is_unstarted_learner = at
                 .and_then(|at| facts.member(at))
                 .is_some_and(|m| m.learner.as_ref().is_some_and(|l| l.value) && m.started.as_ref().is_some_and(|s| !s.value));
             let is_removed = facts.membership.is_some() && at.and_then(|at| facts.member(at)).is_none_or(|m| !m.expected);
-            if is_removed || is_to_come || at.is_some_and(|at| facts.healthy_answer(at).is_some()) {
+            if is_removed || is_unstarted_learner || at.is_some_and(|at| facts.healthy_answer(at).is_some()) {
                 continue;
             }
             let name = at.map_or_else(|| peer.escaped().to_string(), |at| facts.key(at).escaped().to_string());

@@ -34,41 +34,48 @@ pub use unexplained::{are_all_brief_spikes, complaints};
 
 /// Assesses the cluster's health apart from findings. Any question in `open`, which the rules left undecided, prevents a healthy verdict.
 pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
-    let (all, proof) = (facts.all_healthy(), proof(facts));
+    let (all_healthy, proof) = (facts.all_healthy(), proof(facts));
     let expected = facts.expected().count();
-    let bare = without_certificates::missing_certificates_gap(facts, words);
-    let trouble = unexplained::first_trouble(facts, words).filter(|_| bare.is_none());
+    let certificates_gap = without_certificates::missing_certificates_gap(facts, words);
+    let trouble = unexplained::first_trouble(facts, words).filter(|_| certificates_gap.is_none());
     let is_troubled = trouble.is_some() || !open.is_empty();
-    let is_contradicted = unexplained::is_beyond_logs(facts, words)
-        || is_answered_in_part(facts)
+    let is_contradicted = unexplained::has_strong_trouble(facts, words)
+        || has_only_healthy_minority(facts)
         || is_health_output_truncated(facts)
         || !facts.unread_metrics.is_empty();
-    let is_told = trouble.is_some();
-    let mut well = Wellbeing { is_troubled, is_contradicted, is_told, grounds: grounds(facts, words), ..Wellbeing::default() };
+    let has_named_trouble = trouble.is_some();
+    let mut wellbeing = Wellbeing {
+        is_troubled,
+        is_contradicted,
+        is_told: has_named_trouble,
+        grounds: grounds(facts, words),
+        ..Wellbeing::default()
+    };
     // While there is any problem, the absence of impact is not known either.
-    well.all_known = expected > 0
+    wellbeing.all_known = expected > 0
         && !is_troubled
         && facts.expected().all(|at| {
             facts.answers_of(at).next().is_some()
                 || facts.member(at).is_some_and(|m| m.runs.is_some() || m.not_running.is_some() || is_learner(m))
         });
-    let is_alone = facts.health.is_empty() && !is_troubled && serves_alone(facts);
-    well.all_known |= is_alone;
-    let silent: Vec<_> =
+    let is_serving_alone = facts.health.is_empty() && !is_troubled && is_single_voter_serving(facts);
+    wellbeing.all_known |= is_serving_alone;
+    let unhealthy: Vec<_> =
         facts.expected().filter(|at| facts.answers_of(*at).next().is_some() && facts.healthy_answer(*at).is_none()).collect();
-    well.is_answered = facts.is_served() || is_alone;
-    well.is_slowed = proof == Proof::Slow;
-    well.is_short = !silent.is_empty() && impact_without(facts, &silent) == Impact::Degraded;
-    well.healthy = if facts.understood == 0 || is_troubled || is_health_output_truncated(facts) || bare.is_some() {
+    wellbeing.is_answered = facts.is_served() || is_serving_alone;
+    wellbeing.is_slowed = proof == Proof::Slow;
+    wellbeing.is_short = !unhealthy.is_empty() && impact_without(facts, &unhealthy) == Impact::Degraded;
+    wellbeing.healthy = if facts.understood == 0 || is_troubled || is_health_output_truncated(facts) || certificates_gap.is_some()
+    {
         None
-    } else if is_alone {
+    } else if is_serving_alone {
         Some(Confidence::Medium)
-    } else if all.is_some() {
+    } else if all_healthy.is_some() {
         // Two healthy endpoints can be two of five members, which is not a quorum.
-        let is_few = facts.is_membership_inferred && expected < 3;
-        Some(if is_few {
+        let has_too_few_members = facts.is_membership_inferred && expected < 3;
+        Some(if has_too_few_members {
             Confidence::Low
-        } else if proof == Proof::Whole {
+        } else if proof == Proof::Complete {
             Confidence::High
         } else if facts.has_logs() || !empty_searches(facts, words).is_empty() {
             Confidence::Medium
@@ -78,33 +85,34 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
         })
     } else {
         // Require harmless lines or a recovered fault. A mostly unrecognized text proves nothing.
-        let is_plain = facts.understood * 2 >= facts.lines
+        let looks_healthy = facts.understood * 2 >= facts.lines
             && facts.errors.is_empty()
             && has_evidence(facts)
             && !ends_during_startup(facts)
-            && !is_answered_in_part(facts)
-            && !is_measured_in_part(facts)
-            && !are_syncs_late(facts);
-        is_plain.then_some(Confidence::Low)
+            && !has_only_healthy_minority(facts)
+            && !has_incomplete_metrics(facts)
+            && !has_slow_fsync_median(facts);
+        looks_healthy.then_some(Confidence::Low)
     };
     // A running process proves nothing about clients unless a response was seen.
-    well.all_known &= well.healthy.is_some();
-    let doubt = unsettled::first(facts, words).filter(|_| well.healthy > Some(Confidence::Low));
-    well.is_shaken = doubt.is_some();
-    well.gap = bare.or(doubt).or_else(|| gap(facts, words, well.healthy, trouble));
-    well
+    wellbeing.all_known &= wellbeing.healthy.is_some();
+    let doubt = unsettled::first_doubt(facts, words).filter(|_| wellbeing.healthy > Some(Confidence::Low));
+    wellbeing.is_shaken = doubt.is_some();
+    wellbeing.gap = certificates_gap.or(doubt).or_else(|| gap(facts, words, wellbeing.healthy, trouble));
+    wellbeing
 }
 
 /// Whether the only voter kept compacting until the end of its log. A compaction is committed like any write, so it proves that writes work.
-fn serves_alone(facts: &Facts) -> bool {
-    const LONG: SignedDuration = SignedDuration::from_mins(30);
-    const LATE: SignedDuration = SignedDuration::from_mins(10);
-    let goes_on = |(log, seen): (&MemberLog, &Sighting)| {
-        let end = log.log.last.as_ref().and_then(|last| last.since(&seen.last));
-        seen.last.since(&seen.first).is_some_and(|long| long >= LONG) && end.is_some_and(|end| end <= LATE)
+fn is_single_voter_serving(facts: &Facts) -> bool {
+    const MIN_COMPACTION_SPAN: SignedDuration = SignedDuration::from_mins(30);
+    const MAX_LAST_COMPACTION_AGE: SignedDuration = SignedDuration::from_mins(10);
+    let keeps_compacting = |(log, sighting): (&MemberLog, &Sighting)| {
+        let end = log.log.last.as_ref().and_then(|last| last.since(&sighting.last));
+        sighting.last.since(&sighting.first).is_some_and(|long| long >= MIN_COMPACTION_SPAN)
+            && end.is_some_and(|end| end <= MAX_LAST_COMPACTION_AGE)
     };
     let is_listed = facts.membership.is_some() && !facts.is_membership_inferred;
-    is_listed && facts.voters() == Some(1) && facts.sightings(msg::DB_COMPACTION_FINISHED).any(goes_on)
+    is_listed && facts.voters() == Some(1) && facts.sightings(msg::DB_COMPACTION_FINISHED).any(keeps_compacting)
 }
 
 /// Whether the member is a learner, which neither votes nor serves clients.
@@ -114,37 +122,38 @@ fn is_learner(member: &Member) -> bool {
 
 /// Whether health output is cut off in the middle of a line, so that the state of later members is unknown.
 fn is_health_output_truncated(facts: &Facts) -> bool {
-    let url = |answer: &HealthAnswer| {
+    let is_url_truncated = |answer: &HealthAnswer| {
         answer.quote.excerpt().raw().split_once(" got healthy result from ").map(|(_, url)| !url.contains("://"))
     };
-    facts.health.iter().any(|answer| url(answer) == Some(true)) || facts.sightings(msg::CLIENT_RETRY_FAILED).any(is_cut(facts))
+    facts.health.iter().any(|answer| is_url_truncated(answer) == Some(true))
+        || facts.sightings(msg::CLIENT_RETRY_FAILED).any(is_truncated_warning(facts))
 }
 
 /// Returns a test for a client warning that is cut off after the last health response, so that its error is unknown.
-fn is_cut(facts: &Facts) -> impl Fn((&MemberLog, &Sighting)) -> bool {
-    |(_, seen)| {
-        let warning = &seen.last.quote;
+fn is_truncated_warning(facts: &Facts) -> impl Fn((&MemberLog, &Sighting)) -> bool {
+    |(_, sighting)| {
+        let warning = &sighting.last.quote;
         let (at, is_whole) = (warning.citation(), warning.excerpt().raw().contains("\"error\":"));
-        let mut same =
+        let mut same_file_answers =
             facts.health.iter().map(|answer| answer.quote.citation()).filter(|answer| answer.path() == at.path()).peekable();
-        !is_whole && same.peek().is_some() && same.all(|answer| answer.line() < at.line())
+        !is_whole && same_file_answers.peek().is_some() && same_file_answers.all(|answer| answer.line() < at.line())
     }
 }
 
 /// Whether some members responded as healthy, but fewer than a quorum.
-fn is_answered_in_part(facts: &Facts) -> bool {
+fn has_only_healthy_minority(facts: &Facts) -> bool {
     let healthy = facts.expected().filter(|at| facts.healthy_answer(*at).is_some()).count();
     healthy > 0 && facts.voters().is_some_and(|voters| healthy < quorum(voters))
 }
 
 /// Whether metrics were truncated or are in an unreadable format.
-fn is_measured_in_part(facts: &Facts) -> bool {
+fn has_incomplete_metrics(facts: &Facts) -> bool {
     let is_cut =
         |measured: &SampledMetrics| measured.histogram(Metric::WalFsync, Window::SinceStart).is_some_and(|h| h.is_truncated());
     !facts.unread_metrics.is_empty() || facts.measured.iter().any(is_cut)
 }
 
-fn are_syncs_late(facts: &Facts) -> bool {
+fn has_slow_fsync_median(facts: &Facts) -> bool {
     let median = |measured: &SampledMetrics| measured.histogram(Metric::WalFsync, Window::SinceStart)?.quantile_bounds(0.5);
     // With few buckets, only the upper bound of the median is known.
     facts.measured.iter().filter_map(median).any(|median| {
@@ -157,21 +166,21 @@ const EARLY_START_MESSAGES: &[MessageId] = &[msg::IDENTITY_NAME, msg::IDENTITY_D
 
 /// Whether a member's log ends during startup, so that the outcome is unknown. A single line, such as a version, does not count.
 fn ends_during_startup(facts: &Facts) -> bool {
-    let latest = |log: &MemberLog, is_it: &dyn Fn(&Sighting) -> bool| {
-        Mark::latest(log.log.sightings().filter(|s| is_it(s)).map(|s| &s.last)).cloned()
+    let latest = |log: &MemberLog, predicate: &dyn Fn(&Sighting) -> bool| {
+        Mark::latest(log.log.sightings().filter(|s| predicate(s)).map(|s| &s.last)).cloned()
     };
-    let lives = |s: &Sighting| {
+    let shows_activity = |s: &Sighting| {
         matches!(s.message.class, Class::Serving | Class::PeerUp | Class::Stop) || s.message.id.as_str().starts_with("raft-")
     };
     facts.logs.iter().filter(|log| log.log.lines > 1).any(|log| {
-        let Some(begins) = latest(log, &|s| s.message.class == Class::Start || EARLY_START_MESSAGES.contains(&s.message.id))
+        let Some(last_start) = latest(log, &|s| s.message.class == Class::Start || EARLY_START_MESSAGES.contains(&s.message.id))
         else {
             return false;
         };
         // A rotated log continues in the next file.
         let own =
             facts.logs.iter().filter(|other| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member);
-        !own.filter_map(|own| latest(own, &lives)).any(|lives| begins.is_before(&lives))
+        !own.filter_map(|own| latest(own, &shows_activity)).any(|lives| last_start.is_before(&lives))
     })
 }
 
@@ -184,21 +193,21 @@ fn has_evidence(facts: &Facts) -> bool {
 
 /// Whether etcd's container exited and has been ready since, without a failing probe. Readiness alone proves nothing.
 fn has_recovered_container(facts: &Facts) -> bool {
-    let is_well =
+    let is_healthy_container =
         |container: &Container| container.run == RunState::Running && container.ready == Some(true) && container.probe.is_none();
     facts.containers().any(|(_, container)| container.ended.is_some())
-        && facts.containers().all(|(_, container)| is_well(container))
+        && facts.containers().all(|(_, container)| is_healthy_container(container))
 }
 
 /// The evidence of health beyond the members' healthy responses.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Proof {
     /// Logs of all members, normal recent metrics, no alarm and one leader.
-    Whole,
+    Complete,
     /// Like `Complete`, but some WAL fsyncs were slow.
     Slow,
     /// Some of that evidence is missing.
-    Part,
+    Partial,
 }
 
 fn proof(facts: &Facts) -> Proof {
@@ -219,13 +228,9 @@ fn proof(facts: &Facts) -> Proof {
         facts.expected().filter(|at| facts.member(*at).and_then(|m| m.leader.as_ref()).is_some_and(|l| l.value)).count();
     match measured {
         Some(in_bounds) if logs && leaders == 1 && facts.alarms.is_empty() => {
-            if in_bounds.iter().all(|is_it| *is_it) {
-                Proof::Whole
-            } else {
-                Proof::Slow
-            }
+            if in_bounds.iter().all(|is_in_bounds| *is_in_bounds) { Proof::Complete } else { Proof::Slow }
         }
-        _ => Proof::Part,
+        _ => Proof::Partial,
     }
 }
 
@@ -248,16 +253,16 @@ fn grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
             is_excuse: false,
         });
     }
-    out.extend(harmless(facts, words));
+    out.extend(harmless_line_grounds(facts, words));
     out.extend(empty_searches(facts, words));
     out
 }
 
 /// The maximum number of kinds of harmless lines that are reported, most frequent first.
-const MOST_HARMLESS: usize = 6;
+const MAX_HARMLESS_KINDS: usize = 6;
 
 /// Lists alarming lines that are harmless. Users often send logs because of them.
-fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
+fn harmless_line_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
     let mut kinds: BTreeMap<MessageId, (u64, &'static str, Evidence)> = BTreeMap::new();
     for log in facts.logs.iter().filter(|log| !log.is_prose) {
         for sighting in log.log.sightings().filter(|s| s.message.class == Class::Harmless) {
@@ -270,12 +275,12 @@ fn harmless(facts: &Facts, words: &Words) -> Vec<Ground> {
     }
     let mut kinds: Vec<_> = kinds.into_values().collect();
     kinds.sort_by_key(|(count, ..)| Reverse(*count));
-    let told = kinds.into_iter().take(MOST_HARMLESS).map(|(count, means, line)| {
+    let harmless_grounds = kinds.into_iter().take(MAX_HARMLESS_KINDS).map(|(count, means, line)| {
         let sentence = if count == 1 { words.ground_harmless_line } else { words.ground_harmless };
         let values = Values::from([("count", count.to_string()), ("means", means.to_owned())]);
         Ground { says: fill(sentence, &values), weight: Weight::Support, evidence: vec![line], is_excuse: false }
     });
-    told.collect()
+    harmless_grounds.collect()
 }
 
 /// Lists the share of fsyncs within etcd's recommendation, for each window that is fast enough to indicate health.
@@ -309,9 +314,11 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
 
 /// Lists journal searches that printed nothing. Each supports health only for its filter, host and time.
 fn empty_searches(facts: &Facts, words: &Words) -> Vec<Ground> {
-    let looks = |command: &str| command.contains("journalctl") && command.contains("grep") && !command.contains("grep -v");
-    let silent = facts.typed_commands.iter().filter(|echo| echo.output_lines == 0 && looks(echo.command.raw()));
-    silent
+    let is_journal_search =
+        |command: &str| command.contains("journalctl") && command.contains("grep") && !command.contains("grep -v");
+    let without_output =
+        facts.typed_commands.iter().filter(|echo| echo.output_lines == 0 && is_journal_search(echo.command.raw()));
+    without_output
         .map(|echo| {
             let mut values = Values::from([("command", echo.command.escaped().to_string())]);
             values.extend(echo.host.as_ref().map(|host| ("host", host.escaped().to_string())));
@@ -327,14 +334,14 @@ fn empty_searches(facts: &Facts, words: &Words) -> Vec<Ground> {
 }
 
 fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Option<Trouble>) -> Option<Gap> {
-    let of = |why: String, missing: Vec<&'static str>, ask: String| {
+    let new_gap = |why: String, missing: Vec<&'static str>, ask: String| {
         Some(Gap { code: Code::HEALTHY, why, missing, ask, of: Vec::new(), shown: None, is_possible_cause: false })
     };
     let health = || vec![words.kinds.health];
     if let Some(Trouble { why, shown }) = trouble {
         // If all members are already shown healthy, do not ask for that again.
         let (missing, ask) = match facts.all_healthy() {
-            Some(_) => (vec![words.kinds.log, words.kinds.metrics_twice], question(facts, None, ASK_MEASURED, words)),
+            Some(_) => (vec![words.kinds.log, words.kinds.metrics_twice], question(facts, None, ASK_METRICS_AND_LOG, words)),
             None => match ask_unhealthy_member_log(facts, words) {
                 Some(ask) => (vec![words.kinds.log], ask),
                 None => (health(), ask_health(facts, words)),
@@ -358,7 +365,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
             if missing.is_empty() {
                 None
             } else {
-                of(fill(words.gap_evidence, &values), missing, ask_log(facts, without_log, words))
+                new_gap(fill(words.gap_evidence, &values), missing, ask_log(facts, without_log, words))
             }
         }
         Some(_) | None => {
@@ -376,7 +383,7 @@ fn gap(facts: &Facts, words: &Words, healthy: Option<Confidence>, trouble: Optio
                 ("of", facts.voters().unwrap_or_default().to_string()),
             ]);
             let sentence = if healthy > 0 { words.gap_some_members } else { words.gap_members };
-            of(fill(sentence, &values), missing, ask_health(facts, words))
+            new_gap(fill(sentence, &values), missing, ask_health(facts, words))
         }
     }
 }
@@ -394,13 +401,13 @@ fn ask_health(facts: &Facts, words: &Words) -> String {
 }
 
 /// The commands for two metrics samples and the log of that period.
-const ASK_MEASURED: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
+const ASK_METRICS_AND_LOG: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
 
 /// Asks for the log of an unhealthy member if all members were already queried, since another query would add nothing.
 fn ask_unhealthy_member_log(facts: &Facts, words: &Words) -> Option<String> {
     let is_asked = |at| facts.answers_of(at).next().is_some();
-    let silent = facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
-    let ask = || question(facts, Some(silent), "{last-logs}; ps -C etcd -o pid,stat,lstart,args", words);
+    let unhealthy = facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
+    let ask = || question(facts, Some(unhealthy), "{last-logs}; ps -C etcd -o pid,stat,lstart,args", words);
     facts.expected().all(is_asked).then(ask)
 }
 

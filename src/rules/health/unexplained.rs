@@ -58,43 +58,43 @@ type Check = fn(&Facts, &Words) -> Option<Trouble>;
 
 /// The checks, most serious first. The flag marks those that rest on more than a single log line, which no known harmless line can excuse.
 const CHECKS: &[(Check, bool)] = &[
-    (dropped, true),
-    (differing, true),
+    (dropped_evidence, true),
+    (differing_hashes, true),
     (alarm, true),
-    (contradiction, true),
+    (contradictory_statuses, true),
     (members::inconsistent_lists, true),
-    (bad_answer, true),
+    (unhealthy_answer, true),
     (not_ready, true),
-    (busy, true),
-    (error, true),
-    (metrics::measured, true),
+    (high_cpu_usage, true),
+    (failed_request, true),
+    (metrics::slow_commit_or_round_trip, true),
     (metrics::unreachable_peer, true),
     (metrics::frequent_elections, true),
     (metrics::late_heartbeats, false),
     (failed_perf_check, true),
     (leaderless, true),
     (unexplained_exit, false),
-    (logged, false),
+    (logged_problem, false),
     (failed_election, false),
-    (members::stopped, true),
-    (slow_answers, true),
+    (members::stopped_member, true),
+    (mostly_slow_answers, true),
     (slow_answer, false),
-    (applies_late, true),
-    (quoted, false),
+    (apply_backlog, true),
+    (user_reported_fault, false),
 ];
 
 /// Returns the first problem, such as contradictory responses, differing data, metrics beyond the mixin's thresholds, or logged errors without a later recovery.
 pub(super) fn first_trouble(facts: &Facts, words: &Words) -> Option<Trouble> {
-    CHECKS.iter().find_map(|(look, _)| look(facts, words))
+    CHECKS.iter().find_map(|(check, _)| check(facts, words))
 }
 
 /// Whether there is a problem that rests on more than a single log line.
-pub(super) fn is_beyond_logs(facts: &Facts, words: &Words) -> bool {
-    CHECKS.iter().any(|(look, is_beyond)| *is_beyond && look(facts, words).is_some())
+pub(super) fn has_strong_trouble(facts: &Facts, words: &Words) -> bool {
+    CHECKS.iter().any(|(check, is_strong)| *is_strong && check(facts, words).is_some())
 }
 
 /// Reports dropped evidence, which could contain anything.
-fn dropped(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn dropped_evidence(facts: &Facts, words: &Words) -> Option<Trouble> {
     let why = || fill(words.trouble.dropped, &Values::from([("n", facts.dropped.to_string())]));
     (facts.dropped > 0).then(|| Trouble { why: why(), shown: None })
 }
@@ -111,13 +111,13 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Reports responses of one `endpoint status` that cannot all come from one healthy cluster.
-fn contradiction(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn contradictory_statuses(facts: &Facts, words: &Words) -> Option<Trouble> {
     // If a member was queried twice, the later response counts.
-    let mut texts: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> = BTreeMap::new();
+    let mut statuses_by_file: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> = BTreeMap::new();
     for (at, status) in &facts.statuses {
-        texts.entry(status.quote.citation().path()).or_default().insert(*at, status);
+        statuses_by_file.entry(status.quote.citation().path()).or_default().insert(*at, status);
     }
-    for same in texts.values().map(|same| same.values().copied().collect::<Vec<_>>()) {
+    for same in statuses_by_file.values().map(|same| same.values().copied().collect::<Vec<_>>()) {
         let distinct =
             |ids: &dyn Fn(&Status) -> Option<u64>| same.iter().filter_map(|s| ids(&s.value)).collect::<BTreeSet<u64>>().len();
         let clusters = distinct(&|s| s.cluster_id);
@@ -154,41 +154,46 @@ fn leaderless_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
 }
 
 /// Whether a client found no member, but all were healthy in a later command in the same file. The user then corrected the address or certificate.
-fn is_asked_anew(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
-    const FOUND_NONE: &[&str] = &["cluster is unavailable or misconfigured", "failed to list members"];
+fn was_retried_successfully(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
+    const NO_MEMBER_FOUND_ERRORS: &[&str] = &["cluster is unavailable or misconfigured", "failed to list members"];
     let at = quote.citation();
     let is_below = |answer: &&HealthAnswer| {
         let own = answer.quote.citation();
         own.path() == at.path() && own.line() > at.line()
     };
-    FOUND_NONE.iter().any(|words| text.raw().contains(words))
+    NO_MEMBER_FOUND_ERRORS.iter().any(|words| text.raw().contains(words))
         && facts.all_healthy().is_some_and(|answers| answers.iter().all(is_below))
 }
 
 /// Reports an etcdctl request that failed because of the cluster.
-fn error(facts: &Facts, words: &Words) -> Option<Trouble> {
-    const BY_CLUSTER: &[&str] =
+fn failed_request(facts: &Facts, words: &Words) -> Option<Trouble> {
+    const CLUSTER_ERRORS: &[&str] =
         &["may be unhealthy", "request timed out", "no leader", "leader changed", "too many requests", "unavailable", "corrupt"];
     // A new member is refused, or cannot become a voter yet.
-    const OF_CHANGE: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
-    let says = |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
+    const MEMBERSHIP_CHANGE_ERRORS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
+    let contains_any = |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
     let errors = facts.errors.iter().map(|error| (&error.text, &error.quote));
     // kubeadm retries until a new member has caught up, and its client warns each time.
-    let is_patient = |text: &Untrusted| says(text, &["learner member which is in sync with leader"]);
-    let warnings = facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_patient(text));
-    let is_well = facts.all_healthy().is_some();
+    let is_promotion_retry = |text: &Untrusted| contains_any(text, &["learner member which is in sync with leader"]);
+    let warnings =
+        facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_promotion_retry(text));
+    let are_all_healthy = facts.all_healthy().is_some();
     // The command uses the etcd 2 API, which is no longer served.
-    let is_absent = || facts.is_served() && errors.clone().any(|(text, _)| says(text, &["unexpected status code 404"]));
-    let is_old = |text: &Untrusted| says(text, &["failed to list members"]) && (is_well || is_absent());
+    let is_v2_api_absent =
+        || facts.is_served() && errors.clone().any(|(text, _)| contains_any(text, &["unexpected status code 404"]));
+    let is_v2_api_error =
+        |text: &Untrusted| contains_any(text, &["failed to list members"]) && (are_all_healthy || is_v2_api_absent());
     let (text, quote) = errors
         .clone()
-        .find(|(text, quote)| says(text, BY_CLUSTER) && !is_old(text) && !is_asked_anew(facts, text, quote))
-        .or_else(|| errors.chain(warnings).find(|(text, _)| !is_well && says(text, OF_CHANGE)))?;
+        .find(|(text, quote)| {
+            contains_any(text, CLUSTER_ERRORS) && !is_v2_api_error(text) && !was_retried_successfully(facts, text, quote)
+        })
+        .or_else(|| errors.chain(warnings).find(|(text, _)| !are_all_healthy && contains_any(text, MEMBERSHIP_CHANGE_ERRORS)))?;
     Some(trouble_at(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
 }
 
 /// Reports a fault that the user describes in prose although all queries succeeded.
-fn quoted(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn user_reported_fault(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (means, quote) = facts.unconfirmed_fault.as_ref()?;
     Some(trouble_at(facts, words.trouble.quoted, quote, None, [("means", words.translate(means))]))
 }
@@ -207,41 +212,42 @@ pub(super) fn trouble_at<const N: usize>(
     Trouble { why: fill(sentence, &values), shown: Some(quote.clone()) }
 }
 
-fn differing(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn differing_hashes(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (a, b) = facts.differing_hashes()?;
     let [one, other] = [a, b].map(|hash| facts.key(hash.member).escaped().to_string());
     let values = [("a", one), ("b", other), ("revision", a.revision.to_string())];
     Some(trouble_at(facts, words.trouble.differing, &a.quote, None, values))
 }
 
-fn bad_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn unhealthy_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_learner = |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
     // A host that can only be a learner that has not started yet.
-    let is_its_host = |at| {
+    let is_learner_host = |at| {
         facts
             .member(at)
             .is_some_and(|m| !m.possible_matches.is_empty() && m.possible_matches.iter().all(|other| is_learner(*other)))
     };
-    let is_voter = |at| !is_learner(at) && !is_its_host(at);
+    let is_voter = |at| !is_learner(at) && !is_learner_host(at);
     // Ignore the collector's attempts with wrong certificates if another attempt succeeded.
-    let is_own = |answer: &HealthAnswer| {
+    let is_collector_error = |answer: &HealthAnswer| {
         let reason = answer.reason();
         // A TLS port closes a plain HTTP request without a response.
-        let is_cut = answer.error.as_ref().is_some_and(|error| error.raw().contains("Empty reply from server"));
-        let is_of_asker = is_cut
+        let is_empty_reply = answer.error.as_ref().is_some_and(|error| error.raw().contains("Empty reply from server"));
+        let is_client_side = is_empty_reply
             || matches!(
                 reason,
                 Some(Reason::CertAuthority | Reason::CertRefused | Reason::CertEcho | Reason::Plaintext | Reason::AuthRefused)
             );
-        is_of_asker && !facts.collections.is_empty() && facts.healthy_answer(answer.member).is_some()
+        is_client_side && !facts.collections.is_empty() && facts.healthy_answer(answer.member).is_some()
     };
-    let is_bad = |answer: &&HealthAnswer| answer.health != Health::Healthy && is_voter(answer.member) && !is_own(answer);
+    let is_bad =
+        |answer: &&HealthAnswer| answer.health != Health::Healthy && is_voter(answer.member) && !is_collector_error(answer);
     let bad = facts.health.iter().find(is_bad)?;
     Some(trouble_at(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
 }
 
 /// Reports a slow healthy response, if at least half of all responses were slow.
-fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn mostly_slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
     let took = || facts.health.iter().filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took);
     let slow = took().filter(|took| *took >= SLOW_HEALTH_CHECK_MEDIAN).count();
     (slow > 1 && slow * 2 >= took().count()).then(|| slow_answer(facts, words)).flatten()
@@ -251,35 +257,37 @@ fn slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
 fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
     let is_slow = |answer: &&HealthAnswer| answer.took >= Some(VERY_SLOW_HEALTH_CHECK);
-    let is_moment = |at: MemberIndex| {
+    let is_spike = |at: MemberIndex| {
         let all = || facts.answers_of(at).filter(is_good);
         all().count() >= MIN_HEALTH_CHECKS && all().filter(is_slow).count() * 2 <= all().count()
     };
-    let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_moment(answer.member));
+    let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_spike(answer.member));
     let slowest = slow.max_by_key(|answer| answer.took)?;
     let took = format!("{:.1} s", slowest.took.unwrap_or_default().as_secs_f64());
     Some(trouble_at(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
 }
 
 /// Reports a member that is far behind in applying, or slightly behind and slow to respond.
-fn applies_late(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn apply_backlog(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.statuses.iter().find_map(|(at, status)| {
-        let behind = status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
+        let unapplied_entries =
+            status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
         let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= SLOW_HEALTH_CHECK)
         else {
-            return (behind > APPLY_BACKLOG_ENTRIES)
-                .then(|| trouble_at(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", behind.to_string())]));
+            return (unapplied_entries > APPLY_BACKLOG_ENTRIES).then(|| {
+                trouble_at(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", unapplied_entries.to_string())])
+            });
         };
-        let values = [("n", behind.to_string()), ("took", format!("{} ms", took.as_millis()))];
+        let values = [("n", unapplied_entries.to_string()), ("took", format!("{} ms", took.as_millis()))];
         Some(trouble_at(facts, words.trouble.applies_late, &status.quote, Some(*at), values))
     })
 }
 
 /// Reports a member whose log ends in a failed election, with no later sign of health.
 fn failed_election(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let is_well =
+    let is_from_healthy_member =
         |log: &MemberLog| log.member.is_some_and(|at| facts.healthy_answer(at).is_some()) || facts.all_healthy().is_some();
-    let log = facts.logs.iter().find(|log| ends_in_failed_election(log) && !is_well(log))?;
+    let log = facts.logs.iter().find(|log| ends_in_failed_election(log) && !is_from_healthy_member(log))?;
     Some(trouble_at(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
 }
 
@@ -295,7 +303,7 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Reports an etcd that keeps several CPUs busy, unless all members responded as healthy.
-fn busy(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn high_cpu_usage(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY_ETCD_CPU_PERCENT);
     let (shown, usage) = facts.usages().find(|(_, usage)| is_busy(usage)).filter(|_| facts.all_healthy().is_none())?;
     let mut values = Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
@@ -309,26 +317,26 @@ fn failed_perf_check(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(trouble_at(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
 }
 
-fn logged(facts: &Facts, words: &Words) -> Option<Trouble> {
+fn logged_problem(facts: &Facts, words: &Words) -> Option<Trouble> {
     let unknown = if facts.all_healthy().is_none() { facts.logs.iter().map(|log| log.log.unknown_count).sum() } else { 0 };
-    let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|seen| seen.count).sum::<u64>() + unknown;
-    let (_, mark, seen) = problem_lines(facts).next()?;
-    let means = seen.map(|seen| words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned());
+    let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|sighting| sighting.count).sum::<u64>() + unknown;
+    let (_, mark, sighting) = problem_lines(facts).next()?;
+    let means = sighting.map(|seen| words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned());
     let means = means.unwrap_or_else(|| message_text(&mark.quote));
     Some(trouble_at(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
 }
 
 /// Returns the sightings in a log that indicate a problem.
 fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'f Sighting> {
-    log.log.sightings().filter(|seen| is_trouble(facts, log, seen))
+    log.log.sightings().filter(|sighting| is_trouble(facts, log, sighting))
 }
 
 /// Returns the problem lines of all logs: the last line of each message, and the first unrecognized line.
 fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
-    let are_read = facts.all_healthy().is_none();
+    let include_unrecognized = facts.all_healthy().is_none();
     facts.logs.iter().flat_map(move |log| {
-        let known = troubles(facts, log).map(move |seen| (log, &seen.last, Some(seen)));
-        known.chain(log.log.unknown.first().filter(|_| are_read).map(move |mark| (log, mark, None)))
+        let known = troubles(facts, log).map(move |sighting| (log, &sighting.last, Some(sighting)));
+        known.chain(log.log.unknown.first().filter(|_| include_unrecognized).map(move |mark| (log, mark, None)))
     })
 }
 
@@ -344,48 +352,49 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let is_handled_by_rule =
         is_read(sighting.message.id) && !(sighting.message.fatal && facts.recovery_after(log, last).is_none());
     if is_handled_by_rule
-        || is_over(facts, log, sighting)
+        || has_recovered(facts, log, sighting)
         || is_of_etcdctl(log, sighting)
-        || is_of_distrust(sighting)
-        || is_of_gateway(facts, log, sighting)
+        || is_brief_certificate_distrust(sighting)
+        || is_gateway_rejection(facts, log, sighting)
         || !sighting.message.fatal && is_during_shutdown(log, last)
     {
         return false;
     }
-    let cured = answered_since(facts, log, last.when);
+    let is_resolved = answered_since(facts, log, last.when);
     match sighting.message.class {
-        Class::Fault if sighting.message.fatal => !cured,
+        Class::Fault if sighting.message.fatal => !is_resolved,
         Class::Fault => true,
-        Class::PeerDown => !cured,
+        Class::PeerDown => !is_resolved,
         Class::Symptom => !is_noise(log, sighting) && facts.all_healthy().is_none(),
         _ => false,
     }
 }
 
 /// Whether the sighting is etcd rejecting its own gateway, as logged by either side.
-fn is_of_gateway(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
+fn is_gateway_rejection(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
     // A server-only certificate cannot be used as a client certificate.
-    let says_so = || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
-    let is_clients = sighting.message.id == msg::GRPC_RECONNECT;
-    (is_refused || is_clients) && are_of_gateway(facts) || is_clients && says_so()
+    let is_gateway_certificate_error =
+        || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
+    let is_client_side = sighting.message.id == msg::GRPC_RECONNECT;
+    (is_refused || is_client_side) && are_of_gateway(facts) || is_client_side && is_gateway_certificate_error()
 }
 
 /// Whether a few commands closed their connections because they distrust etcd's certificate. With TLS 1.3, etcd logs that alert as corrupted data.
-fn is_of_distrust(sighting: &Sighting) -> bool {
-    let told = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
-    let count = told.map(|told| told.count).sum::<u64>();
+fn is_brief_certificate_distrust(sighting: &Sighting) -> bool {
+    let tls_reasons = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
+    let count = tls_reasons.map(|told| told.count).sum::<u64>();
     sighting.message.id == msg::CLIENT_TLS_REJECTED && count == sighting.count && is_brief(sighting)
 }
 
 /// Whether all members responded as healthy at or after `when`. Always false for the log of a non-member.
 pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
     let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.possible_matches.is_empty()));
-    let is_late = |answered: Option<When>| match (answered, when) {
+    let is_at_or_after = |answered: Option<When>| match (answered, when) {
         (Some(answered), Some(when)) => answered.order_within(&when) != Some(std::cmp::Ordering::Less),
         _ => true,
     };
-    is_member && facts.all_healthy().is_some_and(|answers| answers.iter().all(|answer| is_late(answer.when)))
+    is_member && facts.all_healthy().is_some_and(|answers| answers.iter().all(|answer| is_at_or_after(answer.when)))
 }
 
 /// Messages of a slow request: one when it is applied and, from 3.4 on, one with its details.
@@ -400,7 +409,7 @@ pub fn are_all_brief_spikes(facts: &Facts) -> bool {
 /// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as is normal on a busy host. Slow batches of writes never count as such.
 pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_negligible = |count: u64, longest: Option<Duration>| {
-        let is_below = |most: u64, limit: u128| count <= most && longest.is_none_or(|took| took.as_micros() < limit);
+        let is_below = |max_count: u64, limit: u128| count <= max_count && longest.is_none_or(|took| took.as_micros() < limit);
         is_below(MAX_IGNORED_SLOW_REQUESTS, IGNORED_SLOW_REQUEST_US)
             || is_below(MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, SLIGHTLY_SLOW_REQUEST_US)
     };
@@ -409,23 +418,23 @@ pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> 
         return false;
     };
     // A log of several days has more of them, so look at the recent ones.
-    let is_late = |beat: &&Occurrence| {
-        log.until.and_then(|until| until.difference(&beat.when)).is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
-            && !is_of_boot(log, beat)
+    let is_recent = |occurrence: &&Occurrence| {
+        log.until.and_then(|until| until.difference(&occurrence.when)).is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
+            && !is_past_startup_event(log, occurrence)
     };
-    let lately = || sighting.pace.recent().filter(is_late);
+    let lately = || sighting.pace.recent().filter(is_recent);
     let is_mild = sighting.count <= MAX_PAST_SLOW_REQUESTS
         && longest.as_micros() < PAST_SLOW_REQUEST_US
         && sighting.pace.recent().next().is_some();
     is_negligible(sighting.count, Some(longest))
-        || is_mild && is_negligible(lately().count() as u64, lately().filter_map(|beat| beat.longest).max())
+        || is_mild && is_negligible(lately().count() as u64, lately().filter_map(|occurrence| occurrence.longest).max())
 }
 
 /// Whether an event occurred soon after etcd started, and some time ago.
-fn is_of_boot(log: &MemberLog, beat: &Occurrence) -> bool {
+fn is_past_startup_event(log: &MemberLog, occurrence: &Occurrence) -> bool {
     let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
-    let since = start.and_then(|start| beat.when.difference(&start.when?));
-    let age = log.until.and_then(|until| until.difference(&beat.when));
+    let since = start.and_then(|start| occurrence.when.difference(&start.when?));
+    let age = log.until.and_then(|until| until.difference(&occurrence.when));
     since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION) && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
 }
 
@@ -437,7 +446,7 @@ fn is_noise(log: &MemberLog, sighting: &Sighting) -> bool {
 }
 
 /// Whether the member's logs show a later recovery: the peer connected, the member serves again, or a leader was elected. A systemd failure is over once etcd on that host serves again.
-fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
+fn has_recovered(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let serves_again = || {
         let of_host = |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;
         let serving = |other: &&Sighting| other.message.class == Class::Serving;
@@ -450,7 +459,7 @@ fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let own = |other: &&MemberLog| std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member);
     let mut sightings = facts.logs.iter().filter(own).flat_map(|own| own.log.sightings().map(move |s| (own, s)));
     sightings.any(|(own, other)| {
-        let good = match other.message.class {
+        let shows_recovery = match other.message.class {
             Class::PeerUp => {
                 sighting.message.class == Class::PeerDown && (other.peer == sighting.peer || sighting.peer.is_none())
             }
@@ -459,6 +468,6 @@ fn is_over(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
             _ => other.message.id == msg::RAFT_LEADER_ELECTED && sighting.message.id.as_str().starts_with("raft-"),
         };
         let last = &sighting.last;
-        good && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())
+        shows_recovery && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())
     })
 }

@@ -28,11 +28,11 @@ struct Doubt {
 /// A function that looks for one kind of doubt.
 type Check = fn(&Facts) -> Option<Doubt>;
 
-const CHECKS: &[Check] = &[lost_member_without_log, slower, stalled_leader, restart_without_data_check];
+const CHECKS: &[Check] = &[lost_member_without_log, slow_member_without_metrics, stalled_leader, restart_without_data_check];
 
 /// Returns the first doubt, with the evidence that would resolve it.
-pub(super) fn first(facts: &Facts, words: &Words) -> Option<Gap> {
-    let doubt = CHECKS.iter().find_map(|look| look(facts))?;
+pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
+    let doubt = CHECKS.iter().find_map(|check| check(facts))?;
     let missing = (doubt.missing)(&words.kinds);
     let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
     let ask = question(facts, doubt.at, doubt.ask, words);
@@ -45,22 +45,22 @@ const UNKNOWN_PEER_ERROR: &str = "failed to find local node";
 /// Returns a doubt if a peer recently lost a member that has no log in the evidence. A member that reconnected was usually just restarted, which is no doubt unless it no longer knows its peers.
 fn lost_member_without_log(facts: &Facts) -> Option<Doubt> {
     let has_log = |at: MemberIndex| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
-    let is_back = |log: &MemberLog, lost: &Sighting| {
+    let has_reconnected = |log: &MemberLog, lost: &Sighting| {
         if lost.error.as_ref().is_some_and(|error| error.raw().contains(UNKNOWN_PEER_ERROR)) {
             return false;
         }
-        let mut heard = log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
-        heard.any(|heard| lost.last.is_before(&heard.last))
+        let mut reconnection = log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+        reconnection.any(|heard| lost.last.is_before(&heard.last))
     };
     let lost = facts.sightings(msg::PEER_INACTIVE);
-    let lost = lost.filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !is_back(log, lost));
+    let lost = lost.filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !has_reconnected(log, lost));
     let members = lost.filter_map(|(_, lost)| facts.members.iter().position(|m| m.id.is_some() && m.id == lost.peer_id()));
     let at = members.into_iter().find(|at| facts.member(*at).is_some_and(|m| m.expected) && !has_log(*at))?;
     Some(Doubt { missing: |kinds| kinds.log, ask: "{last-logs}", at: Some(at) })
 }
 
 /// Returns a doubt if a member without metrics always responds several times slower than the others.
-fn slower(facts: &Facts) -> Option<Doubt> {
+fn slow_member_without_metrics(facts: &Facts) -> Option<Doubt> {
     let took = |at: MemberIndex| -> Vec<Duration> {
         facts.answers_of(at).filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took).collect()
     };
@@ -81,9 +81,9 @@ fn slower(facts: &Facts) -> Option<Doubt> {
 fn stalled_leader(facts: &Facts) -> Option<Doubt> {
     let is_long = |late: &LateHeartbeats<'_>| {
         let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
-        let unnamed = election.saturating_mul(ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP)
+        let unexplained_stall_range = election.saturating_mul(ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP)
             ..election.saturating_mul(ELECTION_TIMEOUTS_OF_PAUSED_PROCESS);
-        late.longest.is_some_and(|(away, _)| unnamed.contains(&away)) && is_collected_soon(facts, late.last)
+        late.longest.is_some_and(|(stall, _)| unexplained_stall_range.contains(&stall)) && is_collected_soon(facts, late.last)
     };
     let late = LateHeartbeats::all(facts).into_iter().find(is_long)?;
     let ask = "cat /proc/pressure/cpu /proc/pressure/io; journalctl -k --since -1h --no-pager";
@@ -91,16 +91,16 @@ fn stalled_leader(facts: &Facts) -> Option<Doubt> {
 }
 
 /// Releases whose `etcdctl` cannot compare data (`endpoint hashkv`, from 3.3 on).
-const WITHOUT_HASHES: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
+const VERSIONS_WITHOUT_HASHKV: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
 
 /// Returns a doubt if a member just restarted and only `/health` was checked since. A member reports healthy with whatever data it found.
 fn restart_without_data_check(facts: &Facts) -> Option<Doubt> {
-    let is_asked =
+    let is_data_checked =
         !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() || !facts.statuses.is_empty() || facts.no_alarms.is_some();
-    if is_asked || !facts.alarms.is_empty() {
+    if is_data_checked || !facts.alarms.is_empty() {
         return None;
     }
-    let is_old = |version: &str| WITHOUT_HASHES.iter().any(|old| version.starts_with(old));
+    let is_old = |version: &str| VERSIONS_WITHOUT_HASHKV.iter().any(|old| version.starts_with(old));
     let starts = STARTS.iter().flat_map(|id| facts.sightings(*id));
     let (log, _) = starts.into_iter().find(|(_, start)| start.count > 1 && is_collected_soon(facts, &start.last))?;
     let member = facts.member(log.member?)?;

@@ -144,10 +144,10 @@ impl Procedure {
     }
 
     /// The step to take instead, if the evidence contradicts a precondition.
-    pub(super) fn instead(&self, filling: &StepContext<'_>) -> Option<Step> {
-        let alternatives = &self.document(filling.words).sections.get("Instead")?.steps;
-        let first = alternatives.iter().find(|planned| filling.applies(planned))?;
-        Some({ *filling }.next_step(&first.step))
+    pub(super) fn instead(&self, context: &StepContext<'_>) -> Option<Step> {
+        let alternatives = &self.document(context.words).sections.get("Instead")?.steps;
+        let first = alternatives.iter().find(|planned| context.applies(planned))?;
+        Some({ *context }.next_step(&first.step))
     }
 }
 

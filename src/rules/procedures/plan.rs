@@ -39,37 +39,37 @@ impl Procedure {
     /// The procedure for the cluster of the evidence.
     pub fn plan(&self, read: PageEvidence<'_>, words: &Words) -> Plan {
         let values = Values::new();
-        let filling =
+        let context =
             StepContext { members: read.members, ..StepContext::of_cluster(read.facts, &values, read.is_outage, words) };
-        if let Some(step) = self.instead(&filling) {
+        if let Some(step) = self.instead(&context) {
             let steps = vec![PlannedStep { step, is_check: false }];
             return Plan { requires: Vec::new(), source: None, steps, shell_host: None };
         }
         let document = self.document(words);
         let requires = document.sections.get("Requires").map_or(&[][..], |section| &section.steps);
-        let shell_host = if self.is_for_faulty_member() { filling.other_member() } else { read.members.first().copied() };
+        let shell_host = if self.is_for_faulty_member() { context.other_member() } else { read.members.first().copied() };
         Plan {
-            requires: filling.steps(requires).into_iter().map(|step| step.step).collect(),
-            source: document.variant(filling.platform()).and_then(|(_, section)| section.source),
-            steps: self.steps(&filling),
-            shell_host: shell_host.map(|at| filling.host(at)),
+            requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
+            source: document.variant(context.platform()).and_then(|(_, section)| section.source),
+            steps: self.steps(&context),
+            shell_host: shell_host.map(|at| context.host(at)),
         }
     }
 
     /// The steps of the platform's variant.
-    pub(in crate::rules) fn steps(&self, filling: &StepContext<'_>) -> Vec<PlannedStep> {
-        let Some((_, variant)) = self.document(filling.words).variant(filling.platform()) else { return Vec::new() };
-        let all = filling.all_members();
-        let others: Vec<MemberIndex> = all.iter().copied().filter(|at| !filling.is_chosen(*at)).collect();
-        let chosen = filling.members.get(..1).unwrap_or_default();
-        let mut values = filling.values.clone();
+    pub(in crate::rules) fn steps(&self, context: &StepContext<'_>) -> Vec<PlannedStep> {
+        let Some((_, variant)) = self.document(context.words).variant(context.platform()) else { return Vec::new() };
+        let all = context.all_members();
+        let others: Vec<MemberIndex> = all.iter().copied().filter(|at| !context.is_chosen(*at)).collect();
+        let chosen = context.members.get(..1).unwrap_or_default();
+        let mut values = context.values.clone();
         let cluster = match self.subject {
             Subject::Cluster => all.clone(),
             Subject::Faulty if all.is_empty() || chosen.is_empty() => Vec::new(),
             Subject::Faulty => [others.as_slice(), chosen].concat(),
             Subject::Survivor => {
                 // Members that answered before the recovery belong to the old cluster.
-                let endpoint = chosen.first().and_then(|at| filling.endpoint(*at));
+                let endpoint = chosen.first().and_then(|at| context.endpoint(*at));
                 values.insert("healthy-endpoints", endpoint.unwrap_or_else(|| "<ENDPOINT>".to_owned()));
                 chosen.to_vec()
             }
@@ -77,7 +77,7 @@ impl Procedure {
         // Without a chosen member, the other members are unknown.
         let others = if chosen.is_empty() { Vec::new() } else { others };
         let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
-        planner.add(&variant.steps, StepContext { values: &values, cluster: &cluster, ..*filling }, false);
+        planner.add(&variant.steps, StepContext { values: &values, cluster: &cluster, ..*context }, false);
         planner.steps
     }
 }
@@ -95,60 +95,60 @@ struct Planner {
 
 impl Planner {
     /// Adds the steps that apply. With `for_each_member`, each of them is done on all members before the next.
-    fn add(&mut self, steps: &[Planned], filling: StepContext<'_>, for_each_member: bool) {
-        for planned in steps.iter().filter(|planned| filling.applies(planned)) {
+    fn add(&mut self, steps: &[Planned], context: StepContext<'_>, for_each_member: bool) {
+        for planned in steps.iter().filter(|planned| context.applies(planned)) {
             let for_each_member = for_each_member || planned.marks.contains(&Mark::EachMember);
             let for_each_other = planned.marks.contains(&Mark::EachOther);
-            if for_each_other && filling.holds("only-member") {
+            if for_each_other && context.holds("only-member") {
                 continue;
             }
             let included = planned.marks.iter().find_map(|mark| match mark {
-                Mark::Part(name) => Some(part(name, filling.words)),
+                Mark::Part(name) => Some(part(name, context.words)),
                 _ => None,
             });
             match included {
-                Some(steps) if for_each_other => self.add_member_by_member(steps, filling),
-                Some(steps) => self.add(steps, filling, for_each_member),
-                None if for_each_other => self.add_for_each(planned, filling, &self.others.clone()),
-                None if for_each_member => self.add_for_each(planned, filling, &self.all.clone()),
-                None => self.push(planned, filling),
+                Some(steps) if for_each_other => self.add_member_by_member(steps, context),
+                Some(steps) => self.add(steps, context, for_each_member),
+                None if for_each_other => self.add_for_each(planned, context, &self.others.clone()),
+                None if for_each_member => self.add_for_each(planned, context, &self.all.clone()),
+                None => self.push(planned, context),
             }
         }
     }
 
     /// Adds all the steps for one other member, then for the next. The cluster grows by one member each time.
-    fn add_member_by_member(&mut self, steps: &[Planned], filling: StepContext<'_>) {
+    fn add_member_by_member(&mut self, steps: &[Planned], context: StepContext<'_>) {
         if self.others.is_empty() {
-            self.add(steps, StepContext { members: &[], cluster: &[], ..filling }, false);
+            self.add(steps, StepContext { members: &[], cluster: &[], ..context }, false);
         }
-        let mut cluster = filling.members.to_vec();
+        let mut cluster = context.members.to_vec();
         for at in self.others.clone() {
             cluster.push(at);
-            self.add(steps, StepContext { members: &[at], cluster: &cluster, ..filling }, false);
+            self.add(steps, StepContext { members: &[at], cluster: &cluster, ..context }, false);
         }
     }
 
     /// Adds a step for several members: once if its command is the same on all of them, else once for each.
-    fn add_for_each(&mut self, planned: &Planned, filling: StepContext<'_>, members: &[MemberIndex]) {
+    fn add_for_each(&mut self, planned: &Planned, context: StepContext<'_>, members: &[MemberIndex]) {
         let command_of = |at: &MemberIndex| {
-            let mut of_member = StepContext { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..filling };
+            let mut of_member = StepContext { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..context };
             of_member.next_step(&planned.step).command
         };
         let commands: Vec<Option<String>> = members.iter().map(command_of).collect();
         if commands.iter().all(|command| Some(command) == commands.first()) {
-            return self.push(planned, StepContext { members, ..filling });
+            return self.push(planned, StepContext { members, ..context });
         }
         let was_stopped = self.is_stopped;
         for at in members {
             self.is_stopped = was_stopped;
-            self.push(planned, StepContext { members: std::slice::from_ref(at), ..filling });
+            self.push(planned, StepContext { members: std::slice::from_ref(at), ..context });
         }
     }
 
-    fn push(&mut self, planned: &Planned, filling: StepContext<'_>) {
-        let mut filling = StepContext { is_stopped: self.is_stopped, ..filling };
-        let step = filling.next_step(&planned.step);
-        self.is_stopped = filling.is_stopped;
+    fn push(&mut self, planned: &Planned, context: StepContext<'_>) {
+        let mut context = StepContext { is_stopped: self.is_stopped, ..context };
+        let step = context.next_step(&planned.step);
+        self.is_stopped = context.is_stopped;
         self.steps.push(PlannedStep { step, is_check: planned.marks.contains(&Mark::Check) });
     }
 }

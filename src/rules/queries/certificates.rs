@@ -26,7 +26,7 @@ pub(in crate::rules) enum Side {
 /// Combines the finding from errors with the certificates that are outside their validity period. Each joins the finding of its member, or gets its own with the variant `shown`. The current time comes from the evidence, never from the system clock.
 pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: Option<FindingBuilder>) -> RuleResult {
     let mut drafts = Vec::from_iter(from_errors);
-    let is_well = facts.all_healthy().is_some();
+    let are_all_healthy = facts.all_healthy().is_some();
     let outside = facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
     let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
     let is_clients = |draft: &FindingBuilder| draft.values.contains_key(CLIENT);
@@ -67,13 +67,13 @@ pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: O
             continue;
         }
         let is_etcds = is_of_etcd(shown, certificate) || member.is_some();
-        if is_well && !is_etcds {
+        if are_all_healthy && !is_etcds {
             continue;
         }
         let mut draft = FindingBuilder::new("shown", tool_output::line(facts, shown));
         // Open connections outlive a certificate.
         draft.for_host(member, shown.host.as_ref().filter(|_| !is_remote(shown))).uncertain_if(!is_etcds);
-        if is_well {
+        if are_all_healthy {
             draft.harms(Harm::None).at_most(Severity::Warning);
         }
         let date = if side == Side::After { &certificate.not_after } else { &certificate.not_before };
@@ -97,8 +97,11 @@ fn are_others_good(facts: &Facts, members: &[MemberIndex]) -> bool {
         let end = certificate.not_after.as_ref().and_then(|(when, _)| when.instant());
         end.is_some_and(|end| end.duration_since(now) > MIN_REMAINING_VALIDITY)
     };
-    let of = |at: MemberIndex| facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at));
-    let is_good = |at: MemberIndex| of(at).next().is_some() && of(at).all(|(_, certificate)| is_long(certificate));
+    let certificates_of =
+        |at: MemberIndex| facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at));
+    let is_good = |at: MemberIndex| {
+        certificates_of(at).next().is_some() && certificates_of(at).all(|(_, certificate)| is_long(certificate))
+    };
     let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
     others.peek().is_some() && others.all(is_good)
 }

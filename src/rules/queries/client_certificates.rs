@@ -69,8 +69,9 @@ fn client_side_rejections(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &M
 /// Returns a recent rejection from a client's own log. Such a client is a running program, not a typed command.
 pub(in crate::rules) fn recent_client_rejection(facts: &Facts) -> Option<Evidence> {
     let is_servers = |log: &MemberLog| log.log.sightings().any(|seen| REFUSALS.contains(&seen.message.id));
-    let mut told = client_side_rejections(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
-    told.next().map(|(log, last, _)| line_of(facts, log, last))
+    let mut recent_rejections =
+        client_side_rejections(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
+    recent_rejections.next().map(|(log, last, _)| line_of(facts, log, last))
 }
 
 /// Chooses what to report: a fault of the members comes first, unless it is over while clients are still refused.
@@ -97,14 +98,14 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     }
     draft.values.extend((!hosts.is_empty()).then(|| ("client-host", list(&Vec::from_iter(hosts)))));
     let is_over = refusals.iter().all(|refusal| is_long_over(refusal.log, refusal.last));
-    let told = recent_client_rejection(facts).filter(|_| !is_over);
-    if facts.holds_kubernetes() && (is_beside_member || told.is_some()) {
+    let client_rejection = recent_client_rejection(facts).filter(|_| !is_over);
+    if facts.holds_kubernetes() && (is_beside_member || client_rejection.is_some()) {
         // An API server without etcd serves nothing.
         draft.value(API_SERVER, "yes").harms(Harm::Slow);
     } else {
         draft.harms(Harm::None).at_most(Severity::Warning);
     }
-    draft.confirmed_if(told.is_some()).show(told).recovered_if(is_over).value(CLIENT, "yes");
+    draft.confirmed_if(client_rejection.is_some()).show(client_rejection).recovered_if(is_over).value(CLIENT, "yes");
     draft.reword(if is_over { "client-over" } else { CLIENT });
     Some(draft)
 }

@@ -47,8 +47,8 @@ impl Refusal {
     pub(in crate::rules) fn evaluate(&self, facts: &Facts) -> RuleResult {
         let Lines { count: lines, is_leaders, is_active, seen } = self.lines(facts);
         // A client's error is as good as etcd's own log line.
-        let told = facts.failures();
-        let told: Vec<_> = told
+        let all_failures = facts.failures();
+        let client_errors: Vec<_> = all_failures
             .iter()
             .filter(|f| {
                 f.reason == Some(self.reason) && !f.lacks_data() && !is_from_collector(facts, f) && !is_late(facts, f.words)
@@ -56,15 +56,15 @@ impl Refusal {
             .collect();
         let (answers, counted) = answers(facts, self.code, self.methods);
         let is_counted = answers >= MIN_RESPONSES && !is_used(facts, self.unless) && !are_of_etcdctl(facts, self.code);
-        let is_logged = (lines >= self.fewest || is_leaders) && !seen.is_empty() || !told.is_empty();
+        let is_logged = (lines >= self.fewest || is_leaders) && !seen.is_empty() || !client_errors.is_empty();
         // etcd's log and the clients report the same errors, so count them once.
-        let lines = if lines >= self.fewest { lines } else { lines.max(told.iter().map(|failure| failure.count).sum()) };
-        let is_over = is_logged && !is_active && told.is_empty();
+        let lines = if lines >= self.fewest { lines } else { lines.max(client_errors.iter().map(|failure| failure.count).sum()) };
+        let is_over = is_logged && !is_active && client_errors.is_empty();
         let last = seen.last().map(|(_, mark)| mark.clone()).filter(|_| is_logged);
         // Quote both sides: one shows the client's address, the other the keys.
         let most = if seen.is_empty() { usize::MAX } else { 3 };
-        let told = told.into_iter().take(most).map(|failure| client_failures::evidence(facts, failure));
-        let shown = told.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
+        let client_evidence = client_errors.into_iter().take(most).map(|failure| client_failures::evidence(facts, failure));
+        let shown = client_evidence.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
         let variant = if is_logged { "active" } else { "counted" };
         let Some(mut draft) =
             FindingBuilder::from_lines(variant, shown.chain(counted.into_iter().filter(|_| is_counted)).take(6))
@@ -146,9 +146,9 @@ const MAX_EXCERPT_LINES: u64 = 100;
 /// Whether only API server watches were refused.
 pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     let failures = facts.failures();
-    let told = failures.iter().filter(|failure| failure.reason == Some(Reason::Compacted)).map(|failure| failure.quote);
+    let from_clients = failures.iter().filter(|failure| failure.reason == Some(Reason::Compacted)).map(|failure| failure.quote);
     let logged = facts.sightings(msg::CLIENT_COMPACTED).map(|(_, sighting)| &sighting.last.quote);
-    let mut lines = told.chain(logged).map(|quote| quote.excerpt().raw().contains(WATCH)).peekable();
+    let mut lines = from_clients.chain(logged).map(|quote| quote.excerpt().raw().contains(WATCH)).peekable();
     lines.peek().is_some() && lines.all(|is_watch| is_watch)
 }
 
@@ -183,8 +183,8 @@ pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut FindingBuilder) {
 /// Rewords the finding if a transaction has too many operations rather than too many bytes.
 pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut FindingBuilder) {
     let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
-    let is_told = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
-    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || is_told()) && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE) {
+    let has_client_error = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
+    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || has_client_error()) && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE) {
         draft.reword_active("operations");
     }
 }

@@ -159,10 +159,10 @@ fn without_flags(command: &str) -> String {
     let mut words = command.split_whitespace().peekable();
     while let Some(word) = words.next() {
         let is_flag = word.starts_with('-');
-        let is_telling = DESCRIPTIVE_FLAGS.contains(&word.split('=').next().unwrap_or(word));
+        let is_descriptive = DESCRIPTIVE_FLAGS.contains(&word.split('=').next().unwrap_or(word));
         match word {
             "|" | "<" | ">" | "&&" | ";" | "2>&1" => break,
-            _ if is_flag && !is_telling => {
+            _ if is_flag && !is_descriptive => {
                 // Skip the flag's value, unless the next word is another flag or a subcommand.
                 if !word.contains('=') && !shown.is_empty() {
                     words.next_if(|next| !next.starts_with('-') && !VERBS.contains(next));
@@ -215,9 +215,9 @@ const UNRESOLVED: &[&str] =
 /// The name that could not be resolved: `lookup db-1 on 10.0.0.1:53: no such host`, `"failed to resolve URL Host",…,"host":"db-1:2380"`.
 pub(in crate::rules) fn unresolved_name(error: &str) -> Option<&str> {
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
-    let behind = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
+    let text_after = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
     let of_zap = || error.split_once("failed to resolve URL Host")?.1.split_once("\"host\":\"").map(|(_, rest)| rest);
-    let rest = UNRESOLVED.iter().find_map(behind).or_else(of_zap)?;
+    let rest = UNRESOLVED.iter().find_map(text_after).or_else(of_zap)?;
     // A name at the end of the text may be truncated.
     let (name, behind) = rest.split_at(rest.find(|c| !is_of_name(c))?);
     let name = name.trim_end_matches('.');
@@ -270,17 +270,23 @@ pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
         .filter_map(|begin| line.find(begin))
         .min()
         .filter(|_| !OF_PEERS.iter().any(|words| line.contains(words)))?;
-    let told = line.get(from..)?;
-    let end =
-        [", context", "，", "。", "\"", "\\", " (", "…"].iter().filter_map(|end| told.find(end)).min().unwrap_or(told.len());
-    told.get(..end).map(|told| told.trim_end_matches([' ', '.', ',']))
+    let error_text = line.get(from..)?;
+    let end = [", context", "，", "。", "\"", "\\", " (", "…"]
+        .iter()
+        .filter_map(|end| error_text.find(end))
+        .min()
+        .unwrap_or(error_text.len());
+    error_text.get(..end).map(|told| told.trim_end_matches([' ', '.', ',']))
 }
 
 #[test]
 fn parses_the_endpoint_from_a_client_error() {
-    let of = |endpoint: &str| format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#);
-    assert_eq!(configured_endpoint(&of("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
-    assert_eq!([configured_endpoint(&of("127.0.0.1:2379")), configured_endpoint("see http://10.0.0.1:2379")], [None; 2]);
+    let error_line_for = |endpoint: &str| format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#);
+    assert_eq!(configured_endpoint(&error_line_for("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
+    assert_eq!(
+        [configured_endpoint(&error_line_for("127.0.0.1:2379")), configured_endpoint("see http://10.0.0.1:2379")],
+        [None; 2]
+    );
 }
 
 #[test]

@@ -46,10 +46,10 @@ const INTERVALS_BEFORE: u32 = 2;
 impl<'a> LateHeartbeats<'a> {
     /// Returns the late heartbeats of each log that has any.
     pub(in crate::rules) fn all(facts: &'a Facts) -> Vec<Self> {
-        facts.logs.iter().filter_map(|log| Self::of(facts, log)).collect()
+        facts.logs.iter().filter_map(|log| Self::from_log(facts, log)).collect()
     }
 
-    fn of(facts: &'a Facts, log: &'a MemberLog) -> Option<Self> {
+    fn from_log(facts: &'a Facts, log: &'a MemberLog) -> Option<Self> {
         let seen: Vec<&Sighting> = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
         let timing = facts.timing_of(log.member);
         let heartbeat = timing.and_then(|timing| timing.heartbeat.as_ref()).map_or(DEFAULT_HEARTBEAT, |known| known.value);

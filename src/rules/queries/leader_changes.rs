@@ -42,17 +42,18 @@ pub(in crate::rules) struct Changes<'a> {
 
 /// Returns the changes of the log with the most unexplained ones, if there are any.
 pub(in crate::rules) fn most_changes(facts: &Facts) -> Option<Changes<'_>> {
-    facts.logs.iter().filter_map(|log| of(facts, log)).max_by_key(|changes| changes.count)
+    facts.logs.iter().filter_map(|log| changes_in_log(facts, log)).max_by_key(|changes| changes.count)
 }
 
-fn of<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a>> {
+fn changes_in_log<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a>> {
     let seen: Vec<&Sighting> = log.log.sightings().filter(|s| CHANGES.contains(&s.message.id)).collect();
     let beats: Vec<&Occurrence> = seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
-    let of = |ids: &[MessageId]| -> Vec<&Occurrence> {
+    let occurrences_of = |ids: &[MessageId]| -> Vec<&Occurrence> {
         let seen = facts.logs.iter().flat_map(|log| log.log.sightings()).filter(|s| ids.contains(&s.message.id));
         seen.flat_map(|s| s.pace.recent()).collect()
     };
-    let reasons = [of(STARTS), of(&[msg::RAFT_TRANSFER_STARTED]), of(&[msg::RAFT_TRANSFER_TAKEN])];
+    let reasons =
+        [occurrences_of(STARTS), occurrences_of(&[msg::RAFT_TRANSFER_STARTED]), occurrences_of(&[msg::RAFT_TRANSFER_TAKEN])];
     let count = beats.iter().map(|end| in_window(&beats, &reasons, end)).max().filter(|count| *count > 0)?;
     let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
     let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
@@ -72,8 +73,8 @@ fn in_window(beats: &[&Occurrence], [starts, handed, taken]: &[Vec<&Occurrence>;
 
 /// Whether a member's log covers all changes since its start. Unlike the counter, the log also shows leader transfers.
 pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberIndex>) -> bool {
-    let is_its = |log: &&MemberLog| log.member.is_some() && log.member == member;
-    facts.logs.iter().filter(is_its).any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
+    let is_member_log = |log: &&MemberLog| log.member.is_some() && log.member == member;
+    facts.logs.iter().filter(is_member_log).any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
 }
 
 /// A term that rose over hours, even if few lines of the elections were provided.
@@ -161,7 +162,7 @@ pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[Memb
         let beats = log.log.sightings().filter(|s| s.message.id == id).flat_map(|s| s.pace.recent()).map(|beat| beat.when);
         beats.filter(|when| when.difference(&start).is_some_and(|since| !since.is_negative())).collect()
     };
-    let told = facts.logs.iter().filter(|log| log.member.is_some_and(|at| !but.contains(&at))).map(|log| {
+    let per_log = facts.logs.iter().filter(|log| log.member.is_some_and(|at| !but.contains(&at))).map(|log| {
         let (lost, found) = (seen(log, msg::RAFT_LEADER_LOST), seen(log, msg::RAFT_LEADER_ELECTED));
         let without = |found: &When| {
             let gaps = lost.iter().filter_map(|lost| found.difference(lost));
@@ -169,7 +170,7 @@ pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[Memb
         };
         (found.len(), found.iter().filter_map(without).max().unwrap_or_default())
     });
-    told.max()
+    per_log.max()
 }
 
 fn is_within(when: &When, end: &When) -> bool {

@@ -187,7 +187,7 @@ fn own_tries(log: &MemberLog) -> u64 {
 
 /// Lines of one message.
 pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec<Complaint<'a>> {
-    let of = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
+    let to_complaint = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
         log,
         message: sighting.message,
         reporter: author(facts, log),
@@ -198,7 +198,7 @@ pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec
         last: &sighting.last,
         until: &sighting.last,
     };
-    facts.sightings(id).map(of).collect()
+    facts.sightings(id).map(to_complaint).collect()
 }
 
 fn author(facts: &Facts, log: &MemberLog) -> Option<Party> {
@@ -236,8 +236,8 @@ pub(in crate::rules) fn outliers(complaints: &[Complaint<'_>]) -> BTreeSet<Party
         *touched.entry(party).or_default() += 1;
     }
     let most = touched.values().max().copied().unwrap_or(0);
-    let odd: BTreeSet<Party> = touched.iter().filter(|(_, n)| **n == most).map(|(party, _)| (*party).clone()).collect();
-    if odd.len() == 1 { odd } else { blamed(complaints) }
+    let most_involved: BTreeSet<Party> = touched.iter().filter(|(_, n)| **n == most).map(|(party, _)| (*party).clone()).collect();
+    if most_involved.len() == 1 { most_involved } else { blamed(complaints) }
 }
 
 /// Returns the parties that the most members blame.
@@ -254,11 +254,12 @@ pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> 
 
 /// Whether a log's last election has no winner. An unanswered connection is then more than a lost packet.
 pub(in crate::rules) fn ends_in_failed_election(log: &MemberLog) -> bool {
-    let of = |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
-    let Some(called) = of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
+    let latest_of =
+        |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
+    let Some(called) = latest_of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
         return false;
     };
-    of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).is_none_or(|elected| elected.is_before(called))
+    latest_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).is_none_or(|elected| elected.is_before(called))
 }
 
 /// Returns a peer's refused connection to the member, if the link never recovered and the member's host does not show it running.

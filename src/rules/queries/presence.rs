@@ -25,11 +25,11 @@ pub(in crate::rules) fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
 }
 
 fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
-    let in_its_text = || {
+    let in_same_file = || {
         let end = log.log.last.as_ref().filter(|end| end.quote.citation().path() == last.quote.citation().path())?;
         end.when?.difference_in_text(&last.when?)
     };
-    age(last, log.until).or_else(in_its_text).is_some_and(|age| age > span)
+    age(last, log.until).or_else(in_same_file).is_some_and(|age| age > span)
 }
 
 /// Whether a client repeatedly failed to reach etcd, and its log then continued without that error.

@@ -24,33 +24,37 @@ const ROUNDED: f64 = 0.98;
 /// The quota of a member, where the evidence names it.
 pub(in crate::rules) fn of_member(facts: &Facts, at: MemberIndex, status: &Known<Status>) -> Option<u64> {
     let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
-    let told = measured.map(|bytes| bytes as u64).or(status.value.quota.map(|size| size.bytes)).filter(|bytes| *bytes > 0);
-    told.or_else(|| by_flags(facts, at))
+    let reported = measured.map(|bytes| bytes as u64).or(status.value.quota.map(|size| size.bytes)).filter(|bytes| *bytes > 0);
+    reported.or_else(|| by_flags(facts, at))
 }
 
 /// Returns the quota from the member's flags, or else the one that all members share, since they are usually configured alike.
 pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberIndex) -> Option<u64> {
-    let of = |at: MemberIndex| facts.flags_of(Some(at))?.value.quota;
+    let configured_quota_of = |at: MemberIndex| facts.flags_of(Some(at))?.value.quota;
     let common = || {
         let mut all = facts.flags.iter().filter_map(|(_, known)| known.value.quota);
         let first = all.next()?;
         all.all(|other| other == first).then_some(first)
     };
-    in_bytes(of(at).or_else(common)?)
+    in_bytes(configured_quota_of(at).or_else(common)?)
 }
 
 /// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller one. All databases hold the same data, so the smallest quota blocks the cluster.
 pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberIndex], draft: &mut FindingBuilder) {
     let own_flag = |at: MemberIndex| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
-    let of = |at: MemberIndex| {
+    let member_quota = |at: MemberIndex| {
         let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
-        let told = facts.statuses.iter().rfind(|(of, _)| *of == at).and_then(|(_, status)| status.value.quota);
-        measured.map(|bytes| bytes as u64).or(told.map(|size| size.bytes)).filter(|bytes| *bytes > 0).or_else(|| own_flag(at))
+        let from_status = facts.statuses.iter().rfind(|(of, _)| *of == at).and_then(|(_, status)| status.value.quota);
+        measured
+            .map(|bytes| bytes as u64)
+            .or(from_status.map(|size| size.bytes))
+            .filter(|bytes| *bytes > 0)
+            .or_else(|| own_flag(at))
     };
     let (own, others): (Vec<MemberIndex>, Vec<MemberIndex>) = facts.expected().partition(|at| members.contains(at));
-    let largest = own.into_iter().map(of).try_fold(0, |most, quota| Some(quota?.max(most)));
-    let theirs = others.into_iter().filter_map(of).min();
-    if let Some((own, theirs)) = largest.zip(theirs).filter(|(own, theirs)| *own > 0 && own < theirs) {
+    let largest = own.into_iter().map(member_quota).try_fold(0, |most, quota| Some(quota?.max(most)));
+    let others_quota = others.into_iter().filter_map(member_quota).min();
+    if let Some((own, theirs)) = largest.zip(others_quota).filter(|(own, theirs)| *own > 0 && own < theirs) {
         draft.value("theirs", format_size(theirs)).value("their-bytes", theirs).number("quota_bytes", own);
     }
 }
@@ -72,8 +76,8 @@ fn in_bytes(flag: i64) -> Option<u64> {
 /// Returns the smallest quota in any member's metrics or flags.
 pub(in crate::rules) fn smallest(facts: &Facts) -> Option<u64> {
     let measured = facts.measured.iter().filter_map(|m| m.gauge(Metric::QuotaBackendBytes)).map(|bytes| bytes as u64);
-    let told = facts.flags.iter().filter_map(|(_, known)| in_bytes(known.value.quota?));
-    measured.filter(|bytes| *bytes > 0).chain(told).min()
+    let from_flags = facts.flags.iter().filter_map(|(_, known)| in_bytes(known.value.quota?));
+    measured.filter(|bytes| *bytes > 0).chain(from_flags).min()
 }
 
 /// Whether a size reaches a quota.

@@ -15,8 +15,8 @@ pub(in crate::rules) fn refused(
     words: &[&str],
 ) -> Option<FindingBuilder> {
     let logged = facts.sightings(message).next().map(|(log, sighting)| line_of(facts, log, &sighting.last));
-    let told = || facts.errors.iter().find(|error| words.iter().any(|words| error.text.raw().starts_with(words)));
-    let mut draft = FindingBuilder::new(variant, logged.or_else(|| Some(Evidence::of(told()?.quote.clone())))?);
+    let client_error = || facts.errors.iter().find(|error| words.iter().any(|words| error.text.raw().starts_with(words)));
+    let mut draft = FindingBuilder::new(variant, logged.or_else(|| Some(Evidence::of(client_error()?.quote.clone())))?);
     draft.at_most(Severity::Warning);
     Some(draft)
 }

@@ -63,8 +63,8 @@ impl<'a> Outlier<'a> {
         setup.cluster().filter(|list| !list.contains_key(name))?;
         // The name under which the others list its address.
         let called = |of: &MemberSetup| {
-            let is_its = |urls: &BTreeSet<&str>| place.as_ref().is_some_and(|place| !place.is_disjoint(urls));
-            Some(of.cluster()?.into_iter().find(|(_, urls)| is_its(urls))?.0.to_owned())
+            let shares_url = |urls: &BTreeSet<&str>| place.as_ref().is_some_and(|place| !place.is_disjoint(urls));
+            Some(of.cluster()?.into_iter().find(|(_, urls)| shares_url(urls))?.0.to_owned())
         };
         let other = all.iter().copied().find(|other| !std::ptr::eq(*other, setup) && called(other).is_some());
         Some(Self {
@@ -81,7 +81,7 @@ impl<'a> Outlier<'a> {
     fn by_lists(all: &[&'a MemberSetup]) -> Vec<Self> {
         let lists: Vec<(&'a MemberSetup, List<'a>)> = all.iter().filter_map(|setup| Some((*setup, setup.cluster()?))).collect();
         let names: BTreeSet<&str> = lists.iter().flat_map(|(_, list)| list.keys().copied()).collect();
-        let mut odd: Vec<Self> = Vec::new();
+        let mut mismatches: Vec<Self> = Vec::new();
         for name in names {
             let own = all.iter().filter(|setup| setup.value("name") == Some(name)).filter_map(|setup| setup.advertised());
             let votes = lists.iter().map(|(_, list)| list.get(name).cloned()).chain(own.map(Some));
@@ -93,7 +93,7 @@ impl<'a> Outlier<'a> {
             };
             for (setup, list) in lists.iter().filter(|(_, list)| list.get(name) != right.as_ref()) {
                 // One entry of a list is enough to show.
-                if odd.iter().any(|odd| std::ptr::eq(odd.setup, *setup)) {
+                if mismatches.iter().any(|odd| std::ptr::eq(odd.setup, *setup)) {
                     continue;
                 }
                 // A new member that is not in the others' lists.
@@ -108,20 +108,20 @@ impl<'a> Outlier<'a> {
                 };
                 let (own, theirs) = (entry(list.get(name)), entry(right.as_ref()));
                 let other = Some((*other, "initial-cluster"));
-                odd.push(Self { setup, flag: "initial-cluster", variant, own, theirs, other });
+                mismatches.push(Self { setup, flag: "initial-cluster", variant, own, theirs, other });
             }
         }
-        odd
+        mismatches
     }
 
     /// Detects cluster tokens that differ from the most common one.
     fn by_tokens(all: &[&'a MemberSetup]) -> Vec<Self> {
-        let told: Vec<(&'a MemberSetup, &str)> =
+        let with_tokens: Vec<(&'a MemberSetup, &str)> =
             all.iter().filter(|setup| setup.cluster().is_some()).filter_map(|setup| Some((*setup, setup.token()?))).collect();
-        let Some((token, is_clear)) = most_frequent(told.iter().map(|(_, token)| *token)) else { return Vec::new() };
-        let Some((right, _)) = told.iter().find(|(_, other)| *other == token) else { return Vec::new() };
+        let Some((token, is_clear)) = most_frequent(with_tokens.iter().map(|(_, token)| *token)) else { return Vec::new() };
+        let Some((right, _)) = with_tokens.iter().find(|(_, other)| *other == token) else { return Vec::new() };
         let line = if right.quote(TOKEN).is_some() { TOKEN } else { "initial-cluster" };
-        let differ = told.iter().filter(|(_, other)| *other != token).map(|(setup, own)| Self {
+        let differ = with_tokens.iter().filter(|(_, other)| *other != token).map(|(setup, own)| Self {
             setup,
             flag: TOKEN,
             variant: if is_clear { "differs" } else { "apart" },

@@ -25,11 +25,11 @@ pub(in crate::rules) fn finding_on_host<'d>(
     drafts: &'d mut [FindingBuilder],
 ) -> Option<&'d mut FindingBuilder> {
     let member = host.and_then(|host| facts.member_on(host));
-    let is_its = |draft: &&mut FindingBuilder| match member {
+    let is_same_member = |draft: &&mut FindingBuilder| match member {
         Some(at) => draft.members.contains(&at),
         None => draft.members.is_empty() && draft.other_hosts.iter().all(|other| Some(other) == host),
     };
-    drafts.iter_mut().find(is_its)
+    drafts.iter_mut().find(is_same_member)
 }
 
 /// Starts a finding about the host of the tool output.

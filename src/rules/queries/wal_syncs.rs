@@ -18,19 +18,19 @@ use crate::{
 };
 
 /// The message that etcd 3.0 and later log for an fsync of more than a second. etcd 2.x does not log it.
-pub(in crate::rules) const SLOW_LINE: MessageId = msg::WAL_SLOW_FSYNC;
+pub(in crate::rules) const SLOW_FSYNC_MESSAGE: MessageId = msg::WAL_SLOW_FSYNC;
 
 /// A measurement of one member's WAL fsyncs, with its classification.
 pub(in crate::rules) struct Syncs {
     pub(in crate::rules) histogram: Histogram,
     pub(in crate::rules) window: Window,
-    pub(in crate::rules) tail: Bounds,
+    pub(in crate::rules) p99: Bounds,
     /// The median, if it is slow.
     pub(in crate::rules) slow_median: Option<Bounds>,
     /// The p90, if it is slow and neither the p99 nor the median is.
-    pub(in crate::rules) slow_tenth: Option<Bounds>,
+    pub(in crate::rules) slow_p90: Option<Bounds>,
     /// The highest median of the other members, if this member is slow only by comparison.
-    pub(in crate::rules) peers: Option<f64>,
+    pub(in crate::rules) highest_peer_median: Option<f64>,
     /// The mean, if it is slow and there are no buckets.
     pub(in crate::rules) slow_mean: Option<f64>,
     pub(in crate::rules) kind: Kind,
@@ -50,7 +50,7 @@ pub(in crate::rules) enum Kind {
 }
 
 /// Whether half of at least a few dozen fsyncs were slow, as on a newly started process with a very slow disk.
-fn has_slow_half(histogram: &Histogram) -> bool {
+fn has_slow_median(histogram: &Histogram) -> bool {
     histogram.count() >= MIN_FSYNCS_FOR_MEDIAN
         && histogram.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_OF_FEW_SECS)
 }
@@ -63,8 +63,9 @@ fn has_gap(histogram: &Histogram) -> bool {
 /// Classifies the fsyncs between the samples if available, or else those since the start.
 pub(in crate::rules) fn newest(facts: &Facts, measured: &SampledMetrics) -> Option<Syncs> {
     let recent = measured.recent_syncs().map(|recent| (recent, Window::BetweenSamples));
-    let whole = || measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100 || has_slow_half(h));
-    let (histogram, window) = recent.or_else(|| whole().map(|h| (h, Window::SinceStart)))?;
+    let since_start =
+        || measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100 || has_slow_median(h));
+    let (histogram, window) = recent.or_else(|| since_start().map(|h| (h, Window::SinceStart)))?;
     classify(facts, measured, histogram, window)
 }
 
@@ -76,37 +77,38 @@ pub(in crate::rules) fn slow_before(facts: &Facts, measured: &SampledMetrics) ->
 }
 
 fn classify(facts: &Facts, measured: &SampledMetrics, histogram: Histogram, window: Window) -> Option<Syncs> {
-    let tail = histogram.quantile_bounds(0.99)?;
+    let p99 = histogram.quantile_bounds(0.99)?;
     let median = histogram.quantile_bounds(0.5)?;
     // A small recent sample is not a spike if the many fsyncs since the start are slow too.
     let is_steady = || {
         let whole = measured.histogram(Metric::WalFsync, Window::SinceStart).filter(|whole| whole.count() >= MIN_FSYNCS_FOR_P90);
         whole.and_then(|whole| whole.quantile_bounds(0.5)).is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_SECS)
     };
-    let slow = if histogram.count() < MIN_FSYNCS_FOR_P90 && !is_steady() {
+    let median_threshold = if histogram.count() < MIN_FSYNCS_FOR_P90 && !is_steady() {
         SLOW_FSYNC_MEDIAN_OF_FEW_SECS
     } else {
         SLOW_FSYNC_MEDIAN_SECS
     };
-    let peers = peers(facts, measured).filter(|_| median.gt >= OUTLIER_FSYNC_MEDIAN_SECS && median.gt < slow);
-    let slow_median = Some(median).filter(|median| median.gt >= slow || peers.is_some());
-    let slow_tenth = histogram.quantile_bounds(0.9).filter(|tenth| {
+    let highest_peer_median = highest_fast_peer_median(facts, measured)
+        .filter(|_| median.gt >= OUTLIER_FSYNC_MEDIAN_SECS && median.gt < median_threshold);
+    let slow_median = Some(median).filter(|median| median.gt >= median_threshold || highest_peer_median.is_some());
+    let slow_p90 = histogram.quantile_bounds(0.9).filter(|p90| {
         histogram.count() >= MIN_FSYNCS_FOR_P90
-            && tenth.gt >= SLOW_FSYNC_P90_SECS
-            && tail.gt < SLOW_FSYNC_P99_SECS
+            && p90.gt >= SLOW_FSYNC_P90_SECS
+            && p99.gt < SLOW_FSYNC_P99_SECS
             && slow_median.is_none()
     });
     let slow_mean = histogram.mean().filter(|mean| histogram.buckets().is_empty() && *mean >= SLOW_FSYNC_MEDIAN_SECS);
     // Half a second is in the bucket from 256 to 512 ms, so only a bucket that begins above it is certainly slower.
     let kind = if slow_mean.is_some() {
         Kind::Slow
-    } else if tail.gt < SLOW_FSYNC_P99_SECS && slow_median.is_none() && slow_tenth.is_none() {
+    } else if p99.gt < SLOW_FSYNC_P99_SECS && slow_median.is_none() && slow_p90.is_none() {
         // The buckets that were cut off or not provided could hold anything.
-        if tail.le.is_infinite() {
+        if p99.le.is_infinite() {
             return None;
         }
         Kind::Fine
-    } else if tail.gt >= SLOW_FSYNC_P99_SECS
+    } else if p99.gt >= SLOW_FSYNC_P99_SECS
         && slow_median.is_none()
         && histogram
             .share_over(SLOW_FSYNC_SECS)
@@ -119,7 +121,7 @@ fn classify(facts: &Facts, measured: &SampledMetrics, histogram: Histogram, wind
     } else {
         Kind::Slow
     };
-    Some(Syncs { histogram, window, tail, slow_median, slow_tenth, peers, slow_mean, kind })
+    Some(Syncs { histogram, window, p99, slow_median, slow_p90, highest_peer_median, slow_mean, kind })
 }
 
 /// Returns the host's CPU and disk wait times between two samples, if they show that CPU starvation made the fsyncs slow.
@@ -132,7 +134,7 @@ pub(in crate::rules) fn waited_for_cpu(facts: &Facts, measured: &SampledMetrics)
 }
 
 /// Returns the highest fsync median of the other members, if all of them are fast.
-fn peers(facts: &Facts, measured: &SampledMetrics) -> Option<f64> {
+fn highest_fast_peer_median(facts: &Facts, measured: &SampledMetrics) -> Option<f64> {
     let others = facts.measured.iter().filter(|other| other.member.is_some() && other.member != measured.member);
     let median = |other: &SampledMetrics| {
         let whole = other.histogram(Metric::WalFsync, Window::SinceStart).filter(|h| h.count() >= 100)?;
@@ -151,7 +153,8 @@ pub(in crate::rules) fn of_member(facts: &Facts, member: Option<MemberIndex>) ->
 /// Whether the member logs too many fsyncs over one second for chance. A process that pauses often is sometimes paused during an fsync, but a stalling disk logs about as many slow fsyncs as late heartbeats.
 pub(in crate::rules) fn has_slow_lines(facts: &Facts, member: Option<MemberIndex>) -> bool {
     let of_member = |log: &MemberLog| member.is_some() && log.member == member;
-    let count: u64 = facts.sightings(SLOW_LINE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.count).sum();
-    let moments = facts.sightings(msg::HEARTBEAT_LATE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.occurrences).max();
-    count > MAX_IGNORED_SLOW_FSYNCS && count.saturating_mul(2) >= moments.unwrap_or_default()
+    let count: u64 = facts.sightings(SLOW_FSYNC_MESSAGE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.count).sum();
+    let late_heartbeats =
+        facts.sightings(msg::HEARTBEAT_LATE).filter(|(log, _)| of_member(log)).map(|(_, s)| s.pace.occurrences).max();
+    count > MAX_IGNORED_SLOW_FSYNCS && count.saturating_mul(2) >= late_heartbeats.unwrap_or_default()
 }

@@ -9,8 +9,8 @@ use etcd_triage::{
 
 use crate::page_cases::{self, PageCase};
 
-fn finding<'a>(came: &'a PageCase, rule: &Rule) -> Option<&'a Finding> {
-    came.diagnosis.findings.iter().find(|f| f.code == rule.code)
+fn finding<'a>(page_case: &'a PageCase, rule: &Rule) -> Option<&'a Finding> {
+    page_case.diagnosis.findings.iter().find(|f| f.code == rule.code)
 }
 
 fn word(value: impl serde::Serialize) -> String {
@@ -18,11 +18,11 @@ fn word(value: impl serde::Serialize) -> String {
 }
 
 /// Returns the actual value for one key of a case's expectations.
-fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
-    let found = finding(came, rule);
+fn actual(key: &str, page_case: &PageCase, rule: &Rule) -> String {
+    let found = finding(page_case, rule);
     let list = |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
     match key {
-        "primary" => came.diagnosis.verdict.primary.map_or("none".into(), |code| code.to_string()),
+        "primary" => page_case.diagnosis.verdict.primary.map_or("none".into(), |code| code.to_string()),
         "says" => found.map_or("none".into(), |f| f.says.clone()),
         "state" => found.map_or("none".into(), |f| word(f.state)),
         "impact" => found.map_or("none".into(), |f| word(f.impact)),
@@ -34,11 +34,11 @@ fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
         }
         "explains" => list(found.map(|f| f.explains.iter().map(ToString::to_string).collect()).unwrap_or_default()),
         "count" => found.and_then(|f| f.count).map_or("none".into(), |count| count.to_string()),
-        "findings" => came.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string(),
+        "findings" => page_case.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string(),
         "first-step" => found.and_then(|f| f.steps.first()).map_or("none".into(), |step| step.step.clone()),
-        "rows" => came.diagnosis.members.len().to_string(),
-        "undecided" => list(came.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect()),
-        "outcome" => match came.outcome {
+        "rows" => page_case.diagnosis.members.len().to_string(),
+        "undecided" => list(page_case.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect()),
+        "outcome" => match page_case.outcome {
             Outcome::Pass => "pass".into(),
             Outcome::Fail(_) => "fail".into(),
             Outcome::Unknown(_) => "unknown".into(),
@@ -49,37 +49,37 @@ fn actual(key: &str, came: &PageCase, rule: &Rule) -> String {
 }
 
 /// Returns `words` if a command in the finding's steps contains them, and otherwise all those commands.
-fn run_by_steps(came: &PageCase, rule: &Rule, words: &str) -> String {
+fn run_by_steps(page_case: &PageCase, rule: &Rule, words: &str) -> String {
     let commands: Vec<&str> =
-        finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
+        finding(page_case, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
     if commands.iter().any(|command| command.contains(words)) { words.to_owned() } else { commands.join("; ") }
 }
 
 /// The expected list, if no step and no confirming command has any of its items; else the first command that has one.
-fn never_run(came: &PageCase, rule: &Rule, list: &str) -> String {
-    let steps = finding(came, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
-    let mut commands = steps.chain(finding(came, rule).into_iter().flat_map(|f| &f.confirm));
+fn never_run(page_case: &PageCase, rule: &Rule, list: &str) -> String {
+    let steps = finding(page_case, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
+    let mut commands = steps.chain(finding(page_case, rule).into_iter().flat_map(|f| &f.confirm));
     commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
 }
 
 /// Returns the reason why a case fails, if it does.
-fn failure(came: &PageCase) -> Option<String> {
-    let PageCase { rule, case, .. } = came;
-    let active = finding(came, rule).is_some_and(|f| f.state == State::Active);
+fn failure(page_case: &PageCase) -> Option<String> {
+    let PageCase { rule, case, .. } = page_case;
+    let active = finding(page_case, rule).is_some_and(|f| f.state == State::Active);
     let by_kind = match case.kind.as_str() {
         "fires" if !active => Some("no active finding".to_owned()),
-        "quiet" if active => Some(format!("an active finding: {}", finding(came, rule).map_or("", |f| &f.says))),
-        "unknown" if !matches!(came.outcome, Outcome::Unknown(_)) => {
-            Some(format!("the outcome is {}", actual("outcome", came, rule)))
+        "quiet" if active => Some(format!("an active finding: {}", finding(page_case, rule).map_or("", |f| &f.says))),
+        "unknown" if !matches!(page_case.outcome, Outcome::Unknown(_)) => {
+            Some(format!("the outcome is {}", actual("outcome", page_case, rule)))
         }
         "fires" | "quiet" | "unknown" => None,
         other => Some(format!("`{other}` is none of fires, quiet, unknown")),
     };
     let differs = case.expect.iter().find_map(|(key, expected)| {
         let got = match key.as_str() {
-            "runs" => run_by_steps(came, rule, expected),
-            "never-runs" => never_run(came, rule, expected),
-            _ => actual(key, came, rule),
+            "runs" => run_by_steps(page_case, rule, expected),
+            "never-runs" => never_run(page_case, rule, expected),
+            _ => actual(key, page_case, rule),
         };
         (got != *expected).then(|| format!("{key}: expected {expected}, got {got}"))
     });
@@ -89,9 +89,9 @@ fn failure(came: &PageCase) -> Option<String> {
 #[test]
 fn every_case_of_every_page_comes_out_as_it_says() {
     let mut complaints = Vec::new();
-    for came @ PageCase { rule, case, .. } in page_cases::all() {
+    for page_case @ PageCase { rule, case, .. } in page_cases::all() {
         assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
-        if let Some(complaint) = failure(came) {
+        if let Some(complaint) = failure(page_case) {
             complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
         }
     }
@@ -101,18 +101,18 @@ fn every_case_of_every_page_comes_out_as_it_says() {
 #[test]
 fn a_wrong_expectation_is_noticed() {
     let rule = RULES.iter().find(|e| e.code.as_str() == "wal.missing").unwrap();
-    let mut came = PageCase::new(rule, rule.cases().remove(0));
-    assert_eq!(failure(&came), None);
-    came.case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
-    assert!(failure(&came).is_some());
-    came.case.kind = "quiet".into();
-    assert!(failure(&came).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
+    let mut page_case = PageCase::new(rule, rule.cases().remove(0));
+    assert_eq!(failure(&page_case), None);
+    page_case.case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
+    assert!(failure(&page_case).is_some());
+    page_case.case.kind = "quiet".into();
+    assert!(failure(&page_case).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
 }
 
 #[test]
 fn every_finding_has_text_without_empty_placeholders() {
-    for came @ PageCase { rule, case, .. } in page_cases::all() {
-        for finding in &came.diagnosis.findings {
+    for page_case @ PageCase { rule, case, .. } in page_cases::all() {
+        for finding in &page_case.diagnosis.findings {
             let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
             for sentence in words {
                 let at = format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
@@ -163,10 +163,10 @@ fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
             false
         };
         assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
-        for came in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
-            let primary = came.diagnosis.verdict.primary;
+        for page_case in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
+            let primary = page_case.diagnosis.verdict.primary;
             let is_active_primary = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
-            assert!(came.diagnosis.findings.iter().find(is_active_primary).is_none_or(|f| f.severity >= Severity::Warning));
+            assert!(page_case.diagnosis.findings.iter().find(is_active_primary).is_none_or(|f| f.severity >= Severity::Warning));
         }
     }
 }

@@ -102,9 +102,9 @@ fn binary_input_is_identified_with_advice_on_what_to_send() {
             continue;
         }
         for words in [["analyze"], ["inspect"]] {
-            let (told, _) = run(&words, &bytes);
-            let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
-            assert!(told.contains(what), "{what}: {told}");
+            let (printed, _) = run(&words, &bytes);
+            let printed = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(printed.contains(what), "{what}: {printed}");
         }
     }
 }

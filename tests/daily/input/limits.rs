@@ -132,8 +132,8 @@ const LIMIT_VAR: &str = "ETCD_TRIAGE_LIMIT";
 fn standard_input_is_read_under_a_limit() {
     let Some(answer) = env::var_os(RESULT_FILE_VAR) else { return };
     let limits = if env::var_os(LIMIT_VAR).is_some_and(|limit| limit == "entry") { entry_limit() } else { total_limit() };
-    let said: String = unread(Input::Stdin, &limits).into_iter().map(|(path, why)| format!("{path}: {why}\n")).collect();
-    fs::write(answer, said).expect("the answer can be written");
+    let unread_report: String = unread(Input::Stdin, &limits).into_iter().map(|(path, why)| format!("{path}: {why}\n")).collect();
+    fs::write(answer, unread_report).expect("the answer can be written");
 }
 
 /// Pipes `bytes` into a child process and returns its list of unread entries.
@@ -158,20 +158,20 @@ fn unread_from_stdin(bytes: &[u8], limit: &str) -> String {
 #[ignore = "slow: tests/run runs it"]
 fn the_limits_apply_to_standard_input() {
     let archive = gzip(&tar(&logs()));
-    let said = unread_from_stdin(&archive, "entry");
+    let unread_report = unread_from_stdin(&archive, "entry");
     for n in 1..=3 {
         let is_reported =
             |line: &str| line.starts_with(&format!("db-{n}/etcd.log: ")) && line.contains("longer than 50000 bytes");
-        assert!(said.lines().any(is_reported), "{said}");
+        assert!(unread_report.lines().any(is_reported), "{unread_report}");
     }
-    let said = unread_from_stdin(&archive, "all");
+    let unread_report = unread_from_stdin(&archive, "all");
     let is_reported = |line: &str| line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out");
-    assert!(said.lines().any(is_reported) && said.contains("the rest was not read"), "{said}");
+    assert!(unread_report.lines().any(is_reported) && unread_report.contains("the rest was not read"), "{unread_report}");
     // Plain text on standard input has no file name.
-    let said = unread_from_stdin(&log(), "entry");
-    assert!(said.starts_with("input: ") && said.contains("longer than 50000 bytes"), "{said}");
-    let said = unread_from_stdin(&log().repeat(2), "all");
-    assert!(said.contains("input: ") && said.contains("more than 100000 bytes come out"), "{said}");
+    let unread_report = unread_from_stdin(&log(), "entry");
+    assert!(unread_report.starts_with("input: ") && unread_report.contains("longer than 50000 bytes"), "{unread_report}");
+    let unread_report = unread_from_stdin(&log().repeat(2), "all");
+    assert!(unread_report.contains("input: ") && unread_report.contains("more than 100000 bytes come out"), "{unread_report}");
 }
 
 #[test]

@@ -287,7 +287,7 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
             format!(": {}", names.join(", "))
         };
         for files in [&one, &other] {
-            let matching: Vec<_> = clusters.iter().filter(|told| told.contains(&names(files))).collect();
+            let matching: Vec<_> = clusters.iter().filter(|cluster_line| cluster_line.contains(&names(files))).collect();
             assert_eq!(matching.len(), 1, "{stderr}");
             let id = matching[0].split(':').next().unwrap();
             assert!(u64::from_str_radix(id, 16).is_ok(), "{id} in {stderr}");

@@ -33,9 +33,9 @@ fn without_end(mut bytes: Vec<u8>, missing: usize) -> Vec<u8> {
 }
 
 fn diagnose(bytes: &[u8], limits: &Limits, words: &Words) -> Diagnosis {
-    let at = TempDir::new().expect("a folder");
-    fs::write(at.path().join("download"), bytes).expect("a file");
-    analyze::analyze(&[Input::Path(at.path().join("download"))], limits, words).expect("the input can be opened")
+    let temp_dir = TempDir::new().expect("a folder");
+    fs::write(temp_dir.path().join("download"), bytes).expect("a file");
+    analyze::analyze(&[Input::Path(temp_dir.path().join("download"))], limits, words).expect("the input can be opened")
 }
 
 /// Renders the short text report, the verdict alone, Markdown and HTML, each collapsed to one line.
@@ -59,15 +59,15 @@ fn assert_unknown(what: &str, diagnosis: &Diagnosis) {
 #[test]
 fn a_cut_stream_or_archive_is_unknown_and_the_whole_one_is_healthy() {
     let log = files("etcd.log", healthy());
-    let beside = |name: &str, packed: Vec<u8>| tar(&[log.clone(), files(name, packed)].concat());
+    let tar_with_log = |name: &str, packed: Vec<u8>| tar(&[log.clone(), files(name, packed)].concat());
     let other = files("other.log", b"etcd\n".to_vec());
-    let mut forms = vec![
+    let mut cases = vec![
         ("gzip", gzip(&healthy()), without_end(gzip(&healthy()), 300)),
         ("tar", tar(&log), without_end(tar(&log), 3000)),
         ("tar without its end", tar(&log), without_end(tar(&log), 1024)),
         ("tar.gz", gzip(&tar(&log)), without_end(gzip(&tar(&log)), 300)),
         ("zip", zip(&log, CompressionMethod::Deflated), without_end(zip(&log, CompressionMethod::Deflated), 300)),
-        ("tar in tar", beside("inner.tar", tar(&other)), beside("inner.tar", without_end(tar(&other), 1024))),
+        ("tar in tar", tar_with_log("inner.tar", tar(&other)), tar_with_log("inner.tar", without_end(tar(&other), 1024))),
     ];
     for (name, packed) in [
         ("rotated.gz", include_bytes!("../../../src/bundle/archive/compression/etcd.gz").as_slice()),
@@ -75,9 +75,9 @@ fn a_cut_stream_or_archive_is_unknown_and_the_whole_one_is_healthy() {
         ("rotated.zst", include_bytes!("../../../src/bundle/archive/compression/etcd.zst")),
         ("rotated.bz2", include_bytes!("../../../src/bundle/archive/compression/etcd.bz2")),
     ] {
-        forms.push((name, beside(name, packed.to_vec()), beside(name, without_end(packed.to_vec(), 3))));
+        cases.push((name, tar_with_log(name, packed.to_vec()), tar_with_log(name, without_end(packed.to_vec(), 3))));
     }
-    for (what, whole, cut) in forms {
+    for (what, whole, cut) in cases {
         let verdict = diagnose(&whole, &Limits::default(), &EN).verdict;
         assert_eq!((verdict.primary, verdict.impact), (Some(Code::HEALTHY), Impact::None), "{what}");
         assert_unknown(what, &diagnose(&cut, &Limits::default(), &EN));
@@ -88,13 +88,13 @@ fn a_cut_stream_or_archive_is_unknown_and_the_whole_one_is_healthy() {
 fn an_input_beyond_any_limit_is_unknown() {
     let long = [healthy(), format!("2026-11-22 15:46:39.000000 I | mvcc: {}\n", "x".repeat(2000)).into_bytes()].concat();
     let two = tar(&[files("a.log", healthy()), files("b.log", healthy())].concat());
-    let usual = Limits::default;
+    let defaults = Limits::default;
     for (what, bytes, limits) in [
-        ("line", long, Limits { line_bytes: 1000, ..usual() }),
-        ("entry", healthy(), Limits { entry_bytes: 1000, ..usual() }),
-        ("total", healthy(), Limits { total_bytes: 1000, ..usual() }),
-        ("growth", gzip(&healthy()), Limits { ratio: 2, free_bytes: 1000, ..usual() }),
-        ("entries", two, Limits { entries: 1, ..usual() }),
+        ("line", long, Limits { line_bytes: 1000, ..defaults() }),
+        ("entry", healthy(), Limits { entry_bytes: 1000, ..defaults() }),
+        ("total", healthy(), Limits { total_bytes: 1000, ..defaults() }),
+        ("growth", gzip(&healthy()), Limits { ratio: 2, free_bytes: 1000, ..defaults() }),
+        ("entries", two, Limits { entries: 1, ..defaults() }),
     ] {
         assert_unknown(what, &diagnose(&bytes, &limits, &EN));
     }
@@ -121,7 +121,7 @@ fn every_format_names_the_truncated_file_even_with_a_cause() {
 }
 
 #[test]
-fn the_program_ends_with_3_for_a_cut_download() {
+fn a_truncated_download_gives_exit_code_3() {
     let at = TempDir::new().expect("a folder");
     let both = [files("whole.gz", gzip(&healthy())), files("cut.gz", without_end(gzip(&healthy()), 300))].concat();
     let at = folder(at.path(), &both);

@@ -166,7 +166,7 @@ fn verbatim_text(diagnosis: &Diagnosis) -> String {
     let mut held: Vec<String> = findings().flat_map(|f| &f.steps).filter_map(|step| step.command.clone()).collect();
     // A sentence can end with a command that prints a value.
     let endings = findings().flat_map(|f| &f.steps).filter_map(|step| step.step.rsplit('：').next());
-    held.extend(endings.filter(|told| told.is_ascii()).map(str::to_owned));
+    held.extend(endings.filter(|ending| ending.is_ascii()).map(str::to_owned));
     held.extend(findings().flat_map(|f| &f.confirm).filter_map(|line| Some(line.split_once(": ")?.0.to_owned())));
     held.extend(findings().map(|f| f.code.to_string()));
     let others = diagnosis.why.iter().flat_map(|why| &why.others);
@@ -329,7 +329,7 @@ fn messages_outside_reports_are_translated() {
             let name = path.strip_prefix(top).expect("it is below").display().to_string();
             let source = std::fs::read_to_string(&path).expect("a source file");
             let needs_translation =
-                |said: &String| !ENGLISH_ONLY.contains(&name.as_str()) && !UNTRANSLATED.contains(&said.as_str());
+                |sentence: &String| !ENGLISH_ONLY.contains(&name.as_str()) && !UNTRANSLATED.contains(&sentence.as_str());
             for message in sentences(&source).into_iter().filter(needs_translation) {
                 for words in translations() {
                     let translated =

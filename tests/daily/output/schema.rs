@@ -44,12 +44,12 @@ fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> LabeledDi
 
 /// The diagnoses of all cases on all pages.
 fn diagnose_all_cases() -> Vec<LabeledDiagnosis> {
-    let told = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
+    let to_labeled = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
         let mut diagnosis = diagnosis.clone();
         diagnosis.why = Some(why.clone());
         as_json(&format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title), &diagnosis)
     };
-    page_cases::all().iter().map(told).collect()
+    page_cases::all().iter().map(to_labeled).collect()
 }
 
 fn complaints(validator: &Validator, diagnosis: &LabeledDiagnosis) -> Vec<String> {

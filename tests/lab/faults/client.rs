@@ -82,8 +82,9 @@ pub(crate) fn grant_leases(cluster: &Cluster, from: usize, seconds: u64) -> (Str
     let bodies: Vec<String> = (0..200).map(|_| format!("{{\"TTL\":\"{seconds}\"}}")).collect();
     let node = &cluster.members[from].node;
     node.write("/tmp/leases", requests(cluster, from, "/lease/grant", &bodies).as_bytes());
-    let told = format!("{GRANTERS} clients at {} granted leases of {seconds} s as fast as they could, from here on", node.name());
-    (told, (0..GRANTERS).map(|_| run_in_loop(cluster, from, "curl -s -K /tmp/leases")).collect())
+    let description =
+        format!("{GRANTERS} clients at {} granted leases of {seconds} s as fast as they could, from here on", node.name());
+    (description, (0..GRANTERS).map(|_| run_in_loop(cluster, from, "curl -s -K /tmp/leases")).collect())
 }
 
 /// Starts a client that writes values above etcd's request size limit.
@@ -92,17 +93,18 @@ pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, FaultGu
     node.write("/tmp/large", &vec![b'v'; 1_800_000]);
     node.write("/tmp/larger", &vec![b'v'; 3_000_000]);
     let command = "etcdctl put large </tmp/large; etcdctl put larger </tmp/larger; sleep 0.5";
-    let told = format!("a client at {} tried to write values of 1.8 MB and 3 MB again and again, from here on", node.name());
-    (told, run_in_loop(cluster, from, command))
+    let description =
+        format!("a client at {} tried to write values of 1.8 MB and 3 MB again and again, from here on", node.name());
+    (description, run_in_loop(cluster, from, command))
 }
 
 /// Starts a client that reads and watches from a compacted revision.
 pub(crate) fn read_compacted_revision(cluster: &Cluster, from: usize) -> (String, FaultGuard) {
-    let told = format!(
+    let description = format!(
         "a client at {} asked for revision 2, and watched from it on, again and again",
         cluster.members[from].node.name()
     );
-    (told, run_in_loop(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
+    (description, run_in_loop(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
 }
 
 /// Enables authentication and starts three failing clients: without a user, with a wrong password, and without permission.
@@ -120,11 +122,11 @@ pub(crate) fn fail_authentication(cluster: &Cluster, from: usize) -> (String, Fa
         etcdctl(cluster, from, arguments);
     }
     let command = "etcdctl get key; etcdctl --user root:wrong get key; etcdctl --user app:apple get key; sleep 0.3";
-    let told = format!(
+    let description = format!(
         "authentication was switched on; from then on clients at {} came without a name, with a wrong password, and without permission",
         cluster.members[from].node.name()
     );
-    (told, run_in_loop(cluster, from, command))
+    (description, run_in_loop(cluster, from, command))
 }
 
 /// Imitates a TCP health check: connects to every port once a second and sends nothing.
@@ -139,9 +141,9 @@ pub(crate) fn probe_ports(cluster: &Cluster) -> (String, FaultGuard) {
     let node = &cluster.members[0].node;
     let script = format!("while :; do {script} sleep 1; done");
     let task = Task::start(&Arc::clone(node), &["bash", "-c", &script], &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
-    let told =
+    let description =
         format!("from {} something connected to ports 2379 and 2380 of each member every second, and said nothing", node.name());
-    (told, Box::new(task))
+    (description, Box::new(task))
 }
 
 /// A client at another node opens connections to a member, and keeps them.
@@ -154,8 +156,8 @@ pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count:
     let node = &cluster.members[from].node;
     let argv = ["prlimit", "--nofile=4096", "bash", "-c", &script];
     let task = Task::start(&Arc::clone(node), &argv, &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
-    let told = format!("a client at {} opened {count} connections to {}", node.name(), cluster.members[to].node.name());
-    (told, Box::new(task))
+    let description = format!("a client at {} opened {count} connections to {}", node.name(), cluster.members[to].node.name());
+    (description, Box::new(task))
 }
 
 /// Keeps processors busy, until the value is dropped.

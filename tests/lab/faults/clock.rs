@@ -27,8 +27,8 @@ fn find(library: &[u8], wanted: &str) -> Option<usize> {
 }
 
 /// Shifts a running member's clock by `seconds`, as `date -s` on its host would. Patches `clock_gettime` in the vDSO of that one process. Works only on x86-64.
-pub(crate) fn shift_clock(cluster: &Cluster, who: usize, seconds: i32) -> String {
-    let member = &cluster.members[who];
+pub(crate) fn shift_clock(cluster: &Cluster, member_index: usize, seconds: i32) -> String {
+    let member = &cluster.members[member_index];
     let process = member.unit.task().pid_outside().expect("etcd is running");
     let maps = fs::read_to_string(format!("/proc/{process}/maps")).expect("a process has a map");
     let line = maps.lines().find(|line| line.ends_with("[vdso]")).expect("the kernel gives its library to every process");

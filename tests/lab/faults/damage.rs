@@ -7,8 +7,8 @@ use std::{
 
 use crate::cluster::{Cluster, DATA};
 
-fn folder(cluster: &Cluster, who: usize, below: &str) -> PathBuf {
-    cluster.members[who].node.path(&format!("{DATA}/member/{below}"))
+fn folder(cluster: &Cluster, member_index: usize, below: &str) -> PathBuf {
+    cluster.members[member_index].node.path(&format!("{DATA}/member/{below}"))
 }
 
 /// Returns the sorted files of a folder that have this extension.
@@ -42,8 +42,8 @@ fn used(content: &[u8]) -> usize {
 }
 
 /// Inverts 64 bytes in the middle of the used part of the newest WAL file.
-pub(crate) fn flip_log(cluster: &Cluster, who: usize) -> String {
-    let path = newest(&folder(cluster, who, "wal"), "wal");
+pub(crate) fn flip_log(cluster: &Cluster, member_index: usize) -> String {
+    let path = newest(&folder(cluster, member_index, "wal"), "wal");
     let mut content = read(&path);
     let middle = used(&content) / 2;
     for byte in &mut content[middle..middle + 64] {
@@ -52,38 +52,42 @@ pub(crate) fn flip_log(cluster: &Cluster, who: usize) -> String {
     write(&path, &content);
     format!(
         "while {} was down, 64 bytes of its {} were inverted, from {middle} on",
-        cluster.members[who].node.name(),
+        cluster.members[member_index].node.name(),
         name(&path)
     )
 }
 
 /// Truncates the newest WAL file inside its last record, as a power loss would.
-pub(crate) fn tear_log(cluster: &Cluster, who: usize) -> String {
-    let path = newest(&folder(cluster, who, "wal"), "wal");
+pub(crate) fn tear_log(cluster: &Cluster, member_index: usize) -> String {
+    let path = newest(&folder(cluster, member_index, "wal"), "wal");
     let mut content = read(&path);
     let length = used(&content) - 5;
     content.truncate(length);
     write(&path, &content);
     format!(
         "while {} was down, its {} was cut off after {length} bytes, within the last record",
-        cluster.members[who].node.name(),
+        cluster.members[member_index].node.name(),
         name(&path)
     )
 }
 
 /// Deletes all `.snap` files.
-pub(crate) fn delete_snapshots(cluster: &Cluster, who: usize) -> String {
-    let gone = files(&folder(cluster, who, "snap"), "snap");
+pub(crate) fn delete_snapshots(cluster: &Cluster, member_index: usize) -> String {
+    let gone = files(&folder(cluster, member_index, "snap"), "snap");
     assert!(!gone.is_empty(), "the member has snapshots: write more than --snapshot-count");
     for path in &gone {
         fs::remove_file(path).expect("a snapshot can be deleted");
     }
-    format!("while {} was down, the {} .snap files in its member/snap were deleted", cluster.members[who].node.name(), gone.len())
+    format!(
+        "while {} was down, the {} .snap files in its member/snap were deleted",
+        cluster.members[member_index].node.name(),
+        gone.len()
+    )
 }
 
 /// Empties all snapshots, or inverts bytes in the middle of each.
-pub(crate) fn damage_snapshots(cluster: &Cluster, who: usize, empty: bool) -> String {
-    let hit = files(&folder(cluster, who, "snap"), "snap");
+pub(crate) fn damage_snapshots(cluster: &Cluster, member_index: usize, empty: bool) -> String {
+    let hit = files(&folder(cluster, member_index, "snap"), "snap");
     assert!(!hit.is_empty(), "the member has snapshots: write more than --snapshot-count");
     for path in &hit {
         let mut content = read(path);
@@ -94,44 +98,48 @@ pub(crate) fn damage_snapshots(cluster: &Cluster, who: usize, empty: bool) -> St
         write(path, if empty { &[] } else { &content });
     }
     let what = if empty { "emptied" } else { "damaged in their middle" };
-    format!("while {} was down, the {} .snap files in its member/snap were {what}", cluster.members[who].node.name(), hit.len())
+    format!(
+        "while {} was down, the {} .snap files in its member/snap were {what}",
+        cluster.members[member_index].node.name(),
+        hit.len()
+    )
 }
 
 /// Deletes the database.
-pub(crate) fn delete_database(cluster: &Cluster, who: usize) -> String {
-    fs::remove_file(folder(cluster, who, "snap/db")).expect("the database can be deleted");
-    format!("while {} was down, its member/snap/db was deleted", cluster.members[who].node.name())
+pub(crate) fn delete_database(cluster: &Cluster, member_index: usize) -> String {
+    fs::remove_file(folder(cluster, member_index, "snap/db")).expect("the database can be deleted");
+    format!("while {} was down, its member/snap/db was deleted", cluster.members[member_index].node.name())
 }
 
 /// Cuts the database to a third.
-pub(crate) fn cut_database(cluster: &Cluster, who: usize) -> String {
-    let path = folder(cluster, who, "snap/db");
+pub(crate) fn cut_database(cluster: &Cluster, member_index: usize) -> String {
+    let path = folder(cluster, member_index, "snap/db");
     let content = read(&path);
     let length = content.len() / 3 / 4096 * 4096;
     write(&path, &content[..length]);
     format!(
         "while {} was down, its member/snap/db was cut from {} to {length} bytes",
-        cluster.members[who].node.name(),
+        cluster.members[member_index].node.name(),
         content.len()
     )
 }
 
 /// Overwrites pages of the database with zeros: `count` from `first` on.
-pub(crate) fn zero_pages(cluster: &Cluster, who: usize, first: usize, count: usize) -> String {
-    let path = folder(cluster, who, "snap/db");
+pub(crate) fn zero_pages(cluster: &Cluster, member_index: usize, first: usize, count: usize) -> String {
+    let path = folder(cluster, member_index, "snap/db");
     let mut content = read(&path);
     content[first * 4096..(first + count) * 4096].fill(0);
     write(&path, &content);
     format!(
         "while {} was down, {count} pages of its member/snap/db, from page {first} on, were overwritten with zeros",
-        cluster.members[who].node.name()
+        cluster.members[member_index].node.name()
     )
 }
 
 /// Replaces a text in the database with another of the same length.
-pub(crate) fn change_value(cluster: &Cluster, who: usize, old: &str, new: &str) -> String {
+pub(crate) fn change_value(cluster: &Cluster, member_index: usize, old: &str, new: &str) -> String {
     assert_eq!(old.len(), new.len());
-    let path = folder(cluster, who, "snap/db");
+    let path = folder(cluster, member_index, "snap/db");
     let mut content = read(&path);
     let places: Vec<usize> =
         content.windows(old.len()).enumerate().filter(|(_, is)| *is == old.as_bytes()).map(|(at, _)| at).collect();
@@ -140,26 +148,26 @@ pub(crate) fn change_value(cluster: &Cluster, who: usize, old: &str, new: &str) 
         content[at..at + new.len()].copy_from_slice(new.as_bytes());
     }
     write(&path, &content);
-    format!("while {} was down, a value in its member/snap/db was changed", cluster.members[who].node.name())
+    format!("while {} was down, a value in its member/snap/db was changed", cluster.members[member_index].node.name())
 }
 
 /// Deletes the data directory's content.
-pub(crate) fn wipe(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn wipe(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     node.shell(&format!("rm -rf {DATA}/member"));
     format!("while {} was down, its data directory was emptied", node.name())
 }
 
 /// Keeps a copy of the data directory, while the member is down.
-pub(crate) fn keep_copy(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn keep_copy(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     node.shell(&format!("cp -a --sparse=always {DATA}/member /tmp/older"));
     format!("while {} was down, its data directory was copied", node.name())
 }
 
 /// Restores the copy made by `keep_copy`, while the member is down.
-pub(crate) fn restore_copy(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn restore_copy(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     node.shell(&format!("rm -rf {DATA}/member; cp -a --sparse=always /tmp/older {DATA}/member; rm -rf /tmp/older"));
     format!("while {} was down, its data directory was replaced by that copy", node.name())
 }

@@ -10,16 +10,16 @@ use crate::{
 };
 
 /// Fills the file system of a member's data with one file.
-pub(crate) fn fill(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn fill(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     // dd fails when the disk is full, which is the goal.
     node.shell(&format!("dd if=/dev/zero of={DATA}/ballast bs=64k 2>&1 || true; sync"));
     format!("the file system of {}'s data was filled up by another file", node.name())
 }
 
 /// Uses strace to alter the member's fsyncs, of all files or of one, until the result is dropped.
-fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> FaultGuard {
-    let member = &cluster.members[who];
+fn inject(cluster: &Cluster, member_index: usize, file: Option<&str>, change: &str) -> FaultGuard {
+    let member = &cluster.members[member_index];
     let pid = member.unit.task().pid().to_string();
     let inject = format!("--inject=fdatasync,fsync:{change}");
     let strace = ["strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", &inject, "-p", &pid];
@@ -36,16 +36,16 @@ fn inject(cluster: &Cluster, who: usize, file: Option<&str>, change: &str) -> Fa
 }
 
 /// Makes the member's disk syncs longer, until the value is dropped.
-pub(crate) fn slow_sync(cluster: &Cluster, who: usize, more_us: u64) -> (String, FaultGuard) {
-    let lasting = inject(cluster, who, None, &format!("delay_exit={more_us}"));
-    let name = cluster.members[who].node.name();
+pub(crate) fn slow_sync(cluster: &Cluster, member_index: usize, more_us: u64) -> (String, FaultGuard) {
+    let lasting = inject(cluster, member_index, None, &format!("delay_exit={more_us}"));
+    let name = cluster.members[member_index].node.name();
     (format!("each fsync and fdatasync of {name} took {} ms longer from here on, by strace", more_us / 1000), lasting)
 }
 
 /// Delays the fsyncs of a member's database but not of its WAL, until the result is dropped.
-pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (String, FaultGuard) {
-    let lasting = inject(cluster, who, Some("/var/lib/etcd/member/snap/db"), &format!("delay_exit={more_us}"));
-    let name = cluster.members[who].node.name();
+pub(crate) fn slow_commit(cluster: &Cluster, member_index: usize, more_us: u64) -> (String, FaultGuard) {
+    let lasting = inject(cluster, member_index, Some("/var/lib/etcd/member/snap/db"), &format!("delay_exit={more_us}"));
+    let name = cluster.members[member_index].node.name();
     (
         format!("each fsync and fdatasync of {name}'s member/snap/db took {} ms longer from here on, by strace", more_us / 1000),
         lasting,
@@ -53,14 +53,20 @@ pub(crate) fn slow_commit(cluster: &Cluster, who: usize, more_us: u64) -> (Strin
 }
 
 /// Lets the member's disk syncs fail, until the value is dropped.
-pub(crate) fn fail_sync(cluster: &Cluster, who: usize) -> (String, FaultGuard) {
-    let lasting = inject(cluster, who, None, "error=EIO");
-    (format!("each fsync and fdatasync of {} failed with EIO from here on, by strace", cluster.members[who].node.name()), lasting)
+pub(crate) fn fail_sync(cluster: &Cluster, member_index: usize) -> (String, FaultGuard) {
+    let lasting = inject(cluster, member_index, None, "error=EIO");
+    (
+        format!(
+            "each fsync and fdatasync of {} failed with EIO from here on, by strace",
+            cluster.members[member_index].node.name()
+        ),
+        lasting,
+    )
 }
 
 /// Limits the write IOPS of a member's disk, until the result is dropped.
-pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) -> (String, FaultGuard) {
-    let member = &cluster.members[who];
+pub(crate) fn throttle(cluster: &Cluster, member_index: usize, writes_per_second: u32) -> (String, FaultGuard) {
+    let member = &cluster.members[member_index];
     let device = fs::metadata(member.node.path(DATA)).expect("the data directory is there").dev();
     // Decodes the device number as packed by glibc's `makedev`.
     let numbers = format!("{}:{}", (device >> 8) & 0xfff, (device & 0xff) | ((device >> 12) & 0xfff00));
@@ -68,12 +74,12 @@ pub(crate) fn throttle(cluster: &Cluster, who: usize, writes_per_second: u32) ->
         ("blkio.throttle.write_iops_device", format!("{numbers} {writes_per_second}")),
         ("io.max", format!("{numbers} wiops={writes_per_second}")),
     ];
-    let group = Group::new("io", &[limit]).add_member(cluster, who);
-    let told = format!(
+    let group = Group::new("io", &[limit]).add_member(cluster, member_index);
+    let description = format!(
         "{}'s disk took at most {writes_per_second} writes a second from here on, by a control group",
         member.node.name()
     );
-    (told, Box::new(group))
+    (description, Box::new(group))
 }
 
 /// The name of the block device under a member's data.
@@ -84,8 +90,8 @@ fn device(node: &Node) -> String {
 }
 
 /// Makes the file system of a member's data go read-only, as ext4 does by itself after an error.
-pub(crate) fn read_only(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn read_only(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     node.shell(&format!("mount -o remount,errors=remount-ro {DATA}"));
     let (device, mark) = (device(node), kernel::mark());
     fs::write(format!("/sys/fs/ext4/{device}/trigger_fs_error"), "1").expect("ext4 can be told to find an error");
@@ -98,8 +104,8 @@ pub(crate) fn read_only(cluster: &Cluster, who: usize) -> String {
 }
 
 /// Exhausts the memory that backs a member's frail disk, so that writes of new blocks fail. Call `copy_kernel_log` afterwards to put the kernel's messages in the node's journal.
-pub(crate) fn fail_writes(cluster: &Cluster, who: usize) -> (String, u64) {
-    let node = &cluster.members[who].node;
+pub(crate) fn fail_writes(cluster: &Cluster, member_index: usize) -> (String, u64) {
+    let node = &cluster.members[member_index].node;
     let mark = kernel::mark();
     node.ballast().fill();
     (
@@ -109,8 +115,8 @@ pub(crate) fn fail_writes(cluster: &Cluster, who: usize) -> (String, u64) {
 }
 
 /// Copies the kernel's lines since `mark` about the member's disk to its journal.
-pub(crate) fn copy_kernel_log(cluster: &Cluster, who: usize, mark: u64) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn copy_kernel_log(cluster: &Cluster, member_index: usize, mark: u64) -> String {
+    let node = &cluster.members[member_index].node;
     let lines = kernel::copy(node, mark, &[&device(node)]);
     format!("the kernel's {lines} lines about the disk went to {}'s journal", node.name())
 }

@@ -60,8 +60,8 @@ impl Group {
     }
 
     /// Moves a member's etcd into the group.
-    pub(crate) fn add_member(self, cluster: &Cluster, who: usize) -> Self {
-        let process = cluster.members[who].unit.task().pid_outside().expect("etcd is running");
+    pub(crate) fn add_member(self, cluster: &Cluster, member_index: usize) -> Self {
+        let process = cluster.members[member_index].unit.task().pid_outside().expect("etcd is running");
         self.write("cgroup.procs", &process.to_string());
         self
     }
@@ -79,25 +79,26 @@ fn sweep(groups: &Path) {
 }
 
 /// Limits a member's etcd to `ms_per_second` of CPU time, until the result is dropped.
-pub(crate) fn starve(cluster: &Cluster, who: usize, ms_per_second: u32) -> (String, FaultGuard) {
+pub(crate) fn starve(cluster: &Cluster, member_index: usize, ms_per_second: u32) -> (String, FaultGuard) {
     let quota = ms_per_second * 1000;
     let period = [("cpu.cfs_period_us", "1000000".to_owned()), ("cpu.max", format!("{quota} 1000000"))];
     let limit = [("cpu.cfs_quota_us", quota.to_string()), ("cpu.max", format!("{quota} 1000000"))];
-    let group = Group::new("cpu", &[period, limit]).add_member(cluster, who);
-    let told = format!(
+    let group = Group::new("cpu", &[period, limit]).add_member(cluster, member_index);
+    let description = format!(
         "{}'s etcd got {ms_per_second} ms of processor time a second from here on, by a control group",
-        cluster.members[who].node.name()
+        cluster.members[member_index].node.name()
     );
-    (told, Box::new(group))
+    (description, Box::new(group))
 }
 
 /// Limits the memory of a member's etcd, until the value is dropped.
-pub(crate) fn limit_memory(cluster: &Cluster, who: usize, mib: u64) -> (String, FaultGuard) {
+pub(crate) fn limit_memory(cluster: &Cluster, member_index: usize, mib: u64) -> (String, FaultGuard) {
     let bytes = (mib << 20).to_string();
     let limit = [("memory.limit_in_bytes", bytes.clone()), ("memory.max", bytes)];
-    let group = Group::new("memory", &[limit]).add_member(cluster, who);
-    let told = format!("{}'s etcd got a limit of {mib} MiB of memory, by a control group", cluster.members[who].node.name());
-    (told, Box::new(group))
+    let group = Group::new("memory", &[limit]).add_member(cluster, member_index);
+    let description =
+        format!("{}'s etcd got a limit of {mib} MiB of memory, by a control group", cluster.members[member_index].node.name());
+    (description, Box::new(group))
 }
 
 /// Freezes a group for a part of each second.
@@ -116,11 +117,11 @@ impl Drop for Freezing {
 }
 
 /// Freezes a member's etcd for `first`, and then for `part` of each second, until the value is dropped.
-pub(crate) fn freeze(cluster: &Cluster, who: usize, first: Duration, part: Duration) -> (String, FaultGuard) {
+pub(crate) fn freeze(cluster: &Cluster, member_index: usize, first: Duration, part: Duration) -> (String, FaultGuard) {
     let over = Arc::<AtomicBool>::default();
     let until = Arc::clone(&over);
     let state = [("freezer.state", "THAWED".to_owned()), ("cgroup.freeze", "0".to_owned())];
-    let group = Group::new("freezer", &[state]).add_member(cluster, who);
+    let group = Group::new("freezer", &[state]).add_member(cluster, member_index);
     let rest = Duration::from_secs(1).saturating_sub(part);
     let thread = thread::spawn(move || {
         let (file, frozen, thawed) = if group.0.join("freezer.state").exists() {
@@ -137,9 +138,9 @@ pub(crate) fn freeze(cluster: &Cluster, who: usize, first: Duration, part: Durat
             time = part;
         }
     });
-    let told = format!(
+    let description = format!(
         "{}'s etcd was frozen by a control group for {first:.1?}, and for {part:.1?} of each second from then on",
-        cluster.members[who].node.name()
+        cluster.members[member_index].node.name()
     );
-    (told, Box::new(Freezing { over, thread: Some(thread) }))
+    (description, Box::new(Freezing { over, thread: Some(thread) }))
 }

@@ -24,13 +24,13 @@ pub(crate) enum Way {
 }
 
 /// Drops packets at a member's network device with nftables, matching the port as both source and destination.
-pub(crate) fn cut(cluster: &Cluster, who: usize, traffic: Traffic, way: Way) -> String {
-    let (ports, whose) = match traffic {
+pub(crate) fn cut(cluster: &Cluster, member_index: usize, traffic: Traffic, way: Way) -> String {
+    let (ports, traffic_label) = match traffic {
         Traffic::Peers => ("2380", "between peers (port 2380)"),
         Traffic::Clients => ("2379", "of clients (port 2379)"),
         Traffic::All => ("{ 2379, 2380 }", "of peers and clients (ports 2380 and 2379)"),
     };
-    let node = &cluster.members[who].node;
+    let node = &cluster.members[member_index].node;
     let drop_at = |hook: &str, device: &str| {
         node.shell(&format!(
             "nft add table ip cut; nft 'add chain ip cut {hook} {{ type filter hook {hook} priority 0; }}'; \
@@ -48,19 +48,19 @@ pub(crate) fn cut(cluster: &Cluster, who: usize, traffic: Traffic, way: Way) -> 
         Way::Out => "going out",
         Way::Both => "both ways",
     };
-    format!("nftables dropped the traffic {whose} at {}, {way}", node.name())
+    format!("nftables dropped the traffic {traffic_label} at {}, {way}", node.name())
 }
 
 /// Ends all cuts of a member.
-pub(crate) fn heal(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn heal(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     node.shell("nft delete table ip cut");
     format!("nftables at {} let all traffic through again", node.name())
 }
 
 /// Takes a member's link down for `down` and up for `up`, repeatedly. The link is up at the end.
-pub(crate) fn flap(cluster: &Cluster, who: usize, times: u32, down: Duration, up: Duration) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn flap(cluster: &Cluster, member_index: usize, times: u32, down: Duration, up: Duration) -> String {
+    let node = &cluster.members[member_index].node;
     for _ in 0..times {
         node.shell("ip link set eth0 down");
         node.journal().kernel(6, "eth0: NIC Link is Down");
@@ -77,8 +77,8 @@ pub(crate) fn flap(cluster: &Cluster, who: usize, times: u32, down: Duration, up
 }
 
 /// Breaks name resolution on a member: empties its `/etc/hosts` and sets an unreachable name server.
-pub(crate) fn forget_names(cluster: &Cluster, who: usize) -> String {
-    let node = &cluster.members[who].node;
+pub(crate) fn forget_names(cluster: &Cluster, member_index: usize) -> String {
+    let node = &cluster.members[member_index].node;
     // The clients' host is the gateway, and forwards nothing.
     let server = "192.0.2.53";
     node.write("/etc/hosts", b"127.0.0.1 localhost\n");

@@ -43,10 +43,10 @@ impl Client {
     }
 
     /// Writes a name through member `who`, or through the API server.
-    pub(super) fn write(&self, hosts: &Hosts, who: usize, name: &str) {
+    pub(super) fn write(&self, hosts: &Hosts, member_index: usize, name: &str) {
         let value = value_of(name);
         match self.store {
-            Store::Etcd => hosts.must(who, &format!("put /lab/{name} {value}")),
+            Store::Etcd => hosts.must(member_index, &format!("put /lab/{name} {value}")),
             Store::Api => hosts.nodes[0].shell(&format!(
                 r#"{API}{CONFIG_MAPS} -d '{{"metadata":{{"name":"{name}"}},"data":{{"value":"{value}"}}}}' >&2"#
             )),
@@ -54,11 +54,11 @@ impl Client {
     }
 
     /// Returns the names that exist with the correct value, and the revision from before the read.
-    pub(super) fn list(&self, hosts: &Hosts, who: usize) -> (BTreeSet<String>, u64) {
+    pub(super) fn list(&self, hosts: &Hosts, member_index: usize) -> (BTreeSet<String>, u64) {
         let (pairs, revision): (Vec<(String, String)>, _) = match self.store {
             Store::Etcd => {
-                let revision = json(&hosts.must(who, "get /lab/ -w json"))["header"]["revision"].as_u64();
-                let text = hosts.must(who, "get /lab/ --prefix");
+                let revision = json(&hosts.must(member_index, "get /lab/ -w json"))["header"]["revision"].as_u64();
+                let text = hosts.must(member_index, "get /lab/ --prefix");
                 let lines: Vec<&str> = text.lines().collect();
                 (lines.chunks(2).map(|pair| (pair[0].replace("/lab/", ""), pair[1].to_owned())).collect(), revision)
             }
@@ -75,8 +75,8 @@ impl Client {
     }
 
     /// Discards the copy and lists everything again, as after a restart.
-    pub(super) fn reload(&mut self, hosts: &Hosts, who: usize) {
-        (self.seen, self.revision) = self.list(hosts, who);
+    pub(super) fn reload(&mut self, hosts: &Hosts, member_index: usize) {
+        (self.seen, self.revision) = self.list(hosts, member_index);
     }
 
     /// Resumes the watch until `last` arrives. The copy must then equal the data, unless the watch fails as compacted.

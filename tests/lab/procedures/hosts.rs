@@ -97,13 +97,20 @@ impl Hosts {
     }
 
     /// A URL of a member.
-    pub(super) fn url(&self, who: usize, port: u16) -> String {
-        format!("{}://{}:{port}", if self.layout == Layout::Systemd { "http" } else { "https" }, self.nodes[who].address())
+    pub(super) fn url(&self, member_index: usize, port: u16) -> String {
+        format!(
+            "{}://{}:{port}",
+            if self.layout == Layout::Systemd { "http" } else { "https" },
+            self.nodes[member_index].address()
+        )
     }
 
     /// Returns `--initial-cluster` for the first `members` members.
     pub(super) fn initial_cluster(&self, members: usize) -> String {
-        (0..members).map(|who| format!("{}={}", self.nodes[who].name(), self.url(who, 2380))).collect::<Vec<_>>().join(",")
+        (0..members)
+            .map(|member_index| format!("{}={}", self.nodes[member_index].name(), self.url(member_index, 2380)))
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     /// The flags of etcdctl and curl for a client's certificates.
@@ -112,25 +119,25 @@ impl Hosts {
     }
 
     /// The command line of etcdctl for one member.
-    pub(super) fn etcdctl(&self, who: usize) -> String {
-        format!("etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s", self.url(who, 2379), self.tls())
+    pub(super) fn etcdctl(&self, member_index: usize) -> String {
+        format!("etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s", self.url(member_index, 2379), self.tls())
     }
 
     /// Runs etcdctl on a host against its own member. A shell reads the arguments.
-    pub(super) fn run_etcdctl(&self, who: usize, arguments: &str) -> Output {
-        self.nodes[who].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(who))], &[])
+    pub(super) fn run_etcdctl(&self, member_index: usize, arguments: &str) -> Output {
+        self.nodes[member_index].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(member_index))], &[])
     }
 
     /// Like `run_etcdctl`, but must succeed. Returns the standard output.
-    pub(super) fn must(&self, who: usize, arguments: &str) -> String {
-        let output = self.run_etcdctl(who, arguments);
+    pub(super) fn must(&self, member_index: usize, arguments: &str) -> String {
+        let output = self.run_etcdctl(member_index, arguments);
         assert!(output.status.success(), "{}\n{}", describe_output(&["etcdctl", arguments], &output), self.logs());
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
     /// Stops a member, for a fault.
-    pub(super) fn stop(&self, who: usize) {
-        let node = &self.nodes[who];
+    pub(super) fn stop(&self, member_index: usize) {
+        let node = &self.nodes[member_index];
         let command = match self.layout {
             Layout::Systemd => "systemctl stop etcd",
             _ => "systemctl stop kubelet; crictl stop --timeout 10 $(crictl ps --name '^etcd$' -q)",
@@ -140,8 +147,8 @@ impl Hosts {
     }
 
     /// Starts a member that `stop` stopped, without waiting for it.
-    pub(super) fn resume(&self, who: usize) {
-        self.nodes[who].must(&[
+    pub(super) fn resume(&self, member_index: usize) {
+        self.nodes[member_index].must(&[
             "systemctl",
             "start",
             "--no-block",
@@ -150,20 +157,26 @@ impl Hosts {
     }
 
     /// The ID of a member's process.
-    pub(super) fn process_of(&self, who: usize) -> String {
-        self.nodes[who].shell(if self.layout == Layout::Systemd { "cat /run/systemd/etcd/pid" } else { "cat /run/pods/etcd/pid" })
+    pub(super) fn process_of(&self, member_index: usize) -> String {
+        self.nodes[member_index].shell(if self.layout == Layout::Systemd {
+            "cat /run/systemd/etcd/pid"
+        } else {
+            "cat /run/pods/etcd/pid"
+        })
     }
 
     /// Whether a member's `/health` reports healthy.
-    pub(super) fn is_healthy(&self, who: usize) -> bool {
-        let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(who, 2379));
-        self.nodes[who].run(&["sh", "-c", &command], &[]).status.success()
+    pub(super) fn is_healthy(&self, member_index: usize) -> bool {
+        let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(member_index, 2379));
+        self.nodes[member_index].run(&["sh", "-c", &command], &[]).status.success()
     }
 
     /// Waits until all members and API servers are healthy.
     pub(super) fn await_health(&self) {
-        self.await_that("healthy members", || (0..self.nodes.len()).all(|who| self.is_healthy(who)));
-        self.await_that("a ready API server", || self.control_plane().iter().all(|who| kubeadm::is_ready(&self.nodes[*who])));
+        self.await_that("healthy members", || (0..self.nodes.len()).all(|member_index| self.is_healthy(member_index)));
+        self.await_that("a ready API server", || {
+            self.control_plane().iter().all(|member_index| kubeadm::is_ready(&self.nodes[*member_index]))
+        });
     }
 
     /// Waits for a condition. On timeout, fails with the last lines of every log.

@@ -31,22 +31,22 @@ current-context: lab
 pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
     let (authority, kubernetes) = (Authority::new("etcd-ca"), Authority::new("kubernetes"));
     let kubeconfig = KUBECONFIG.replace("SERVER", &hosts.url(0, 6443));
-    for (who, node) in hosts.nodes.iter().enumerate() {
+    for (member_index, node) in hosts.nodes.iter().enumerate() {
         let files = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
         certify(node, &authority, "etcd/ca", &files);
-        node.write("/etc/kubernetes/manifests/etcd.yaml", etcd(hosts, who, flags).as_bytes());
+        node.write("/etc/kubernetes/manifests/etcd.yaml", etcd(hosts, member_index, flags).as_bytes());
         node.write("/var/lib/kubelet/config.yaml", b"staticPodPath: /etc/kubernetes/manifests\n");
         node.write("/etc/systemd/system/kubelet.service", b"[Service]\nExecStart=/usr/local/bin/kubelet\nRestartSec=10\n");
         copy_binary(node, "kubectl");
         certify(node, &kubernetes, "ca", &[]);
         node.write("/etc/kubernetes/admin.conf", kubeconfig.as_bytes());
         node.write("/root/.kube/config", kubeconfig.as_bytes());
-        if hosts.control_plane().contains(&who) {
+        if hosts.control_plane().contains(&member_index) {
             install_api_server(node, &kubernetes);
         }
-        if who > 0 {
+        if member_index > 0 {
             // etcd refuses a new member until the others have been connected for five seconds.
-            let add = format!("member add {} --peer-urls={}", node.name(), hosts.url(who, 2380));
+            let add = format!("member add {} --peer-urls={}", node.name(), hosts.url(member_index, 2380));
             hosts.await_that("a member that is added", || hosts.run_etcdctl(0, &add).status.success());
         }
         node.shell(&format!(
@@ -54,7 +54,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
              systemctl daemon-reload; systemctl start kubelet",
             hosts.data_dir()
         ));
-        hosts.await_that("a member that joins", || hosts.is_healthy(who));
+        hosts.await_that("a member that joins", || hosts.is_healthy(member_index));
     }
 }
 
@@ -73,10 +73,10 @@ fn certify(node: &Node, authority: &Authority, ca: &str, files: &[&str]) {
 }
 
 /// The manifest of a member. Its `--initial-cluster` ends with itself, and the first has no `--initial-cluster-state`.
-fn etcd(hosts: &Hosts, who: usize, flags: &[&str]) -> String {
-    let (name, client, peer) = (hosts.nodes[who].name(), hosts.url(who, 2379), hosts.url(who, 2380));
-    let (cluster, flags) = (hosts.initial_cluster(who + 1), flags.join(" "));
-    let state = if who == 0 { "" } else { "--initial-cluster-state=existing" };
+fn etcd(hosts: &Hosts, member_index: usize, flags: &[&str]) -> String {
+    let (name, client, peer) = (hosts.nodes[member_index].name(), hosts.url(member_index, 2379), hosts.url(member_index, 2380));
+    let (cluster, flags) = (hosts.initial_cluster(member_index + 1), flags.join(" "));
+    let state = if member_index == 0 { "" } else { "--initial-cluster-state=existing" };
     let command = format!(
         "etcd --advertise-client-urls={client} --cert-file={PKI}/etcd/server.crt --client-cert-auth=true --data-dir=/var/lib/etcd
          --initial-advertise-peer-urls={peer} --initial-cluster={cluster} {state} --key-file={PKI}/etcd/server.key

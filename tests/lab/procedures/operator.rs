@@ -102,27 +102,28 @@ impl<'a> Operator<'a> {
                 continue;
             };
             let command = command.replace("<BACKUP_FILE>", BACKUP);
-            for who in self.hosts_of(step) {
-                let command = self.with_initial_cluster(step, &command, who);
+            for member_index in self.hosts_of(step) {
+                let command = self.with_initial_cluster(step, &command, member_index);
                 let is_restart = step.says("wait until the restarted member answers");
-                let old = is_restart.then(|| self.hosts.process_of(who));
-                self.carry_out(step, &command, who);
+                let old = is_restart.then(|| self.hosts.process_of(member_index));
+                self.carry_out(step, &command, member_index);
                 if step.says("for etcdctl") {
-                    self.default_host = who;
+                    self.default_host = member_index;
                 }
                 if let Some(old) = old {
-                    self.hosts
-                        .await_that("a member that answers", || self.hosts.run_etcdctl(who, "endpoint status").status.success());
-                    assert_ne!(self.hosts.process_of(who), old, "the old process has answered: {}", step.sentence);
+                    self.hosts.await_that("a member that answers", || {
+                        self.hosts.run_etcdctl(member_index, "endpoint status").status.success()
+                    });
+                    assert_ne!(self.hosts.process_of(member_index), old, "the old process has answered: {}", step.sentence);
                 }
             }
         }
     }
 
     /// Fills in `<INITIAL_CLUSTER>` from the output of the command that the sentence names for it.
-    fn with_initial_cluster(&mut self, step: &Step, command: &str, who: usize) -> String {
+    fn with_initial_cluster(&mut self, step: &Step, command: &str, member_index: usize) -> String {
         let Some(shows) = step.command_that_shows("<INITIAL_CLUSTER>") else { return command.to_owned() };
-        let (Ok(printed) | Err(printed)) = self.paste(who, shows);
+        let (Ok(printed) | Err(printed)) = self.paste(member_index, shows);
         let value = printed.split_whitespace().find_map(|word| word.strip_prefix("--initial-cluster="));
         command.replace("<INITIAL_CLUSTER>", value.unwrap_or_else(|| panic!("`{shows}` does not show it:\n{printed}")))
     }
@@ -140,11 +141,11 @@ impl<'a> Operator<'a> {
         }
     }
 
-    fn carry_out(&mut self, step: &Step, command: &str, who: usize) {
-        let node = &self.hosts.nodes[who];
+    fn carry_out(&mut self, step: &Step, command: &str, member_index: usize) {
+        let node = &self.hosts.nodes[member_index];
         node.write("/run/edits", step.edits().as_bytes());
         let until = Instant::now() + RETRY_TIMEOUT;
-        while let Err(printed) = self.paste(who, command) {
+        while let Err(printed) = self.paste(member_index, command) {
             if step.tolerates(&printed) {
                 return;
             }
@@ -158,13 +159,13 @@ impl<'a> Operator<'a> {
         }
     }
 
-    fn paste(&mut self, who: usize, command: &str) -> Result<String, String> {
-        let node = &self.hosts.nodes[who];
+    fn paste(&mut self, member_index: usize, command: &str) -> Result<String, String> {
+        let node = &self.hosts.nodes[member_index];
         if command.contains("journalctl") {
             node.store_journal();
         }
         self.note(&format!("{}# {command}\n", node.name()));
-        let outcome = self.shells.entry(who).or_insert_with(|| Shell::open(node)).paste(command);
+        let outcome = self.shells.entry(member_index).or_insert_with(|| Shell::open(node)).paste(command);
         let (Ok(printed) | Err(printed)) = &outcome;
         self.note(printed);
         outcome

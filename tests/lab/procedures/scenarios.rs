@@ -72,9 +72,13 @@ impl Scenario {
         }
         let mut outcome = code;
         for client in clients {
-            for who in 0..self.members {
-                let (names, _) = client.list(hosts, who);
-                assert!(old.iter().all(|name| names.contains(name)), "{:?} on member {who} has only {names:?}", client.store);
+            for member_index in 0..self.members {
+                let (names, _) = client.list(hosts, member_index);
+                assert!(
+                    old.iter().all(|name| names.contains(name)),
+                    "{:?} on member {member_index} has only {names:?}",
+                    client.store
+                );
             }
             // Write more than was lost, so that a revision that went back overtakes the watcher's revision.
             (0..8).for_each(|number| client.write(hosts, number % self.members, &format!("new-{number}")));
@@ -86,48 +90,49 @@ impl Scenario {
 }
 
 /// Each client writes three names by way of a member, and its watcher sees them.
-fn write(hosts: &Hosts, clients: &mut [Client], who: usize, prefix: &str) -> Vec<String> {
+fn write(hosts: &Hosts, clients: &mut [Client], member_index: usize, prefix: &str) -> Vec<String> {
     let names: Vec<String> = (0..3).map(|number| format!("{prefix}-{number}")).collect();
     for client in clients {
-        names.iter().for_each(|name| client.write(hosts, who, name));
-        client.reload(hosts, who);
+        names.iter().for_each(|name| client.write(hosts, member_index, name));
+        client.reload(hosts, member_index);
     }
     names
 }
 
 /// Members lose their data, and are started again.
 fn ruin(hosts: &Hosts, members: &[usize], harm: fn(&Hosts, usize)) {
-    for who in members {
-        hosts.stop(*who);
-        harm(hosts, *who);
+    for member_index in members {
+        hosts.stop(*member_index);
+        harm(hosts, *member_index);
     }
     resume_and_fail(hosts, members);
 }
 
-fn wipe(hosts: &Hosts, who: usize) {
-    hosts.nodes[who].shell(&format!("rm -r {}/member", hosts.data_dir()));
+fn wipe(hosts: &Hosts, member_index: usize) {
+    hosts.nodes[member_index].shell(&format!("rm -r {}/member", hosts.data_dir()));
 }
 
 /// Overwrites the head of a member's database.
-fn damage(hosts: &Hosts, who: usize) {
-    hosts.nodes[who].shell(&format!("dd if=/dev/zero of={}/member/snap/db bs=4096 count=2 conv=notrunc", hosts.data_dir()));
+fn damage(hosts: &Hosts, member_index: usize) {
+    hosts.nodes[member_index]
+        .shell(&format!("dd if=/dev/zero of={}/member/snap/db bs=4096 count=2 conv=notrunc", hosts.data_dir()));
 }
 
 /// Takes a member out of a cluster without a leader. On kubeadm an empty one would join again, for its `--initial-cluster-state` is `existing`.
-fn lose_for_good(hosts: &Hosts, who: usize) {
-    if hosts.layout == Layout::Systemd { wipe(hosts, who) } else { damage(hosts, who) }
+fn lose_for_good(hosts: &Hosts, member_index: usize) {
+    if hosts.layout == Layout::Systemd { wipe(hosts, member_index) } else { damage(hosts, member_index) }
 }
 
 /// Starts members that cannot run, and waits until each has ended once.
 fn resume_and_fail(hosts: &Hosts, members: &[usize]) {
-    let ends = |who: usize| {
+    let ends = |member_index: usize| {
         let count = "{ cat /run/systemd/etcd/failures
             for id in $(crictl ps -a --name '^etcd$' -q); do ls /run/containers/$id/exited; done; } | wc -l";
-        hosts.nodes[who].run(&["sh", "-c", count], &[]).stdout
+        hosts.nodes[member_index].run(&["sh", "-c", count], &[]).stdout
     };
-    let before: Vec<_> = members.iter().map(|who| (*who, ends(*who))).collect();
-    members.iter().for_each(|who| hosts.resume(*who));
-    hosts.await_that("members that fail to start", || before.iter().all(|(who, count)| ends(*who) != *count));
+    let before: Vec<_> = members.iter().map(|member_index| (*member_index, ends(*member_index))).collect();
+    members.iter().for_each(|member_index| hosts.resume(*member_index));
+    hosts.await_that("members that fail to start", || before.iter().all(|(member_index, count)| ends(*member_index) != *count));
 }
 
 /// Stops the first member while the others accept writes. Then wipes the others and restarts the first.
@@ -138,9 +143,9 @@ fn lose_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
     hosts.await_that("a quorum of two", || hosts.is_healthy(1));
     // The API server uses only the first member, so only the etcd client keeps writing.
     write(hosts, &mut clients[..1], 1, "lost");
-    for who in [1, 2] {
-        hosts.stop(who);
-        lose_for_good(hosts, who);
+    for member_index in [1, 2] {
+        hosts.stop(member_index);
+        lose_for_good(hosts, member_index);
     }
     hosts.resume(0);
     // Without the survivor, the two empty members would form a new cluster.
@@ -198,19 +203,21 @@ fn largest_database(hosts: &Hosts) -> u64 {
 fn assert_one_cluster(hosts: &Hosts) {
     let list = hosts.must(0, "member list");
     assert_eq!(list.lines().count(), hosts.nodes.len(), "{list}");
-    for (who, node) in hosts.nodes.iter().enumerate() {
-        let line = format!(", started, {}, {}, {}, false", node.name(), hosts.url(who, 2380), hosts.url(who, 2379));
+    for (member_index, node) in hosts.nodes.iter().enumerate() {
+        let line =
+            format!(", started, {}, {}, {}, false", node.name(), hosts.url(member_index, 2380), hosts.url(member_index, 2379));
         assert!(list.contains(&line), "{} is no started voter:\n{list}", node.name());
-        assert_eq!(hosts.must(who, "member list"), list, "{} is in another cluster", node.name());
+        assert_eq!(hosts.must(member_index, "member list"), list, "{} is in another cluster", node.name());
     }
 }
 
 /// 300 writes of 6 kB succeed, spread over the members, and no alarm is raised.
 fn assert_room_for_writes(hosts: &Hosts) {
-    for (who, node) in hosts.nodes.iter().enumerate() {
+    for (member_index, node) in hosts.nodes.iter().enumerate() {
         // The gateway takes base64: the key is /more.
         node.write("/tmp/put", format!(r#"{{"key":"L21vcmU=","value":"{}"}}"#, "dnZ2".repeat(2000)).as_bytes());
-        let answers = node.shell(&format!("curl -s {} -d @/tmp/put '{}/v3/kv/put?[1-100]'", hosts.tls(), hosts.url(who, 2379)));
+        let answers =
+            node.shell(&format!("curl -s {} -d @/tmp/put '{}/v3/kv/put?[1-100]'", hosts.tls(), hosts.url(member_index, 2379)));
         assert_eq!(answers.matches("\"revision\"").count(), 100, "writes to {} were refused: {answers}", node.name());
     }
     assert_eq!(hosts.must(0, "alarm list"), "", "the alarm is back");

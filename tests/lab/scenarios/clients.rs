@@ -1,6 +1,6 @@
 //! Scenarios with clients whose requests are too large, too frequent or unauthorized.
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::{client, member::compact},
     stage::Stage,
@@ -10,26 +10,31 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "large-request",
         about: "a client tries to write values that are larger than etcd takes.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: large,
     },
-    Scenario { fault: "large-ranges", about: "clients list a large keyspace again and again.", on: &[T34, J3530], steps: ranges },
+    Scenario {
+        fault: "large-ranges",
+        about: "clients list a large keyspace again and again.",
+        plans: &[TEXT_3_4, JSON_3_5_30],
+        steps: ranges,
+    },
     Scenario {
         fault: "lease-storm",
         about: "clients grant leases as fast as they can, and keep none alive.",
-        on: &[T34, J351],
+        plans: &[TEXT_3_4, JSON_3_5_1],
         steps: leases,
     },
     Scenario {
         fault: "client-refused",
         about: "authentication was switched on, and clients are refused: without name, with a wrong password, without permission.",
-        on: &[T33, J3530],
+        plans: &[TEXT_3_3, JSON_3_5_30],
         steps: refused,
     },
     Scenario {
         fault: "compacted",
         about: "a client reads and watches from a revision on that was compacted.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: compacted,
     },
 ];
@@ -43,16 +48,16 @@ fn large(stage: &mut Stage) {
 fn ranges(stage: &mut Stage) {
     let from = stage.random_member();
     stage.note(client::write_keys(&stage.cluster, from, 3000, 15_000));
-    let (told, lasting) = client::list_all(&stage.cluster, from, 2);
-    stage.note(told);
+    let (description, lasting) = client::list_all(&stage.cluster, from, 2);
+    stage.note(description);
     stage.lasting.extend(lasting);
     stage.sleep_between(20_000, 25_000);
 }
 
 fn leases(stage: &mut Stage) {
     let (from, seconds) = (stage.random_member(), stage.between(10, 20));
-    let (told, lasting) = client::grant_leases(&stage.cluster, from, seconds);
-    stage.note(told);
+    let (description, lasting) = client::grant_leases(&stage.cluster, from, seconds);
+    stage.note(description);
     stage.lasting.extend(lasting);
     stage.sleep_between(40_000, 45_000);
 }

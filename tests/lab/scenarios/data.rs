@@ -1,6 +1,6 @@
 //! Scenarios with lost, damaged or outdated snapshots, databases and data directories.
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{faults::damage, plan::Plan, stage::Stage};
 
 /// Settings for frequent snapshots and few retained files.
@@ -16,143 +16,148 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "snap-deleted",
         about: "one member lost its .snap files; its write-ahead log begins after them, and it does not start any more.",
-        on: &[purging(T33), purging(J3516)],
+        plans: &[purging(TEXT_3_3), purging(JSON_3_5_16)],
         steps: snapshots_deleted,
     },
     Scenario {
         fault: "snap-emptied",
         about: "one member's .snap files are empty, and it does not start any more.",
-        on: &[purging(T34), purging(J3530)],
+        plans: &[purging(TEXT_3_4), purging(JSON_3_5_30)],
         steps: snapshots_emptied,
     },
     Scenario {
         fault: "snap-corrupt",
         about: "one member's .snap files are damaged, and it does not start any more.",
-        on: &[purging(T33), purging(J351)],
+        plans: &[purging(TEXT_3_3), purging(JSON_3_5_1)],
         steps: snapshots_damaged,
     },
     Scenario {
         fault: "db-missing",
         about: "one member lost its database, as by a backup without it, and does not start any more.",
-        on: &[T33.with(OFTEN), J3530.with(OFTEN)],
+        plans: &[TEXT_3_3.with(OFTEN), JSON_3_5_30.with(OFTEN)],
         steps: database_deleted,
     },
     Scenario {
         fault: "db-cut",
         about: "one member's database was cut off, and it does not start any more.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: database_cut,
     },
-    Scenario { fault: "db-zeroed", about: "pages of one member's database are zero.", on: &[T33, J351], steps: database_zeroed },
+    Scenario {
+        fault: "db-zeroed",
+        about: "pages of one member's database are zero.",
+        plans: &[TEXT_3_3, JSON_3_5_1],
+        steps: database_zeroed,
+    },
     Scenario {
         fault: "data-wiped",
         about: "one member lost its data and was started as it was, under its old id.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: wiped,
     },
     Scenario {
         fault: "data-older",
         about: "one member was started with an older copy of its data.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: older,
     },
     Scenario {
         fault: "data-changed",
         about: "a value in one member's database is another one than in the others'; nothing tells but the hashes.",
-        on: &[T34, J351],
+        plans: &[TEXT_3_4, JSON_3_5_1],
         steps: changed,
     },
     Scenario {
         fault: "data-changed-alarm",
         about: "a value in one member's database is another one than in the others'; the members compare, and raised an alarm.",
-        on: &[T33.with(CHECKED), J3530.with(CHECKED)],
+        plans: &[TEXT_3_3.with(CHECKED), JSON_3_5_30.with(CHECKED)],
         steps: changed_and_checked,
     },
 ];
 
 /// Writes until the first WAL files are purged. etcd purges every 30 s after a snapshot, down to `--max-wals`.
-fn purge_first_logs(stage: &mut Stage, who: usize) {
-    stage.write_values(who, 1300, 110, ", so that the write-ahead log has several files");
-    let log = stage.cluster.members[who].node.path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
+fn purge_first_logs(stage: &mut Stage, member_index: usize) {
+    stage.write_values(member_index, 1300, 110, ", so that the write-ahead log has several files");
+    let log = stage.cluster.members[member_index].node.path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
     stage.cluster.await_that("the purge of the first log file", || !log.exists());
     stage.note("the first write-ahead log file was purged by etcd");
 }
 
 /// Stops a member, damages it, and starts it again.
-fn damaged(stage: &mut Stage, who: usize, damage: impl FnOnce(&mut Stage)) {
-    stage.stop(who);
+fn damaged(stage: &mut Stage, member_index: usize, damage: impl FnOnce(&mut Stage)) {
+    stage.stop(member_index);
     damage(stage);
-    stage.start(who);
-    stage.await_end(who);
+    stage.start(member_index);
+    stage.await_end(member_index);
     stage.sleep_between(4000, 6000);
 }
 
 fn snapshots_deleted(stage: &mut Stage) {
-    let who = stage.random_member();
-    purge_first_logs(stage, who);
-    damaged(stage, who, |stage| stage.note(damage::delete_snapshots(&stage.cluster, who)));
+    let member_index = stage.random_member();
+    purge_first_logs(stage, member_index);
+    damaged(stage, member_index, |stage| stage.note(damage::delete_snapshots(&stage.cluster, member_index)));
 }
 
 fn snapshots_emptied(stage: &mut Stage) {
-    let who = stage.random_member();
-    purge_first_logs(stage, who);
-    damaged(stage, who, |stage| stage.note(damage::damage_snapshots(&stage.cluster, who, true)));
+    let member_index = stage.random_member();
+    purge_first_logs(stage, member_index);
+    damaged(stage, member_index, |stage| stage.note(damage::damage_snapshots(&stage.cluster, member_index, true)));
 }
 
 fn snapshots_damaged(stage: &mut Stage) {
-    let who = stage.random_member();
-    purge_first_logs(stage, who);
-    damaged(stage, who, |stage| stage.note(damage::damage_snapshots(&stage.cluster, who, false)));
+    let member_index = stage.random_member();
+    purge_first_logs(stage, member_index);
+    damaged(stage, member_index, |stage| stage.note(damage::damage_snapshots(&stage.cluster, member_index, false)));
 }
 
 fn database_deleted(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.write_values(who, 16, 130, "");
-    damaged(stage, who, |stage| stage.note(damage::delete_database(&stage.cluster, who)));
+    let member_index = stage.random_member();
+    stage.write_values(member_index, 16, 130, "");
+    damaged(stage, member_index, |stage| stage.note(damage::delete_database(&stage.cluster, member_index)));
 }
 
 fn database_cut(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.write_values(who, 64, 120, "");
-    damaged(stage, who, |stage| stage.note(damage::cut_database(&stage.cluster, who)));
+    let member_index = stage.random_member();
+    stage.write_values(member_index, 64, 120, "");
+    damaged(stage, member_index, |stage| stage.note(damage::cut_database(&stage.cluster, member_index)));
 }
 
 fn database_zeroed(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.write_values(who, 64, 60, "");
-    damaged(stage, who, |stage| stage.note(damage::zero_pages(&stage.cluster, who, 0, 40)));
+    let member_index = stage.random_member();
+    stage.write_values(member_index, 64, 60, "");
+    damaged(stage, member_index, |stage| stage.note(damage::zero_pages(&stage.cluster, member_index, 0, 40)));
 }
 
 fn wiped(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.write_values(who, 16, 60, "");
-    damaged(stage, who, |stage| {
-        stage.note(damage::wipe(&stage.cluster, who));
-        stage.cluster.members[who].unit.set("initial-cluster-state", "existing");
+    let member_index = stage.random_member();
+    stage.write_values(member_index, 16, 60, "");
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::wipe(&stage.cluster, member_index));
+        stage.cluster.members[member_index].unit.set("initial-cluster-state", "existing");
     });
 }
 
 fn older(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.write_values(who, 16, 30, "");
-    stage.stop(who);
-    stage.note(damage::keep_copy(&stage.cluster, who));
-    stage.start(who);
+    let member_index = stage.random_member();
+    stage.write_values(member_index, 16, 30, "");
+    stage.stop(member_index);
+    stage.note(damage::keep_copy(&stage.cluster, member_index));
+    stage.start(member_index);
     stage.all_healthy();
-    stage.write_values(who, 16, 60, "");
-    damaged(stage, who, |stage| stage.note(damage::restore_copy(&stage.cluster, who)));
+    stage.write_values(member_index, 16, 60, "");
+    damaged(stage, member_index, |stage| stage.note(damage::restore_copy(&stage.cluster, member_index)));
 }
 
 /// Writes a value to the cluster, and then changes it in one member's database file.
 fn change_one(stage: &mut Stage) -> usize {
-    let who = stage.random_member();
-    let output = stage.cluster.etcdctl(who, &["put", "price", "one-hundred-and-eleven"]);
+    let member_index = stage.random_member();
+    let output = stage.cluster.etcdctl(member_index, &["put", "price", "one-hundred-and-eleven"]);
     assert!(output.status.success(), "a healthy cluster takes a value");
-    stage.write_values(who, 16, 20, "");
-    stage.stop(who);
-    stage.note(damage::change_value(&stage.cluster, who, "one-hundred-and-eleven", "two-hundred-and-twelve"));
-    stage.start(who);
-    who
+    stage.write_values(member_index, 16, 20, "");
+    stage.stop(member_index);
+    stage.note(damage::change_value(&stage.cluster, member_index, "one-hundred-and-eleven", "two-hundred-and-twelve"));
+    stage.start(member_index);
+    member_index
 }
 
 fn changed(stage: &mut Stage) {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::disk::{copy_kernel_log, fail_sync, fail_writes, fill, read_only, slow_commit, slow_sync, throttle},
     load::put_values,
@@ -14,126 +14,131 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "slow-fsync",
         about: "one member's disk syncs are slow, under load.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: slow_fsync,
     },
     Scenario {
         fault: "slow-disk",
         about: "one member's disk takes few writes a second, under load.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: slow_disk,
     },
     Scenario {
         fault: "slow-commit",
         about: "one member's syncs of its database are slow, those of its log are not, under load.",
-        on: &[T33, J351],
+        plans: &[TEXT_3_3, JSON_3_5_1],
         steps: slow_database,
     },
-    Scenario { fault: "disk-full", about: "the file system of one member's data is full.", on: &[T33, J351], steps: full },
+    Scenario {
+        fault: "disk-full",
+        about: "the file system of one member's data is full.",
+        plans: &[TEXT_3_3, JSON_3_5_1],
+        steps: full,
+    },
     Scenario {
         fault: "disk-full-at-start",
         about: "the file system of one member's data was full when it was started.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: full_at_start,
     },
     Scenario {
         fault: "disk-read-only",
         about: "the file system of one member's data went read-only.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: went_read_only,
     },
     Scenario {
         fault: "disk-io-error",
         about: "the disk of one member's data fails to write.",
-        on: &[Plan { disk: Disk::Frail, disk_mib: 256, ..T34 }, Plan { disk: Disk::Frail, disk_mib: 256, ..J3530 }],
+        plans: &[Plan { disk: Disk::Frail, disk_mib: 256, ..TEXT_3_4 }, Plan { disk: Disk::Frail, disk_mib: 256, ..JSON_3_5_30 }],
         steps: failing_disk,
     },
     Scenario {
         fault: "sync-io-error",
         about: "the disk of one member's data fails to sync; the kernel's log is not there.",
-        on: &[T33, J351],
+        plans: &[TEXT_3_3, JSON_3_5_1],
         steps: failing_sync,
     },
 ];
 
 fn slow_fsync(stage: &mut Stage) {
-    let (who, more_us) = (stage.random_member(), stage.between(50, 150) * 1000);
-    stage.keep(slow_sync(&stage.cluster, who, more_us));
-    under_load_of_others(stage, who);
+    let (member_index, more_us) = (stage.random_member(), stage.between(50, 150) * 1000);
+    stage.keep(slow_sync(&stage.cluster, member_index, more_us));
+    under_load_of_others(stage, member_index);
 }
 
 fn slow_disk(stage: &mut Stage) {
-    let (who, writes) = (stage.random_member(), stage.between(8, 20));
-    stage.keep(throttle(&stage.cluster, who, u32::try_from(writes).expect("a small number")));
-    under_load_of_others(stage, who);
+    let (member_index, writes) = (stage.random_member(), stage.between(8, 20));
+    stage.keep(throttle(&stage.cluster, member_index, u32::try_from(writes).expect("a small number")));
+    under_load_of_others(stage, member_index);
 }
 
 fn slow_database(stage: &mut Stage) {
-    let (who, more_us) = (stage.random_member(), stage.between(300, 500) * 1000);
-    stage.keep(slow_commit(&stage.cluster, who, more_us));
-    under_load_of_others(stage, who);
+    let (member_index, more_us) = (stage.random_member(), stage.between(300, 500) * 1000);
+    stage.keep(slow_commit(&stage.cluster, member_index, more_us));
+    under_load_of_others(stage, member_index);
 }
 
-fn under_load_of_others(stage: &mut Stage, who: usize) {
+fn under_load_of_others(stage: &mut Stage, member_index: usize) {
     // Avoid the slow member, which would hold up the load.
-    let others = stage.others(who);
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
     stage.sleep_between(20_000, 25_000);
 }
 
 /// Writes values through a member until one is rejected.
-fn write_by(stage: &mut Stage, who: usize, kib: u64, most: u32) {
-    let put = put_values(&stage.cluster, who, kib, most);
+fn write_by(stage: &mut Stage, member_index: usize, kib: u64, most: u32) {
+    let put = put_values(&stage.cluster, member_index, kib, most);
     let end = if put.refusal.is_some() { ", and the next one failed" } else { "" };
     stage.note(format!("{} values of {kib} KiB were written by way of another member{end}", put.taken));
 }
 
 fn full(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.note(fill(&stage.cluster, who));
-    let other = stage.others(who)[0];
+    let member_index = stage.random_member();
+    stage.note(fill(&stage.cluster, member_index));
+    let other = stage.others(member_index)[0];
     write_by(stage, other, 1024, 10);
     stage.sleep_between(3000, 5000);
 }
 
 fn full_at_start(stage: &mut Stage) {
-    let who = stage.random_member();
-    let other = stage.others(who)[0];
+    let member_index = stage.random_member();
+    let other = stage.others(member_index)[0];
     write_by(stage, other, 256, 20);
-    stage.stop(who);
-    stage.note(fill(&stage.cluster, who));
+    stage.stop(member_index);
+    stage.note(fill(&stage.cluster, member_index));
     write_by(stage, other, 256, 40);
-    stage.start(who);
-    stage.await_end(who);
+    stage.start(member_index);
+    stage.await_end(member_index);
     stage.sleep_between(3000, 5000);
 }
 
 fn went_read_only(stage: &mut Stage) {
-    let who = stage.random_member();
-    let others = stage.others(who);
+    let member_index = stage.random_member();
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
     stage.sleep_between(2000, 4000);
-    stage.note(read_only(&stage.cluster, who));
-    stage.await_end(who);
+    stage.note(read_only(&stage.cluster, member_index));
+    stage.await_end(member_index);
     stage.sleep_between(4000, 6000);
 }
 
 fn failing_disk(stage: &mut Stage) {
-    let who = stage.random_member();
-    let (told, mark) = fail_writes(&stage.cluster, who);
-    stage.note(told);
-    let other = stage.others(who)[0];
+    let member_index = stage.random_member();
+    let (description, mark) = fail_writes(&stage.cluster, member_index);
+    stage.note(description);
+    let other = stage.others(member_index)[0];
     write_by(stage, other, 512, 60);
-    stage.cluster.members[who].unit.await_end(Duration::from_secs(25));
+    stage.cluster.members[member_index].unit.await_end(Duration::from_secs(25));
     stage.sleep_between(3000, 5000);
-    stage.note(copy_kernel_log(&stage.cluster, who, mark));
+    stage.note(copy_kernel_log(&stage.cluster, member_index, mark));
 }
 
 fn failing_sync(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.keep(fail_sync(&stage.cluster, who));
-    let others = stage.others(who);
+    let member_index = stage.random_member();
+    stage.keep(fail_sync(&stage.cluster, member_index));
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
-    stage.await_end(who);
+    stage.await_end(member_index);
     stage.sleep_between(4000, 6000);
 }

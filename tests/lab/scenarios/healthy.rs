@@ -1,6 +1,6 @@
 //! Scenarios with healthy clusters, which must be diagnosed as healthy.
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::{client, member, process::rolling_restart},
     plan::Plan,
@@ -8,55 +8,65 @@ use crate::{
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
-    Scenario { fault: "idle", about: "three healthy members with nothing to do.", on: &[T33, J351], steps: idle },
-    Scenario { fault: "load", about: "three healthy members under a light load.", on: &[T34, J3530], steps: under_load },
+    Scenario { fault: "idle", about: "three healthy members with nothing to do.", plans: &[TEXT_3_3, JSON_3_5_1], steps: idle },
+    Scenario {
+        fault: "load",
+        about: "three healthy members under a light load.",
+        plans: &[TEXT_3_4, JSON_3_5_30],
+        steps: under_load,
+    },
     Scenario {
         fault: "rolling-restart",
         about: "all members were restarted, one after the other, as for an upgrade; nothing is wrong.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: rolling,
     },
     Scenario {
         fault: "one-member",
         about: "a cluster of one member, under a light load; nothing is wrong.",
-        on: &[Plan { members: 1, ..T33 }, Plan { members: 1, ..J3516 }],
+        plans: &[Plan { members: 1, ..TEXT_3_3 }, Plan { members: 1, ..JSON_3_5_16 }],
         steps: one,
     },
     Scenario {
         fault: "five-members",
         about: "five healthy members under a light load.",
-        on: &[Plan { members: 5, ..T34 }, Plan { members: 5, ..J3530 }],
+        plans: &[Plan { members: 5, ..TEXT_3_4 }, Plan { members: 5, ..JSON_3_5_30 }],
         steps: under_load,
     },
-    Scenario { fault: "tls", about: "three healthy members that speak TLS.", on: &[T33.tls(), J3530.tls()], steps: under_load },
+    Scenario {
+        fault: "tls",
+        about: "three healthy members that speak TLS.",
+        plans: &[TEXT_3_3.tls(), JSON_3_5_30.tls()],
+        steps: under_load,
+    },
     Scenario {
         fault: "leader-moved",
         about: "leadership was moved on purpose; nothing is wrong.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: leader_moved,
     },
     Scenario {
         fault: "defragmented",
         about: "the history was compacted and all members were defragmented; nothing is wrong.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: defragmented,
     },
     Scenario {
         fault: "member-added",
         about: "a fourth member was added and has just become part of the cluster; nothing is wrong.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: member_added,
     },
     Scenario {
         fault: "knocking",
         about: "a health checker of TCP connects to each port every second and says nothing; the members speak TLS, and nothing is wrong.",
-        on: &[T34.tls(), J3516.tls()],
+        plans: &[TEXT_3_4.tls(), JSON_3_5_16.tls()],
         steps: knocking,
     },
     Scenario {
         fault: "busy-host",
         about: "three healthy members on a machine whose processors are busy.",
-        on: &[T33, J3530],
+        plans: &[TEXT_3_3, JSON_3_5_30],
         steps: busy_host,
     },
 ];
@@ -78,8 +88,8 @@ fn one(stage: &mut Stage) {
 }
 
 fn rolling(stage: &mut Stage) {
-    let told = rolling_restart(&mut stage.cluster);
-    stage.note(told);
+    let description = rolling_restart(&mut stage.cluster);
+    stage.note(description);
     stage.sleep_between(2000, 4000);
 }
 
@@ -118,8 +128,8 @@ fn knocking(stage: &mut Stage) {
 }
 
 fn busy_host(stage: &mut Stage) {
-    let (told, lasting) = client::busy(&stage.cluster, 3);
-    stage.note(told);
+    let (description, lasting) = client::busy(&stage.cluster, 3);
+    stage.note(description);
     stage.lasting.extend(lasting);
     let from = stage.random_member();
     stage.load(from, &[0, 1, 2]);

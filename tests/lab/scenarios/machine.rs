@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::{
         client, clock,
@@ -17,63 +17,73 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "cpu-quota",
         about: "the leader gets very little processor time, under load.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: starved,
     },
     Scenario {
         fault: "paused",
         about: "the leader stood still for some seconds, twice, and goes on.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: paused,
     },
     Scenario {
         fault: "long-paused",
         about: "one member stood still for a minute, and has gone on since.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: long_paused,
     },
-    Scenario { fault: "oom", about: "the kernel killed one member for want of memory.", on: &[T33, J351], steps: out_of_memory },
-    Scenario { fault: "clock-ahead", about: "the clock of one member is ahead.", on: &[T34, J3516], steps: ahead },
-    Scenario { fault: "clock-behind", about: "the clock of one member is behind.", on: &[T33, J3530], steps: behind },
+    Scenario {
+        fault: "oom",
+        about: "the kernel killed one member for want of memory.",
+        plans: &[TEXT_3_3, JSON_3_5_1],
+        steps: out_of_memory,
+    },
+    Scenario { fault: "clock-ahead", about: "the clock of one member is ahead.", plans: &[TEXT_3_4, JSON_3_5_16], steps: ahead },
+    Scenario {
+        fault: "clock-behind",
+        about: "the clock of one member is behind.",
+        plans: &[TEXT_3_3, JSON_3_5_30],
+        steps: behind,
+    },
 ];
 
 fn starved(stage: &mut Stage) {
-    let who = stage.cluster.leader();
-    let others = stage.others(who);
+    let member_index = stage.cluster.leader();
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
     let ms = u32::try_from(stage.between(12, 18)).expect("a small number");
-    stage.keep(starve(&stage.cluster, who, ms));
+    stage.keep(starve(&stage.cluster, member_index, ms));
     stage.sleep_between(28_000, 34_000);
 }
 
 fn paused(stage: &mut Stage) {
     for _ in 0..2 {
-        let who = stage.cluster.leader();
+        let member_index = stage.cluster.leader();
         let time = Duration::from_millis(stage.between(2500, 4000));
-        stage.note(pause(&stage.cluster, who, time));
+        stage.note(pause(&stage.cluster, member_index, time));
         stage.cluster.await_all();
     }
     stage.note("all members were healthy");
 }
 
 fn long_paused(stage: &mut Stage) {
-    let who = stage.random_member();
+    let member_index = stage.random_member();
     // No writes, because an fsync interrupted by the pause would look like a slow disk. The prober measures peer latency every 30 s.
     stage.sleep_between(3000, 5000);
-    stage.note(pause(&stage.cluster, who, Duration::from_secs(60)));
+    stage.note(pause(&stage.cluster, member_index, Duration::from_secs(60)));
     stage.all_healthy();
     stage.sleep_between(115_000, 120_000);
 }
 
 fn out_of_memory(stage: &mut Stage) {
-    let who = stage.random_member();
+    let member_index = stage.random_member();
     let mark = kernel::mark();
-    let process = stage.cluster.members[who].unit.task().pid_outside().expect("etcd is running").to_string();
-    stage.keep(limit_memory(&stage.cluster, who, 48));
-    let other = stage.others(who)[0];
+    let process = stage.cluster.members[member_index].unit.task().pid_outside().expect("etcd is running").to_string();
+    stage.keep(limit_memory(&stage.cluster, member_index, 48));
+    let other = stage.others(member_index)[0];
     stage.note(client::write_keys(&stage.cluster, other, 1500, 30_000));
-    stage.await_end(who);
-    let node = stage.cluster.members[who].node.clone();
+    stage.await_end(member_index);
+    let node = stage.cluster.members[member_index].node.clone();
     let words = [format!("({process})"), format!("process {process} "), format!("pid={process},")];
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let lines = kernel::copy(&node, mark, &words);
@@ -90,10 +100,10 @@ fn behind(stage: &mut Stage) {
 }
 
 fn off(stage: &mut Stage, way: i32) {
-    let who = stage.random_member();
+    let member_index = stage.random_member();
     let seconds = i32::try_from(stage.between(180, 600)).expect("some minutes");
-    stage.note(clock::shift_clock(&stage.cluster, who, way * seconds));
-    let others = stage.others(who);
+    stage.note(clock::shift_clock(&stage.cluster, member_index, way * seconds));
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
     // Members compare their clocks every half minute.
     stage.sleep_between(65_000, 70_000);

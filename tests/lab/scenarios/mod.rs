@@ -20,7 +20,7 @@ pub(crate) struct Scenario {
     /// A one-sentence description.
     pub(crate) about: &'static str,
     /// The clusters to run on: one version that logs text, one that logs JSON, and old versions if they log less.
-    pub(crate) on: &'static [Plan],
+    pub(crate) plans: &'static [Plan],
     /// The steps to run once all members are healthy. The evidence is collected afterwards.
     pub(crate) steps: fn(&mut Stage),
 }
@@ -40,18 +40,18 @@ impl Recording {
 }
 
 /// Text logs, the v2 API, and a peer health prober that does not log why a probe failed.
-const T23: Plan = Plan::of("2.3.8");
+const TEXT_2_3: Plan = Plan::of("2.3.8");
 /// Text logs, and a peer health prober that does not log why a probe failed.
-const T30: Plan = Plan::of("3.0.17");
+const TEXT_3_0: Plan = Plan::of("3.0.17");
 /// Text logs, configured by flags.
-const T33: Plan = Plan::of("3.3.25");
+const TEXT_3_3: Plan = Plan::of("3.3.25");
 /// Text logs from 3.4's default logger, configured by environment variables.
-const T34: Plan = Plan::of("3.4.23").by_environment();
+const TEXT_3_4: Plan = Plan::of("3.4.23").by_environment();
 /// JSON logs, from the earliest available 3.5.
-const J351: Plan = Plan::of("3.5.1");
-const J3516: Plan = Plan::of("3.5.16");
+const JSON_3_5_1: Plan = Plan::of("3.5.1");
+const JSON_3_5_16: Plan = Plan::of("3.5.16");
 /// JSON logs, configured by environment variables.
-const J3530: Plan = Plan::of("3.5.30").by_environment();
+const JSON_3_5_30: Plan = Plan::of("3.5.30").by_environment();
 
 const FAMILIES: &[&[Scenario]] = &[
     healthy::SCENARIOS,
@@ -70,5 +70,5 @@ const FAMILIES: &[&[Scenario]] = &[
 /// Returns every scenario on each of its clusters.
 pub(crate) fn all() -> Vec<Recording> {
     let scenarios = FAMILIES.iter().flat_map(|family| family.iter());
-    scenarios.flat_map(|scenario| scenario.on.iter().map(move |plan| Recording { scenario, plan: *plan })).collect()
+    scenarios.flat_map(|scenario| scenario.plans.iter().map(move |plan| Recording { scenario, plan: *plan })).collect()
 }

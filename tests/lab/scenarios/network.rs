@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{J351, J3516, J3530, Scenario, T23, T30, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_0, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::network::{Traffic, Way, cut, flap, forget_names},
     plan::Plan,
@@ -13,78 +13,78 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "partition",
         about: "one member is cut off from the others; clients still reach it.",
-        on: &[Plan::of("3.4.23"), J3530],
+        plans: &[Plan::of("3.4.23"), JSON_3_5_30],
         steps: cut_off,
     },
     Scenario {
         fault: "partition-leader",
         about: "the leader is cut off from the others and from clients elsewhere.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: leader_cut_off,
     },
     Scenario {
         fault: "partition-follower",
         about: "one follower is cut off from the others and from clients elsewhere.",
-        on: &[T23, T30, T34, J351],
+        plans: &[TEXT_2_3, TEXT_3_0, TEXT_3_4, JSON_3_5_1],
         steps: follower_cut_off,
     },
     Scenario {
         fault: "partition-one-way",
         about: "nothing that one member sends reaches the others.",
-        on: &[T33, J351],
+        plans: &[TEXT_3_3, JSON_3_5_1],
         steps: cut_off_one_way,
     },
     Scenario {
         fault: "link-flapping",
         about: "the link of one member goes and comes; it is there while the evidence is gathered.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: flapping,
     },
     Scenario {
         fault: "names-gone",
         about: "one member can no longer look up the others' names, and was restarted.",
-        on: &[Plan { by_name: true, ..T33 }, Plan { by_name: true, ..J3530 }],
+        plans: &[Plan { by_name: true, ..TEXT_3_3 }, Plan { by_name: true, ..JSON_3_5_30 }],
         steps: names_gone,
     },
 ];
 
 fn cut_off(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.note(cut(&stage.cluster, who, Traffic::Peers, Way::Both));
+    let member_index = stage.random_member();
+    stage.note(cut(&stage.cluster, member_index, Traffic::Peers, Way::Both));
     stage.sleep_between(12_000, 16_000);
 }
 
 fn leader_cut_off(stage: &mut Stage) {
-    let who = stage.cluster.leader();
-    stage.note(cut(&stage.cluster, who, Traffic::All, Way::Both));
+    let member_index = stage.cluster.leader();
+    stage.note(cut(&stage.cluster, member_index, Traffic::All, Way::Both));
     stage.sleep_between(14_000, 18_000);
 }
 
 fn follower_cut_off(stage: &mut Stage) {
     let leader = stage.cluster.leader();
-    let who = stage.others(leader)[0];
-    stage.note(cut(&stage.cluster, who, Traffic::All, Way::Both));
+    let member_index = stage.others(leader)[0];
+    stage.note(cut(&stage.cluster, member_index, Traffic::All, Way::Both));
     stage.sleep_between(14_000, 18_000);
 }
 
 fn cut_off_one_way(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.note(cut(&stage.cluster, who, Traffic::Peers, Way::Out));
+    let member_index = stage.random_member();
+    stage.note(cut(&stage.cluster, member_index, Traffic::Peers, Way::Out));
     stage.sleep_between(12_000, 16_000);
 }
 
 fn flapping(stage: &mut Stage) {
-    let who = stage.random_member();
-    let others = stage.others(who);
+    let member_index = stage.random_member();
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
-    stage.note(flap(&stage.cluster, who, 3, Duration::from_secs(12), Duration::from_secs(9)));
+    stage.note(flap(&stage.cluster, member_index, 3, Duration::from_secs(12), Duration::from_secs(9)));
 }
 
 fn names_gone(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.stop(who);
-    stage.note(forget_names(&stage.cluster, who));
-    stage.start(who);
-    stage.await_end(who);
+    let member_index = stage.random_member();
+    stage.stop(member_index);
+    stage.note(forget_names(&stage.cluster, member_index));
+    stage.start(member_index);
+    stage.await_end(member_index);
     stage.sleep_between(6000, 9000);
 }

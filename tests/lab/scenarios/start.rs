@@ -1,6 +1,6 @@
 //! Scenarios with members that fail to start, or that start with unsuitable settings.
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::{
         client::hold_connections,
@@ -19,191 +19,191 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "wrong-flag",
         about: "one member does not start: its command line has an unknown flag.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: unknown_flag,
     },
     Scenario {
         fault: "wrong-url",
         about: "one member does not start: an address that it shall listen on has no port.",
-        on: &[T34, J3530],
+        plans: &[TEXT_3_4, JSON_3_5_30],
         steps: wrong_url,
     },
     Scenario {
         fault: "wrong-cluster",
         about: "one member does not start: its --initial-cluster has another address for it than it advertises.",
-        on: &[T33, J351],
+        plans: &[TEXT_3_3, JSON_3_5_1],
         steps: wrong_initial_cluster,
     },
     Scenario {
         fault: "list-mistyped",
         about: "three members were to form a new cluster: the --initial-cluster of one has a mistyped address for another.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: list_mistyped,
     },
     Scenario {
         fault: "name-unlisted",
         about: "three members were to form a new cluster: the --name of one is not in its own --initial-cluster.",
-        on: &[T34, J351],
+        plans: &[TEXT_3_4, JSON_3_5_1],
         steps: name_unlisted,
     },
     Scenario {
         fault: "name-twice",
         about: "three members were to form a new cluster: two have the same --name.",
-        on: &[T33, J3530],
+        plans: &[TEXT_3_3, JSON_3_5_30],
         steps: name_twice,
     },
     Scenario {
         fault: "tokens-differ",
         about: "three members were to form a new cluster: one has another --initial-cluster-token.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: tokens_differ,
     },
     Scenario {
         fault: "port-taken",
         about: "one member does not start: another process has its port.",
-        on: &[Plan::of("3.4.23"), J3530],
+        plans: &[Plan::of("3.4.23"), JSON_3_5_30],
         steps: port_taken,
     },
     Scenario {
         fault: "permission",
         about: "one member does not start: it runs as a user that may not read its data.",
-        on: &[T34, J3516],
+        plans: &[TEXT_3_4, JSON_3_5_16],
         steps: permission,
     },
     Scenario {
         fault: "data-dir-locked",
         about: "somebody started a second etcd on the data directory of a running member.",
-        on: &[T33, J3530],
+        plans: &[TEXT_3_3, JSON_3_5_30],
         steps: locked,
     },
     Scenario {
         fault: "few-files",
         about: "one member does not start: it may open too few files.",
-        on: &[T34, J351],
+        plans: &[TEXT_3_4, JSON_3_5_1],
         steps: files_too_few,
     },
     Scenario {
         fault: "files-exhausted",
         about: "one running member may open no further file, and clients hold what it has.",
-        on: &[T33, J3516],
+        plans: &[TEXT_3_3, JSON_3_5_16],
         steps: files_exhausted,
     },
     Scenario {
         fault: "heartbeat-unequal",
         about: "one member has far shorter timeouts than the others: it asks for election again and again.",
-        on: &[T34.with(SLOW), J3516.with(SLOW)],
+        plans: &[TEXT_3_4.with(SLOW), JSON_3_5_16.with(SLOW)],
         steps: impatient,
     },
 ];
 
 fn unknown_flag(stage: &mut Stage) {
-    let who = stage.random_member();
-    let told = wrong_flag(&mut stage.cluster, who, "--snapshot-cuont=10000");
-    stage.note(told);
+    let member_index = stage.random_member();
+    let description = wrong_flag(&mut stage.cluster, member_index, "--snapshot-cuont=10000");
+    stage.note(description);
     stage.sleep_between(5000, 8000);
 }
 
 fn wrong_url(stage: &mut Stage) {
-    let who = stage.random_member();
-    let told = wrong_value(&mut stage.cluster, who, "listen-client-urls", "http://0.0.0.0");
-    stage.note(told);
+    let member_index = stage.random_member();
+    let description = wrong_value(&mut stage.cluster, member_index, "listen-client-urls", "http://0.0.0.0");
+    stage.note(description);
     stage.sleep_between(5000, 8000);
 }
 
 fn wrong_initial_cluster(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.stop(who);
+    let member_index = stage.random_member();
+    stage.stop(member_index);
     // etcd ignores the setting if it already has data.
-    stage.note(wipe(&stage.cluster, who));
-    let unit = &mut stage.cluster.members[who].unit;
+    stage.note(wipe(&stage.cluster, member_index));
+    let unit = &mut stage.cluster.members[member_index].unit;
     unit.set("initial-advertise-peer-urls", "http://127.0.0.1:2380");
-    stage.start(who);
-    stage.await_end(who);
+    stage.start(member_index);
+    stage.await_end(member_index);
     stage.sleep_between(5000, 8000);
 }
 
 /// Bootstraps a new cluster on wiped hosts, with a different value of one setting on member `who`.
-fn bootstrap_with(stage: &mut Stage, who: usize, flag: &str, value: &str) {
+fn bootstrap_with(stage: &mut Stage, member_index: usize, flag: &str, value: &str) {
     let all = 0..stage.cluster.members.len();
     all.clone().for_each(|member| stage.stop(member));
     for member in all.clone() {
         stage.note(wipe(&stage.cluster, member));
         stage.cluster.members[member].node.journal().forget();
     }
-    stage.cluster.members[who].unit.set(flag, value);
-    stage.note(format!("{} got --{flag}={value}", stage.cluster.members[who].node.name()));
+    stage.cluster.members[member_index].unit.set(flag, value);
+    stage.note(format!("{} got --{flag}={value}", stage.cluster.members[member_index].node.name()));
     all.for_each(|member| stage.start(member));
     stage.sleep_between(14_000, 18_000);
 }
 
 fn list_mistyped(stage: &mut Stage) {
-    let who = stage.random_member();
-    let other = stage.others(who)[0];
+    let member_index = stage.random_member();
+    let other = stage.others(member_index)[0];
     let url = stage.cluster.peer_url(other);
     let list = stage.cluster.initial(stage.cluster.members.len()).replace(&url, &url.replace(":2380", ":2830"));
-    bootstrap_with(stage, who, "initial-cluster", &list);
+    bootstrap_with(stage, member_index, "initial-cluster", &list);
 }
 
 fn name_unlisted(stage: &mut Stage) {
-    let who = stage.random_member();
-    bootstrap_with(stage, who, "name", "etcd-x");
+    let member_index = stage.random_member();
+    bootstrap_with(stage, member_index, "name", "etcd-x");
 }
 
 fn name_twice(stage: &mut Stage) {
-    let who = stage.random_member();
-    let other = stage.cluster.members[stage.others(who)[0]].node.name().to_owned();
-    bootstrap_with(stage, who, "name", &other);
+    let member_index = stage.random_member();
+    let other = stage.cluster.members[stage.others(member_index)[0]].node.name().to_owned();
+    bootstrap_with(stage, member_index, "name", &other);
 }
 
 fn tokens_differ(stage: &mut Stage) {
-    let who = stage.random_member();
-    bootstrap_with(stage, who, "initial-cluster-token", "etcd-lab-2");
+    let member_index = stage.random_member();
+    bootstrap_with(stage, member_index, "initial-cluster-token", "etcd-lab-2");
 }
 
 fn port_taken(stage: &mut Stage) {
-    let who = stage.random_member();
-    let taken = taken_port(&mut stage.cluster, who);
+    let member_index = stage.random_member();
+    let taken = taken_port(&mut stage.cluster, member_index);
     stage.keep(taken);
     stage.sleep_between(5000, 8000);
 }
 
 fn permission(stage: &mut Stage) {
-    let who = stage.random_member();
-    let told = other_user(&mut stage.cluster, who);
-    stage.note(told);
+    let member_index = stage.random_member();
+    let description = other_user(&mut stage.cluster, member_index);
+    stage.note(description);
     stage.sleep_between(5000, 8000);
 }
 
 fn locked(stage: &mut Stage) {
-    let who = stage.random_member();
-    let second = second_process(&mut stage.cluster, who);
+    let member_index = stage.random_member();
+    let second = second_process(&mut stage.cluster, member_index);
     stage.keep(second);
     stage.sleep_between(14_000, 18_000);
 }
 
 fn files_too_few(stage: &mut Stage) {
-    let who = stage.random_member();
+    let member_index = stage.random_member();
     let limit = u32::try_from(stage.between(64, 150)).expect("a small number");
-    let told = few_files(&mut stage.cluster, who, limit);
-    stage.note(told);
+    let description = few_files(&mut stage.cluster, member_index, limit);
+    stage.note(description);
     stage.sleep_between(5000, 8000);
 }
 
 fn files_exhausted(stage: &mut Stage) {
-    let who = stage.random_member();
-    let others = stage.others(who);
+    let member_index = stage.random_member();
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
-    stage.note(limit_files(&stage.cluster, who, 42));
-    stage.keep(hold_connections(&stage.cluster, others[0], who, 150));
+    stage.note(limit_files(&stage.cluster, member_index, 42));
+    stage.keep(hold_connections(&stage.cluster, others[0], member_index, 150));
     stage.sleep_between(35_000, 40_000);
 }
 
 fn impatient(stage: &mut Stage) {
-    let who = stage.random_member();
-    stage.cluster.members[who].unit.set("heartbeat-interval", "20");
-    let told = other_value(&mut stage.cluster, who, "election-timeout", "100");
-    stage.note(format!("{told}, and --heartbeat-interval=20"));
-    let others = stage.others(who);
+    let member_index = stage.random_member();
+    stage.cluster.members[member_index].unit.set("heartbeat-interval", "20");
+    let description = other_value(&mut stage.cluster, member_index, "election-timeout", "100");
+    stage.note(format!("{description}, and --heartbeat-interval=20"));
+    let others = stage.others(member_index);
     stage.load(others[0], &others);
     stage.sleep_between(25_000, 30_000);
 }

@@ -1,6 +1,6 @@
 //! Scenarios with rejected certificates, and with TLS on only some members.
 
-use super::{J351, J3516, J3530, Scenario, T33, T34};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::start::{
         expired_certificate, foreign_certificate, foreign_key, future_certificate, mistaken_certificate, plain_peer,
@@ -12,45 +12,45 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "expired-certificate",
         about: "one member was restarted with an expired certificate.",
-        on: &[T33.tls(), J351.tls()],
+        plans: &[TEXT_3_3.tls(), JSON_3_5_1.tls()],
         steps: expired,
     },
     Scenario {
         fault: "future-certificate",
         about: "one member was restarted with a certificate that is not valid yet.",
-        on: &[T34.tls(), J3516.tls()],
+        plans: &[TEXT_3_4.tls(), JSON_3_5_16.tls()],
         steps: future,
     },
     Scenario {
         fault: "foreign-certificate",
         about: "one member was restarted with a certificate of an authority that the others do not know.",
-        on: &[T34.tls(), J3530.tls()],
+        plans: &[TEXT_3_4.tls(), JSON_3_5_30.tls()],
         steps: foreign,
     },
     Scenario {
         fault: "mistaken-certificate",
         about: "one member was restarted with a peer certificate that names another host.",
-        on: &[T33.tls(), J3516.tls()],
+        plans: &[TEXT_3_3.tls(), JSON_3_5_16.tls()],
         steps: mistaken,
     },
     Scenario {
         fault: "foreign-key",
         about: "one member does not start: its private key for peers does not belong to its certificate.",
-        on: &[T34.tls(), J3516.tls()],
+        plans: &[TEXT_3_4.tls(), JSON_3_5_16.tls()],
         steps: strange_key,
     },
     Scenario {
         fault: "plain-peer",
         about: "one member was restarted with a port for peers that does not speak TLS.",
-        on: &[T34.tls(), J3530.tls()],
+        plans: &[TEXT_3_4.tls(), JSON_3_5_30.tls()],
         steps: plain,
     },
 ];
 
 fn with(stage: &mut Stage, fault: fn(&mut crate::cluster::Cluster, usize) -> String) {
-    let who = stage.random_member();
-    let told = fault(&mut stage.cluster, who);
-    stage.note(told);
+    let member_index = stage.random_member();
+    let description = fault(&mut stage.cluster, member_index);
+    stage.note(description);
     stage.sleep_between(10_000, 14_000);
 }
 

@@ -126,9 +126,9 @@ impl PreviousSample {
     fn labels(&mut self, mut text: &str, mut at: usize) -> Option<()> {
         for _ in 0..MAX_LABELS {
             let (name, behind) = split_identifier(text)?;
-            let behind = behind.strip_prefix("=\"")?;
-            let end = behind.bytes().position(|b| !is_value_byte(b))?;
-            let (value, behind) = behind.split_at_checked(end)?;
+            let from_value = behind.strip_prefix("=\"")?;
+            let end = from_value.bytes().position(|b| !is_value_byte(b))?;
+            let (value, behind) = from_value.split_at_checked(end)?;
             // An instance label means that the text may contain several members.
             if INSTANCE_LABELS.contains(&name) {
                 return None;

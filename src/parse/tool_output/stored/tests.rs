@@ -24,9 +24,9 @@ fn read(text: &str) -> (Vec<Pod>, Vec<&str>) {
 
 fn one(text: &str) -> (Pod, Container) {
     let [pod]: [Pod; 1] = read(text).0.try_into().unwrap();
-    let said = pod.container.as_ref().unwrap();
-    assert!(text.contains(said.quote.excerpt().raw()), "{said:?}");
-    let ToolOutput::Container(container) = said.value.clone() else { panic!("{pod:?}") };
+    let quoted = pod.container.as_ref().unwrap();
+    assert!(text.contains(quoted.quote.excerpt().raw()), "{quoted:?}");
+    let ToolOutput::Container(container) = quoted.value.clone() else { panic!("{pod:?}") };
     (pod, container)
 }
 
@@ -249,6 +249,6 @@ fn other_objects_logs_and_truncated_json_are_left_to_other_parsers() {
         let (pods, others) = read(text);
         assert_eq!((pods.len(), others.len()), (0, text.lines().count()), "{text}");
     }
-    let torn = JSON.replace("\"OOMKilled\",", "\"OOMKil");
-    assert!(read(&torn).1.len() > 20);
+    let truncated = JSON.replace("\"OOMKilled\",", "\"OOMKil");
+    assert!(read(&truncated).1.len() > 20);
 }

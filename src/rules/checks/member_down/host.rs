@@ -109,10 +109,10 @@ pub(super) fn by_container(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 /// Reports containers that exited with an error and have recovered.
 pub(super) fn by_past_end(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, container) in facts.containers() {
-        let is_well = container.run == RunState::Running && container.ready == Some(true);
+        let is_running_and_ready = container.run == RunState::Running && container.ready == Some(true);
         let failed = container.ended.as_ref().filter(|end| !end.oom_killed && end.exit_code.is_some_and(|code| code != 0));
         let Some(ended) =
-            failed.filter(|_| is_well && tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).is_none())
+            failed.filter(|_| is_running_and_ready && tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).is_none())
         else {
             continue;
         };

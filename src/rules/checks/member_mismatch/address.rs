@@ -54,11 +54,11 @@ pub(super) fn by_first_start(facts: &Facts) -> Option<FindingBuilder> {
     let is_inside = |url: &str| is_loopback(address_of(url));
     let at = facts.members.iter().position(|member| member.id == Some(id))?;
     let member = facts.member(at)?;
-    let is_its = |setup: &&MemberSetup| {
+    let is_member_setup = |setup: &&MemberSetup| {
         let is_named = setup.value("name").zip(member.name.as_ref()).is_some_and(|(name, own)| name == own.raw());
         is_named || setup.member == Some(at)
     };
-    let setup = facts.setups.iter().find(is_its)?;
+    let setup = facts.setups.iter().find(is_member_setup)?;
     let is_for_others = setup.cluster()?.len() > 1 && !setup.advertised()?.into_iter().any(is_inside);
     if !is_for_others || urls.is_empty() || !urls.iter().all(|url| is_inside(url.raw())) {
         return None;

@@ -37,8 +37,8 @@ pub(super) fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
 /// Parses the version from `setting up the initial cluster version to 3.4` or from the zap field.
 fn version(mark: &Mark) -> Option<&str> {
     let line = mark.quote.excerpt().raw();
-    let behind = |words: &str| line.split_once(words).map(|(_, version)| version);
-    let version = behind("cluster version to ").or_else(|| behind("\"cluster-version\":\""))?;
+    let text_after = |words: &str| line.split_once(words).map(|(_, version)| version);
+    let version = text_after("cluster version to ").or_else(|| text_after("\"cluster-version\":\""))?;
     version.split(|c: char| !c.is_ascii_digit() && c != '.').next().filter(|version| !version.is_empty())
 }
 

@@ -59,9 +59,9 @@ fn how_etcd_is_run_is_read_from_any_line() {
 fn only_the_first_step_notes_that_it_assumes_systemd() {
     let diagnosis = diagnose_files(&[("etcd.log", "2026-11-22 16:10:12.001 C | etcdmain: error listing data dir: /srv/etcd\n")]);
     let steps = &diagnosis.findings[0].steps;
-    let said: Vec<bool> = steps.iter().map(|step| step.step.contains("for systemd")).collect();
-    assert_eq!(said.iter().position(|said| *said), Some(0), "{steps:?}");
-    assert_eq!(said.iter().filter(|said| **said).count(), 1, "{steps:?}");
+    let mentions_systemd: Vec<bool> = steps.iter().map(|step| step.step.contains("for systemd")).collect();
+    assert_eq!(mentions_systemd.iter().position(|said| *said), Some(0), "{steps:?}");
+    assert_eq!(mentions_systemd.iter().filter(|said| **said).count(), 1, "{steps:?}");
     let give_back = steps[1].command.as_deref().unwrap_or_default();
     assert!(give_back.starts_with("systemctl cat etcd > /dev/null && chown"), "{give_back}");
 }

@@ -23,7 +23,7 @@ fn pages(pages: &[(&str, &str)]) -> BTreeMap<String, String> {
 
 fn build_errors(text: &str, of_pages: &[(&str, &str)]) -> Vec<String> {
     let known = check::Known { messages: &BTreeSet::from(["known".to_owned()]), signs: &["a-sign".to_owned()], measures: &[] };
-    Rows::read(text, pages(of_pages)).map_or_else(|mistake| vec![mistake], |rows| check::errors(&rows, &known))
+    Rows::read(text, pages(of_pages)).map_or_else(|error| vec![error], |rows| check::errors(&rows, &known))
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn an_invalid_row_is_reported_with_its_line_and_a_fix() {
     ] {
         let errors = build_errors(&format!("{ROW}{more}\n"), &[("a.b-c.md", PAGE)]);
         let expected = format!("src/rules/rows.toml:{message}");
-        assert!(errors.len() == 1 && errors.iter().all(|said| said.starts_with(&expected)), "{more}: {errors:?}");
+        assert!(errors.len() == 1 && errors.iter().all(|error| error.starts_with(&expected)), "{more}: {errors:?}");
     }
 }
 
