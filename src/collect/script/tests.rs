@@ -97,12 +97,14 @@ fn assert_same(tools: &[&str], files: &[(&str, &str)], options: &Options) {
 const TOOLS: &[&str] = &["curl", "etcdctl", "journalctl", "openssl", "ss", "ps", "df", "ls", "systemctl"];
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_host_where_nothing_is_known_has_the_plan_of_etcds_defaults() {
     assert_same(TOOLS, &[], &options());
     assert_same(&[], &[], &options());
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn settings_are_read_from_flags_variables_and_the_configuration_file() {
     let files = [
         ("/proc/812/comm", "etcd\n"),
@@ -130,6 +132,7 @@ fn settings_are_read_from_flags_variables_and_the_configuration_file() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn an_etcd_that_was_started_by_hand_has_relative_paths_and_prints_into_a_file() {
     let by_hand = |cwd, config| {
         [
@@ -173,6 +176,7 @@ fn settings_are_read_from_units_if_there_is_no_process() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_node_of_kubeadm_is_asked_through_its_container() {
     let more = [
         "/var/log/pods/kube-system_etcd-db-1_77/etcd/1.log",
@@ -191,6 +195,7 @@ fn a_node_of_kubeadm_is_asked_through_its_container() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn manifests_distributions_and_patroni_are_read() {
     let manifest = "spec:\n  containers:\n  - command:\n    - etcd\n    - --advertise-client-urls=https://10.0.0.1:2379\n    - \"--listen-metrics-urls=http://127.0.0.1:2381\"\n    - --trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt\n    image: x\n";
     assert_same(TOOLS, &[("/etc/kubernetes/manifests/etcd.yaml", manifest)], &options());
@@ -235,6 +240,7 @@ fn manifests_distributions_and_patroni_are_read() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn of_two_clusters_on_one_host_the_same_one_is_looked_at() {
     let files = [
         ("/proc/812/comm", "etcd\n"),
@@ -258,6 +264,7 @@ fn of_two_clusters_on_one_host_the_same_one_is_looked_at() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn options_with_special_characters_reach_the_script_intact() {
     let found = |value: &str| Some(Found { value: value.to_owned(), from: "flag".to_owned() });
     let given = Options {
@@ -314,6 +321,7 @@ fn a_zombie_and_a_proxy_are_no_members_and_a_configuration_file_is_read_whole() 
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn both_find_the_data_and_log_of_an_etcd_without_a_unit() {
     let files = [
         ("/proc/self/mounts", "/dev/sda1 / ext4 rw 0 0\nnas:/x /mnt/nas nfs rw 0 0\n"),
@@ -336,6 +344,7 @@ fn both_use_the_full_path_of_an_etcdctl_outside_path() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn both_skip_a_port_of_unknown_scheme_and_a_server_only_certificate() {
     let listens = "  sl  local_address rem_address   st\n   0: 00000000:094B 00000000:0000 0A 00000000:00000000\n";
     assert_same(TOOLS, &[("/proc/net/tcp", listens)], &options());
@@ -373,6 +382,7 @@ fn both_skip_a_port_of_unknown_scheme_and_a_server_only_certificate() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn http_has_urls_of_its_own() {
     let given = |url: &str| Options { endpoints: Some(Found { value: url.into(), from: "flag".into() }), ..options() };
     for more in [
